@@ -94,6 +94,7 @@ function hostDirectory(service: ServiceImport, mount: BindMount, path: string): 
     node.properties.set("path", literal(path)).set("keep", true);
     directories.set(`path ${path}`, node);
   }
+  if (!mount.isReadOnly) node.properties.set("single_copy", true);
   return mountDirectory(service, mount, node);
 }
 

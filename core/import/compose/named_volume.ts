@@ -17,7 +17,7 @@ export function volumeNode(service: ServiceImport, name: string): NodeDraft {
     draft.recordOrigin(volume, node.at());
     applyDefinition(service, volume, name, node);
   }
-  node.properties.set("keep", true);
+  node.properties.set("keep", true).set("single_copy", true);
   return node;
 }
 

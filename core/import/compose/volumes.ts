@@ -100,6 +100,8 @@ async function mountItem(
   if (type === "bind") return await mountBind(service, { ...mount, source: source! });
   const name = textOf(source);
   const node = name ? volumeNode(service, name) : anonymousVolume(service, owner, target);
+  // An anonymous volume belongs to one replica, unless another service mounts it with `volumes_from`.
+  if (owner !== service.name) node.properties.set("single_copy", true);
   const subpath = get(item, "volume", "subpath");
   // Podman supports a subpath only for its own volumes, and a directory with a fixed path is a bind mount.
   if (!subpath || node.properties.has("path")) return mountDirectory(service, mount, node);

@@ -9,6 +9,7 @@ import type { Instance } from "./instance.ts";
 import type { HostFollower } from "./instantiate.ts";
 import { linkKey, targetOf } from "./links.ts";
 import { compareInstanceIds, instanceId } from "./names.ts";
+import { isSingleCopy } from "./single_copy.ts";
 import { spansHosts } from "../policies/single_host.ts";
 
 /** The host, index and users of one instance of a host follower. */
@@ -40,15 +41,15 @@ export function inFollowingOrder(followers: readonly HostFollower[]): HostFollow
  * Places the instances of a host follower on the hosts of its users.
  *
  * A data directory has one instance per user: `db-1` has `data-1` on any host. A directory with a fixed path, and any
- * follower without data, has one instance per host. Existing instances keep their indexes. If a data directory
- * `isShared`, new users get the instance that their host already has.
+ * follower without data, has one instance per host. Existing instances keep their indexes. If a data directory has
+ * `single_copy`, new users get the instance that their host already has.
  */
 export function placeFollowers(
   vertex: Vertex,
   users: readonly Instance[],
   known: KnownFollowers,
-  isShared = false,
 ): FollowerPlace[] {
+  const isShared = isSingleCopy(vertex);
   const isOfUser = mayHoldData(vertex) && vertex.properties.get("path") === undefined;
   const copies = isOfUser ? new PerUserIndexes(vertex, known) : new PerHostIndexes(vertex, known);
   const places = new Map<number, { readonly host: string; readonly users: Instance[] }>();

@@ -6,8 +6,6 @@
  */
 import { formatServiceRef, type Problem, problem } from "../../base/mod.ts";
 import type { Clout, Vertex } from "../../clout/mod.ts";
-import { outermost } from "../graph/inside.ts";
-import { mayHoldData } from "../instances/held_data.ts";
 import type { Claim, Instance } from "../instances/instance.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
 import { whyNotSelected } from "../placement/eligibility.ts";
@@ -24,17 +22,6 @@ export const subnetClaim = "subnet";
 export function isElastic(vertex: Vertex): boolean {
   return vertex.metadata.get("khutulun.hosts") === "one" &&
     vertex.properties.get("elastic") === true && vertex.properties.get("across_hosts") !== true;
-}
-
-/** Whether a node is a data directory that the members of an elastic network share, like a volume in Compose. */
-export function isSharedVolume(clout: Clout, { vertex, users }: HostFollower): boolean {
-  return mayHoldData(vertex) &&
-    users.some((id) =>
-      outermost(clout, clout.vertexes.get(id)!).edges.some(({ target }) => {
-        const node = clout.vertexes.get(target);
-        return node !== undefined && isElastic(node);
-      })
-    );
 }
 
 /** Decides which elastic networks of a service may span hosts, and assigns their subnets. */

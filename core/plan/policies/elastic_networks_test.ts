@@ -26,7 +26,7 @@ function shop(
     http: { type: "Port", properties: { port: 8080 } },
     worker: { to: { network: "back" } },
     db: { to: { network: "back", directory: "rows" } },
-    rows: { type: "Directory" },
+    rows: { type: "Directory", properties: { single_copy: true } },
     back: network(),
     ...nodes,
   }, policies);
@@ -118,7 +118,7 @@ Deno.test("stateless members fail over and drain together, and the database wait
 Deno.test("replicas and nodes that share a volume get one directory on one host", () => {
   for (const properties of [{}, { path: "/srv/rows" }] as JsonObject[]) {
     const clout = shop({
-      rows: { type: "Directory", properties },
+      rows: { type: "Directory", properties: { ...properties, single_copy: true } },
       worker: { to: { network: "back", directory: "rows" } },
     });
     const first = plan(clout, three);

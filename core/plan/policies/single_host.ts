@@ -1,10 +1,11 @@
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
-import { type ElasticNetworks, isElastic, isSharedVolume } from "./elastic_networks.ts";
+import { isSingleCopy } from "../instances/single_copy.ts";
+import { type ElasticNetworks, isElastic } from "./elastic_networks.ts";
 import type { GroupPolicy, NamedPolicy, PlacementPolicies, Tie } from "./placement_policies.ts";
 
 /**
- * Adds the implicit policies of networks and shared volumes.
+ * Adds the implicit policies of networks and single-copy directories.
  *
  * The users of a single-host node get a strict Colocation policy. The types of such nodes have the metadata
  * `khutulun.hosts: one`. Nodes with `across_hosts: true` are exempt, and so are elastic networks that can span hosts.
@@ -27,7 +28,7 @@ export function withOneHost(
       const obstacle = networks.whyOneHost(follower, policies);
       if (obstacle === undefined) overlays.push(policy);
       else colocate({ ...obstacle, why: `network "${name}" cannot span hosts: ${obstacle.why}` });
-    } else if (isSharedVolume(clout, follower)) {
+    } else if (isSingleCopy(vertex)) {
       // An `each_host` node has a directory on each host.
       colocate(volumeTie(name), templates.filter((each) => !policies.eachHost.has(each)));
     } else if (vertex.metadata.get("khutulun.hosts") === "one" && !spansHosts(vertex)) {

@@ -7,7 +7,7 @@ import {
 } from "../instances/host_followers.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
 import { instanceId } from "../instances/names.ts";
-import { type ElasticNetworks, isSharedVolume } from "../policies/elastic_networks.ts";
+import type { ElasticNetworks } from "../policies/elastic_networks.ts";
 import type { InstancePlanner } from "./plan_instances.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
 
@@ -27,12 +27,7 @@ export function planFollowers(
   const known = { before: input.before, held: heldAfterRestore(input, current) };
   for (const { vertex, users } of inFollowingOrder(followers)) {
     const their = planner.instances.filter((each) => users.includes(each.vertex));
-    const copies = placeFollowers(
-      vertex,
-      their,
-      known,
-      isSharedVolume(input.clout!, { vertex, users }),
-    );
+    const copies = placeFollowers(vertex, their, known);
     places.set(vertex.id, copies);
     for (const { index, host, users } of copies) {
       planner.add({

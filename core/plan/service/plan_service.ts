@@ -4,6 +4,7 @@ import { CurrentService } from "./current_service.ts";
 import type { Instance } from "../instances/instance.ts";
 import { instantiate } from "../instances/instantiate.ts";
 import { compareInstanceIds } from "../instances/names.ts";
+import { withSharingUsers } from "../instances/single_copy.ts";
 import { ElasticNetworks } from "../policies/elastic_networks.ts";
 import { withOneHost } from "../policies/single_host.ts";
 import { placeInstances } from "./place_instances.ts";
@@ -48,10 +49,11 @@ export function planService(input: ServicePlanInput): ServicePlan {
 /**
  * Plans the desired instances: expand the graph, place the instances, add host followers, then resolve relationships.
  */
-function planWanted(clout: Clout, input: ServicePlanInput, current: CurrentService): Planned {
+function planWanted(clout: Clout, input: ServicePlanInput, reported: CurrentService): Planned {
   const index = new CloutIndex(clout);
   const given = readPolicies(index);
-  const found = instantiate(index, given, input.scale, current);
+  const found = instantiate(index, given, input.scale, reported);
+  const current = new CurrentService({ ...input, held: withSharingUsers(input, found) });
   const networks = new ElasticNetworks(clout, input, current);
   const policies = withOneHost(given, clout, found.hostFollowers, networks);
   const wanted = { clout, policies, ...found };

@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.service_user, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.settings ]
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.service_user, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.settings ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -125,8 +125,7 @@ node_types:
         description: >-
           Whether the network extends to other hosts when replicas or policies need them. Its containers share one host
           until then, and no container restarts when the network grows or shrinks. A node name resolves to the replicas
-          on all hosts. Containers that share a data directory stay on its host. Several hosts need agents that run as
-          root, and traffic between hosts is not encrypted.
+          on all hosts. Several hosts need agents that run as root, and traffic between hosts is not encrypted.
         type: boolean
         default: false
 
@@ -145,3 +144,10 @@ node_types:
         description: >-
           The owner, as user or user:group. Defaults to the user of the processes that write to the directory, which is
           usually the user of the service. A directory that existed before keeps its owner.
+      single_copy:
+        description: >-
+          Whether all users and their replicas share one directory, and therefore run on one host. The data then belongs
+          to this node, so a new or renamed user gets the existing data. By default, each replica has its own directory.
+          Has no effect on a network file system, or if `content` is `scratch` or `shared`.
+        type: boolean
+        required: false

@@ -20,7 +20,7 @@ service_template:
       requirements:
         - network: net
         - directory: { node: redisdata, relationship: { properties: { inside: /data } } }
-    redisdata: { type: Directory, properties: { keep: true } }
+    redisdata: { type: Directory, properties: { keep: true, single_copy: true } }
 
     db:
       type: Container
@@ -39,7 +39,7 @@ service_template:
       requirements:
         - network: net
         - directory: { node: pgdata, relationship: { properties: { inside: /var/lib/postgresql } } }
-    pgdata: { type: Directory, properties: { keep: true } }
+    pgdata: { type: Directory, properties: { keep: true, single_copy: true } }
 
     webserver:
       type: Container
@@ -66,13 +66,17 @@ service_template:
             node: consume
             relationship: { properties: { inside: /srv/letters/consume } }
     http: { type: Port, properties: { port: 8000 } }
-    data: { type: Directory, properties: { keep: true } }
+    data: { type: Directory, properties: { keep: true, single_copy: true } }
     # differs: ./export is now under /srv/archive; --in-place keeps the current path
-    export: { type: Directory, properties: { path: /srv/archive/export, keep: true } }
+    export:
+      type: Directory
+      properties: { path: /srv/archive/export, keep: true, single_copy: true }
     # differs: ./consume is now under /srv/archive; --in-place keeps the current path
     # lost: The env file "archive/letters.env" does not exist
     # Create the file, or add "required: false"
-    consume: { type: Directory, properties: { path: /srv/archive/consume, keep: true } }
+    consume:
+      type: Directory
+      properties: { path: /srv/archive/consume, keep: true, single_copy: true }
 
     converter:
       type: Container

@@ -40,4 +40,4 @@ service_template:
         - network: net
         - directory: { node: mongo-data, relationship: { properties: { inside: /data/db } } }
     # differs: volumes have no labels
-    mongo-data: { type: Directory, properties: { keep: true } }
+    mongo-data: { type: Directory, properties: { keep: true, single_copy: true } }

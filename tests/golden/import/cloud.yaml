@@ -20,7 +20,7 @@ service_template:
       requirements:
         - network: net
         - directory: { node: db-data, relationship: { properties: { inside: /var/lib/mysql } } }
-    db-data: { type: Directory, properties: { keep: true } }
+    db-data: { type: Directory, properties: { keep: true, single_copy: true } }
 
     redis:
       type: Container
@@ -47,7 +47,7 @@ service_template:
         - dependency: redis
         - dependency: db
     http: { type: Port, properties: { port: 8080 } }
-    cloud: { type: Directory, properties: { keep: true } }
+    cloud: { type: Directory, properties: { keep: true, single_copy: true } }
 
     cron:
       type: Container

@@ -33,4 +33,6 @@ service_template:
     filter-67-udp: { type: Port, properties: { port: 67, protocol: udp } } # only needed for DHCP
     http: { type: Port, properties: { port: 8053 } }
     # differs: ./etc-filter is now under /srv/dns-filter; --in-place keeps the current path
-    etc-filter: { type: Directory, properties: { path: /srv/dns-filter/etc-filter, keep: true } }
+    etc-filter:
+      type: Directory
+      properties: { path: /srv/dns-filter/etc-filter, keep: true, single_copy: true }

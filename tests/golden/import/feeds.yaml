@@ -50,7 +50,7 @@ service_template:
         - directory:
             node: reader-db
             relationship: { properties: { inside: /var/lib/postgresql/data } }
-    reader-db: { type: Directory, properties: { keep: true } }
+    reader-db: { type: Directory, properties: { keep: true, single_copy: true } }
 
   policies:
     - db-answers:

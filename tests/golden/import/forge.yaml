@@ -32,7 +32,9 @@ service_template:
         - port: { node: ssh, relationship: { properties: { inside: 22 } } }
         - dependency: db
     # differs: ./forge is now under /srv/forge; --in-place keeps the current path
-    server-data: { type: Directory, properties: { path: /srv/forge/forge, keep: true } }
+    server-data:
+      type: Directory
+      properties: { path: /srv/forge/forge, keep: true, single_copy: true }
     http: { type: Port, properties: { port: 3000 } }
     ssh: { type: Port, properties: { port: 222 } }
 
@@ -56,4 +58,6 @@ service_template:
             node: postgres
             relationship: { properties: { inside: /var/lib/postgresql/data } }
     # differs: ./postgres is now under /srv/forge; --in-place keeps the current path
-    postgres: { type: Directory, properties: { path: /srv/forge/postgres, keep: true } }
+    postgres:
+      type: Directory
+      properties: { path: /srv/forge/postgres, keep: true, single_copy: true }

@@ -36,7 +36,7 @@ service_template:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: uploads, relationship: { properties: { inside: /var/www/uploads } } }
     http: { type: Port, properties: { port: { $get_input: FORUM_PORT } } }
-    uploads: { type: Directory, properties: { keep: true } }
+    uploads: { type: Directory, properties: { keep: true, single_copy: true } }
 
   policies:
     - forum-restarts: { type: Restart, targets: [forum], properties: { limit: 6 } }

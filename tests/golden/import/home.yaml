@@ -22,7 +22,9 @@ service_template:
         - directory:
             node: path_to_your_config
             relationship: { properties: { inside: /config } }
-    path_to_your_config: { type: Directory, properties: { path: /PATH_TO_YOUR_CONFIG, keep: true } }
+    path_to_your_config:
+      type: Directory
+      properties: { path: /PATH_TO_YOUR_CONFIG, keep: true, single_copy: true }
 
     broker:
       type: Container

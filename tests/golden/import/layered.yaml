@@ -24,5 +24,7 @@ service_template:
         - directory: { node: data, relationship: { properties: { inside: /data } } }
         - port: { node: http, relationship: { properties: { inside: 80 } } }
     # differs: ./data is now under /srv/layered; --in-place keeps the current path
-    data: { type: Directory, properties: { path: /srv/layered/data, keep: true } }
+    data:
+      type: Directory
+      properties: { path: /srv/layered/data, keep: true, single_copy: true }
     http: { type: Port, properties: { port: 8080 } }

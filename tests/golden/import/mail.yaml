@@ -35,9 +35,13 @@ service_template:
     submission: { type: Port, properties: { port: 587 } }
     imaps: { type: Port, properties: { port: 993 } }
     # differs: ./data/mail/ is now under /srv/mail; --in-place keeps the current path
-    mail-mail: { type: Directory, properties: { path: /srv/mail/data/mail, keep: true } }
+    mail-mail:
+      type: Directory
+      properties: { path: /srv/mail/data/mail, keep: true, single_copy: true }
     # differs: ./data/state/ is now under /srv/mail; --in-place keeps the current path
-    state: { type: Directory, properties: { path: /srv/mail/data/state, keep: true } }
+    state:
+      type: Directory
+      properties: { path: /srv/mail/data/state, keep: true, single_copy: true }
 
   policies:
     - mail-answers:

@@ -24,6 +24,10 @@ service_template:
       requirements:
         - directory: { node: player-config, relationship: { properties: { inside: /config } } }
         - directory: { node: media, relationship: { properties: { inside: /media } } }
-    player-config: { type: Directory, properties: { path: /srv/config/player, keep: true } }
+    player-config:
+      type: Directory
+      properties: { path: /srv/config/player, keep: true, single_copy: true }
     # differs: ./media is now under /srv/media; --in-place keeps the current path
-    media: { type: Directory, properties: { path: /srv/media/media, keep: true } }
+    media:
+      type: Directory
+      properties: { path: /srv/media/media, keep: true, single_copy: true }

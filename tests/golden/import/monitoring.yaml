@@ -28,7 +28,7 @@ service_template:
       requirements:
         - network: net
         - directory: { node: metrics, relationship: { properties: { inside: /prometheus } } }
-    metrics: { type: Directory, properties: { keep: true } }
+    metrics: { type: Directory, properties: { keep: true, single_copy: true } }
 
     grafana:
       type: Container

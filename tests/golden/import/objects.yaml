@@ -36,8 +36,8 @@ service_template:
         - network: net
         - directory: { node: disk1, relationship: { properties: { inside: /disk1 } } }
         - directory: { node: disk2, relationship: { properties: { inside: /disk2 } } }
-    disk1: { type: Directory, properties: { keep: true } }
-    disk2: { type: Directory, properties: { keep: true } }
+    disk1: { type: Directory, properties: { keep: true, single_copy: true } }
+    disk2: { type: Directory, properties: { keep: true, single_copy: true } }
 
   policies:
     - store-answers:

@@ -30,7 +30,7 @@ service_template:
       requirements:
         - network: net
         - directory: { node: db_data, relationship: { properties: { inside: /var/lib/mysql } } }
-    db_data: { type: Directory, properties: { keep: true } }
+    db_data: { type: Directory, properties: { keep: true, single_copy: true } }
 
     wordpress:
       type: Container
@@ -56,4 +56,6 @@ service_template:
             relationship: { properties: { inside: /var/www/html/wp-content } }
     http: { type: Port, properties: { port: 8000 } }
     # differs: ./wp-content is now under /srv/old-habits; --in-place keeps the current path
-    wp-content: { type: Directory, properties: { path: /srv/old-habits/wp-content, keep: true } }
+    wp-content:
+      type: Directory
+      properties: { path: /srv/old-habits/wp-content, keep: true, single_copy: true }

@@ -43,7 +43,9 @@ service_template:
         - dependency: database
     # Do not edit the next line. Change the value of UPLOAD_LOCATION in the .env file
     # differs: ./library is now under /srv/photos; --in-place keeps the current path
-    library: { type: Directory, properties: { path: /srv/photos/library, keep: true } }
+    library:
+      type: Directory
+      properties: { path: /srv/photos/library, keep: true, single_copy: true }
     photos-server-2283: { type: Port, properties: { port: 2283 } }
 
     redis:
@@ -79,7 +81,9 @@ service_template:
             node: postgres
             relationship: { properties: { inside: /var/lib/postgresql/data } }
     # differs: ./postgres is now under /srv/photos; --in-place keeps the current path
-    postgres: { type: Directory, properties: { path: /srv/photos/postgres, keep: true } }
+    postgres:
+      type: Directory
+      properties: { path: /srv/photos/postgres, keep: true, single_copy: true }
 
   policies:
     - redis-answers:

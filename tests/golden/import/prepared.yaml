@@ -20,7 +20,7 @@ service_template:
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }
-    data: { type: Directory, properties: { keep: true } }
+    data: { type: Directory, properties: { keep: true, single_copy: true } }
 
     app:
       type: Container

@@ -51,7 +51,7 @@ service_template:
         - network: proxy
         - directory: { node: files, relationship: { properties: { inside: /files } } }
         - dependency: db
-    files: { type: Directory, properties: { path: /srv/files, keep: true } }
+    files: { type: Directory, properties: { path: /srv/files, keep: true, single_copy: true } }
 
     db:
       type: Container
@@ -68,4 +68,4 @@ service_template:
             relationship: { properties: { inside: /var/lib/postgresql/data } }
     # differs: rows is initially empty, because the podman volume's data is not copied;
     # --in-place keeps the current path
-    rows: { type: Directory, properties: { keep: true } }
+    rows: { type: Directory, properties: { keep: true, single_copy: true } }

@@ -20,4 +20,4 @@ service_template:
         podman_arguments: [--mount, "type=tmpfs,destination=/scratch", --tz, local]
       requirements:
         - directory: { node: data, relationship: { properties: { inside: /data } } }
-    data: { type: Directory, properties: { path: /root/data, keep: true } }
+    data: { type: Directory, properties: { path: /root/data, keep: true, single_copy: true } }

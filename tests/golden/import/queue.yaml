@@ -30,7 +30,7 @@ service_template:
             relationship: { properties: { inside: /var/lib/rabbitmq } }
     rabbit-5672: { type: Port, properties: { port: 5672 } }
     rabbit-15672: { type: Port, properties: { port: 15672 } }
-    rabbit-data: { type: Directory, properties: { keep: true } }
+    rabbit-data: { type: Directory, properties: { keep: true, single_copy: true } }
 
     worker:
       type: Container

@@ -33,4 +33,4 @@ service_template:
       requirements:
         - network: net
         - directory: { node: runner-data, relationship: { properties: { inside: /data } } }
-    runner-data: { type: Directory, properties: { keep: true } }
+    runner-data: { type: Directory, properties: { keep: true, single_copy: true } }

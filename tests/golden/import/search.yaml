@@ -35,4 +35,4 @@ service_template:
             node: esdata
             relationship: { properties: { inside: /usr/share/search/data } }
     search-9200: { type: Port, properties: { port: { $get_input: ES_PORT } } }
-    esdata: { type: Directory, properties: { keep: true } }
+    esdata: { type: Directory, properties: { keep: true, single_copy: true } }

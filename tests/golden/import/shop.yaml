@@ -46,7 +46,7 @@ service_template:
       requirements:
         - network: net
         - directory: { node: db-data, relationship: { properties: { inside: /var/lib/mysql } } }
-    db-data: { type: Directory, properties: { keep: true } }
+    db-data: { type: Directory, properties: { keep: true, single_copy: true } }
 
     proxy:
       type: Container

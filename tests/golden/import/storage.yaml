@@ -39,9 +39,10 @@ service_template:
         source: nas.example.org:/export/library
         options: ro,nfsvers=4
         keep: true
-    disk: { type: Directory, properties: { path: /srv/disk, keep: true } }
+        single_copy: true
+    disk: { type: Directory, properties: { path: /srv/disk, keep: true, single_copy: true } }
     # lost: volume "cache" is external, but becomes a new, empty directory of this service
     # To keep its data, mount the volume's folder by its absolute path, or copy the data after the deploy
-    cache: { type: Directory, properties: { keep: true } }
+    cache: { type: Directory, properties: { keep: true, single_copy: true } }
     media: { type: Directory, properties: { path: /srv/media, keep: true } }
     files-scratch: { type: Directory }

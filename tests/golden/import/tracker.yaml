@@ -48,11 +48,13 @@ service_template:
     # lost: volume "tracker-data" is external, but becomes a new, empty directory of this
     # service
     # To keep its data, mount the volume's folder by its absolute path, or copy the data after the deploy
-    tracker-data: { type: Directory, properties: { keep: true } }
+    tracker-data: { type: Directory, properties: { keep: true, single_copy: true } }
     # differs: ./tracker is copied to the host with read-only files, and new files are stored
     # under /srv/tracker
     # If the program changes these files, use --in-place
-    tracker: { type: Directory, properties: { path: /srv/tracker/tracker, keep: true } }
+    tracker:
+      type: Directory
+      properties: { path: /srv/tracker/tracker, keep: true, single_copy: true }
 
     worker:
       copy: defaults

@@ -65,5 +65,9 @@ service_template:
         # Add a "healthcheck" with a "test" to "tunnel"
         - dependency: tunnel
     # differs: ./client is now under /srv/tunnel; --in-place keeps the current path
-    client-config: { type: Directory, properties: { path: /srv/tunnel/client, keep: true } }
-    downloads: { type: Directory, properties: { path: /srv/downloads, keep: true } }
+    client-config:
+      type: Directory
+      properties: { path: /srv/tunnel/client, keep: true, single_copy: true }
+    downloads:
+      type: Directory
+      properties: { path: /srv/downloads, keep: true, single_copy: true }

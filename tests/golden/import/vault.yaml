@@ -30,4 +30,6 @@ service_template:
         - network: net
         - directory: { node: vw-data, relationship: { properties: { inside: /data } } }
     # differs: ./vw-data/ is now under /srv/vault; --in-place keeps the current path
-    vw-data: { type: Directory, properties: { path: /srv/vault/vw-data, keep: true } }
+    vw-data:
+      type: Directory
+      properties: { path: /srv/vault/vw-data, keep: true, single_copy: true }

@@ -26,7 +26,9 @@ service_template:
     http: { type: Port, properties: { port: 8080 } }
     # lost: ./ is not copied: the container mounts /srv/web-and-php from its host instead
     # To keep the current path, use --in-place. Or copy the data to that host: mkdir -p /srv/web-and-php; cp -a web_and_php/. /srv/web-and-php
-    files: { type: Directory, properties: { path: /srv/web-and-php, keep: true } }
+    files:
+      type: Directory
+      properties: { path: /srv/web-and-php, keep: true, single_copy: true }
 
     php:
       type: Container

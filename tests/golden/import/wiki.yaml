@@ -45,4 +45,4 @@ service_template:
             node: db-data
             relationship: { properties: { inside: /var/lib/postgresql/data } }
     # differs: ./db is now under /srv/wiki; --in-place keeps the current path
-    db-data: { type: Directory, properties: { path: /srv/wiki/db, keep: true } }
+    db-data: { type: Directory, properties: { path: /srv/wiki/db, keep: true, single_copy: true } }
