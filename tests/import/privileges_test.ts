@@ -2,7 +2,7 @@ import { deepEqual } from "node:assert/strict";
 import { parse } from "yaml";
 import { importFiles } from "../../core/import/mod.ts";
 import { lowPorts } from "./convert.ts";
-import { defaultOptions, memoryImport, problemsOf } from "./samples.ts";
+import { defaultOptions, imported, memoryImport, problemsOf } from "./samples.ts";
 
 const names = ["user", "sandbox", "allow_new_privileges", "podman_arguments"];
 
@@ -74,4 +74,18 @@ Deno.test("import: an input that is named like a password is secret, unless its 
     inputs[name].metadata?.["khutulun.secret"]
   );
   deepEqual(marks, [true, false, undefined]);
+});
+
+Deno.test("import: a compose service gets Docker's default capabilities, unless it drops them", async () => {
+  const cases = {
+    "user: nobody": "[AUDIT_WRITE, MKNOD, NET_RAW]",
+    "cap_add: [NET_ADMIN], cap_drop: [cap_net_raw]": "[NET_ADMIN, AUDIT_WRITE, MKNOD]",
+    "cap_drop: [ALL]": undefined,
+    "privileged: true": undefined,
+  };
+  for (const [settings, expected] of Object.entries(cases)) {
+    const text = `services: { web: { image: example.org/web:1, ${settings} } }`;
+    const { template } = await imported({ "shop/compose.yaml": text });
+    deepEqual(/add_capabilities: (.*)/.exec(template)?.[1], expected, settings);
+  }
 });

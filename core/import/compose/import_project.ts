@@ -22,7 +22,7 @@ import { optionKeys } from "./options.ts";
 import { jobsOf, makePods, orderKeys, podKey } from "./order.ts";
 import { Passwords } from "./passwords.ts";
 import { portKeys } from "./ports.ts";
-import { addPrivilegeOptOuts, allowLowPorts } from "./privileges.ts";
+import { addDockerCapabilities, addPrivilegeOptOuts, allowLowPorts } from "./privileges.ts";
 import { applyExitDefaults, runtimeKeys } from "./runtime.ts";
 import { type KeyImports, type ProjectContext, ServiceImport } from "./service_import.ts";
 import { type Project, settingsOf } from "./settings.ts";
@@ -127,7 +127,10 @@ export async function importProject(
     });
   }
   addPrivilegeOptOuts(context);
-  if (isCompose) allowLowPorts(context);
+  if (isCompose) {
+    allowLowPorts(context);
+    addDockerCapabilities(context);
+  }
   shareCopies(context);
   return { project: name, draft, texts, secrets: context.secrets };
 }

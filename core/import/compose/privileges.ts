@@ -1,7 +1,7 @@
 import type { Writable } from "../../yaml/mod.ts";
 import type { NodeDraft } from "../draft/mod.ts";
 import type { ProjectContext } from "./service_import.ts";
-import { get, peek } from "./tree.ts";
+import { get, itemsOf, peek } from "./tree.ts";
 
 /**
  * Keeps the privileges of imported containers. Compose and podman let programs gain privileges through setuid bits and
@@ -24,6 +24,23 @@ export function allowLowPorts({ draft, services, pods }: ProjectContext): void {
     const hasOwnNetwork = /^(bridge|default|)$/.test(peek(get(service, "network_mode")) ?? "");
     if (!hasOwnNetwork || get(service, "sysctls", lowPorts)) continue;
     (pods.get(name) ?? draft.nodes.get(name)!).addArguments(`--sysctl=${lowPorts}=0`);
+  }
+}
+
+/** The capabilities that Docker grants by default, and podman does not. For example, ping and sshd need them. */
+const dockerCapabilities = ["AUDIT_WRITE", "MKNOD", "NET_RAW"];
+
+/** Grants Docker's default capabilities, except for those that the service drops. */
+export function addDockerCapabilities({ draft, services }: ProjectContext): void {
+  for (const [name, service] of services) {
+    const listed = ["cap_add", "cap_drop"].flatMap((key) => itemsOf(get(service, key)))
+      .map((item) => peek(item)?.toUpperCase().replace(/^CAP_/, ""));
+    const missing = dockerCapabilities.filter((each) => !listed.includes(each));
+    const hasAll = listed.includes("ALL") || peek(get(service, "privileged")) === "true";
+    if (hasAll || missing.length === 0) continue;
+    const { properties } = draft.nodes.get(name)!;
+    const added = properties.get("add_capabilities") as Writable[] | undefined ?? [];
+    properties.set("add_capabilities", [...added, ...missing]);
   }
 }
 

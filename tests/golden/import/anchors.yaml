@@ -13,6 +13,7 @@ service_template:
       properties:
         image: registry.example.org/app:3
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
 

@@ -15,6 +15,7 @@ service_template:
       properties:
         image: docker.io/library/redis:8
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -34,6 +35,7 @@ service_template:
           # cluster state
           # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: letters # change this before the first start
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -51,6 +53,7 @@ service_template:
           LETTERS_REDIS: redis://broker:6379
           LETTERS_DBHOST: db
           LETTERS_READER: http://reader:9998
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -85,6 +88,7 @@ service_template:
         # Scripts of the documents must not run.
         command: [converter, --disable-javascript=true]
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -96,6 +100,7 @@ service_template:
         # decide: the image has no pinned version, so hosts may pull different versions
         image: registry.example.org/reader
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

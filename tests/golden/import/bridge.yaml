@@ -11,6 +11,7 @@ service_template:
         image: registry.example.org/a:1
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
 
@@ -20,6 +21,7 @@ service_template:
         image: registry.example.org/b:1
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--network, none]
 
@@ -30,4 +32,5 @@ service_template:
         image: registry.example.org/c:1
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true

@@ -19,6 +19,7 @@ service_template:
           MONGO_URL: mongodb://mongo:27017/chat?replicaSet=rs0
           ROOT_URL: { $get_input: ROOT_URL }
           PORT: "3000"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -34,6 +35,7 @@ service_template:
         command: [mongod, --replSet, rs0, --bind_ip_all]
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

@@ -15,6 +15,7 @@ service_template:
         restart: always
         environment: { MYSQL_ROOT_PASSWORD: "", MYSQL_PASSWORD: "", MYSQL_DATABASE: cloud }
         aliases: [mysql]
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -27,6 +28,7 @@ service_template:
       properties:
         image: docker.io/library/redis:alpine
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -38,6 +40,7 @@ service_template:
         image: docker.io/example/cloud:31-apache
         restart: always
         environment: { MYSQL_HOST: mysql }
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -56,6 +59,7 @@ service_template:
         entrypoint: [/cron.sh]
         restart: always
         mount_options: { /var/www/html: [z] }
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

@@ -22,6 +22,7 @@ service_template:
             [php]
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # decide: ./missing.conf is missing: the container mounts /srv/colocated-files/missing.conf
         # from its host

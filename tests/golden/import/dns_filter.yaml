@@ -12,7 +12,7 @@ service_template:
       properties:
         image: docker.io/example/filter:2025.08
         environment: { TZ: Europe/Vienna }
-        add_capabilities: [NET_ADMIN, SYS_TIME, SYS_NICE]
+        add_capabilities: [NET_ADMIN, SYS_TIME, SYS_NICE, AUDIT_WRITE, MKNOD, NET_RAW]
         restart: always
         allow_new_privileges: true
         podman_arguments:

@@ -13,6 +13,7 @@ service_template:
         image: registry.example.org/app:3
         environment: { A: "1", B: "2" }
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--read-only, --sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -34,6 +35,7 @@ service_template:
         files: { /etc/tool.ini: settings }
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { settings: { type: File, file: extended/parts/settings.ini } }

@@ -24,6 +24,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${ADMIN_PASSWORD} here
           ADMIN_PASSWORD: test123
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -43,6 +44,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: secret
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

@@ -15,6 +15,7 @@ service_template:
         # Build it on the hosts that run it: podman build --tag docker.io/example/site folder_build
         image: docker.io/example/site
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -32,6 +33,7 @@ service_template:
         pull: never
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

@@ -23,6 +23,7 @@ service_template:
           FORGE__database__PASSWD: forge
         restart: always
         files: { /etc/timezone: /etc/timezone, /etc/localtime: /etc/localtime }
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -50,6 +51,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: forge
           POSTGRES_DB: forge
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

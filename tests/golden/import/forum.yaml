@@ -26,6 +26,7 @@ service_template:
           PRICE: 5$
         restart: on-failure
         aliases: [forum.example.org]
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments:
           - --hostname

@@ -32,6 +32,7 @@ service_template:
         image: docker.io/library/eclipse-mosquitto:2
         command: [mosquitto, -c, /mosquitto-no-auth.conf]
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

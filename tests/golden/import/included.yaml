@@ -16,6 +16,7 @@ service_template:
         image: registry.example.org/app:1
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -29,6 +30,7 @@ service_template:
         files: { /docker-entrypoint-initdb.d/init.sql: init }
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { init: { type: File, file: included/database/init.sql } }

@@ -14,7 +14,7 @@ service_template:
         files: { /etc/localtime: /etc/localtime }
         restart: always
         stop_timeout: 1 m
-        add_capabilities: [NET_ADMIN]
+        add_capabilities: [NET_ADMIN, AUDIT_WRITE, MKNOD, NET_RAW]
         environment: { LOG_LEVEL: info, ENABLE_AMAVIS: "0" }
         aliases: [mail.example.org]
         allow_new_privileges: true

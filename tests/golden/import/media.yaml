@@ -19,6 +19,7 @@ service_template:
         environment: { PUID: { $get_input: PUID }, PGID: { $get_input: PGID } }
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--group-add, "109"]
       requirements:

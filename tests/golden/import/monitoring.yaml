@@ -17,6 +17,7 @@ service_template:
         user: "65534:65534"
         files: { /etc/prometheus/prometheus.yml: prometheus }
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # differs: "127.0.0.1:9090:9090" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
@@ -40,6 +41,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${GF_SECURITY_ADMIN_PASSWORD} here
           GF_SECURITY_ADMIN_PASSWORD: admin
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -57,5 +59,6 @@ service_template:
         host_network: true
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--pid, host, --volume, "/:/host:ro,rslave"]

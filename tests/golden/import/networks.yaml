@@ -15,6 +15,7 @@ service_template:
         image: registry.example.org/proxy:1
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -28,6 +29,7 @@ service_template:
         aliases: [api, backend, the-app]
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -41,6 +43,7 @@ service_template:
         restart: "no"
         may_exit: true
         aliases: [database]
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--ip, "172.30.0.10", --sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

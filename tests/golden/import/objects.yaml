@@ -25,6 +25,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${ROOT_PASSWORD} here
           STORE_ROOT_PASSWORD: { $get_input: ROOT_PASSWORD }
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # differs: "9000-9001:9000-9001" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts

@@ -25,6 +25,7 @@ service_template:
           # state
           # To store it as a secret, move the value to .env and write ${MYSQL_PASSWORD} here
           MYSQL_PASSWORD: wordpress
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -45,6 +46,7 @@ service_template:
           # cluster state
           # To store it as a secret, move the value to .env and write ${WORDPRESS_DB_PASSWORD} here
           WORDPRESS_DB_PASSWORD: wordpress
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

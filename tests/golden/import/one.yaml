@@ -13,6 +13,7 @@ service_template:
         # decide: the image has no pinned version, so hosts may pull different versions
         image: docker.io/library/nginx
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

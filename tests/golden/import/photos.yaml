@@ -32,6 +32,7 @@ service_template:
           # deployed the compose file before
           # khutulun secret set photos--db-password
           DB_PASSWORD: photos--db-password
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -54,6 +55,7 @@ service_template:
         image: docker.io/valkey/valkey:8@sha256:81db6d39e1bba3b3ff32bd3a1b19a6d69690f94a3954ec131277b9a26b95b3aa
         aliases: [photos_redis]
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -73,6 +75,7 @@ service_template:
           POSTGRES_USER: { $get_input: DB_USERNAME }
           POSTGRES_DB: { $get_input: DB_DATABASE_NAME }
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--shm-size, 128m, --sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

@@ -13,6 +13,7 @@ service_template:
         image: docker.io/library/traefik:v3.5
         command: [--providers.docker=true, "--entrypoints.web.address=:80"]
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # decide: the container controls the container engine as root, and gets podman's socket
         # instead of Docker's
@@ -44,6 +45,7 @@ service_template:
           traefik.http.routers.whoami.rule: Host(`whoami.example.org`)
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

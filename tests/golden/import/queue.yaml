@@ -19,6 +19,7 @@ service_template:
           RABBITMQ_DEFAULT_PASS: password
         memory_limit: 1 GiB
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--hostname, rabbit, --sysctl=net.ipv4.ip_unprivileged_port_start=0] # the data is kept under this name
       requirements:
@@ -38,6 +39,7 @@ service_template:
         image: registry.example.org/worker:1
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:

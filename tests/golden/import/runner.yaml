@@ -22,6 +22,7 @@ service_template:
         image: registry.example.org/runner:latest
         restart: always
         environment: { RUNNER_TOKEN: { $get_input: RUNNER_TOKEN } }
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # decide: the container controls the container engine as root, and gets podman's socket
         # instead of Docker's

@@ -23,6 +23,7 @@ service_template:
           ELASTIC_PASSWORD: { $get_input: ELASTIC_PASSWORD }
         memory_limit: 1 GiB
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments:
           - --ulimit

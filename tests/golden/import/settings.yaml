@@ -20,6 +20,7 @@ service_template:
         environment: { API_KEY_FILE: /run/secrets/key }
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { app: { type: File, file: settings/app.toml } }

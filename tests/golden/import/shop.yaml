@@ -16,6 +16,7 @@ service_template:
           # compose file before
           # khutulun secret set shop--db-password --file shop/db/password.txt
           /run/secrets/db-password: shop--db-password
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts:
@@ -41,6 +42,7 @@ service_template:
           # khutulun secret set shop--db-password --file shop/db/password.txt
           /run/secrets/db-password: shop--db-password
         environment: { MYSQL_DATABASE: example, MYSQL_ROOT_PASSWORD_FILE: /run/secrets/db-password }
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -54,6 +56,7 @@ service_template:
         image: docker.io/library/nginx:1.29
         files: { /etc/nginx/conf.d/default.conf: nginx }
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { nginx: { type: File, file: shop/proxy/nginx.conf } }

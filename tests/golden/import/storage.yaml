@@ -13,6 +13,7 @@ service_template:
         image: registry.example.org/files:1
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments:
           - --tmpfs

@@ -22,6 +22,7 @@ service_template:
         pull: always
         restart: always
         environment: { A: "", B: "1", C: "2" }
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # differs: "3000-3005:3000-3005" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts

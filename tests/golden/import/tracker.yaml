@@ -15,6 +15,7 @@ service_template:
       properties:
         image: docker.io/library/redis:6.2.14-alpine
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments:
           - --ulimit
@@ -31,6 +32,7 @@ service_template:
         environment: { TRACKER_CONF: /etc/tracker }
         files: { /etc/tracker/config.yml: config }
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
 

@@ -35,7 +35,7 @@ service_template:
       type: Container
       properties:
         image: docker.io/example/tunnel:v3
-        add_capabilities: [NET_ADMIN]
+        add_capabilities: [NET_ADMIN, AUDIT_WRITE, MKNOD, NET_RAW]
         devices: [/dev/net/tun]
         environment:
           VPN_TYPE: { $get_input: VPN_TYPE }
@@ -55,6 +55,7 @@ service_template:
         image: docker.io/example/client:5.1
         environment: { PUID: "1000", UMASK: "002" }
         restart: always
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
       requirements:
         - pod: tunnel-pod

@@ -19,6 +19,7 @@ service_template:
           # state
           # To store it as a secret, move the value to .env and write ${ADMIN_TOKEN} here
           ADMIN_TOKEN: $$argon2id$v=19$m=65540,t=3,p=4$c2FsdA$aGFzaA
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # differs: "127.0.0.1:8000:80" is published directly by podman: the port is not reserved, so
         # a deploy cannot detect conflicts

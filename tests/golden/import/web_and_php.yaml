@@ -16,6 +16,7 @@ service_template:
           # If the program writes to the file, use --in-place; otherwise add ":ro"
           /etc/nginx/conf.d/default.conf: nginx
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { nginx: { type: File, file: web_and_php/docker/nginx.conf } }
@@ -36,6 +37,7 @@ service_template:
         user: "1000:1000"
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { containerfile: { type: File, file: web_and_php/docker/php/Dockerfile } }

@@ -18,6 +18,7 @@ service_template:
           # khutulun secret set wiki--wiki-db-password
           DB_PASS: wiki--wiki-db-password
         restart: "no"
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -37,6 +38,7 @@ service_template:
           POSTGRES_PASSWORD: wiki--wiki-db-password
         restart: "no"
         may_exit: true
+        add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
