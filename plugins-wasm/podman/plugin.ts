@@ -186,6 +186,10 @@ class Podman extends Plugin {
           "The container has exited with code 0. It counts as ready, because it may exit",
         );
       }
+      // Other hosts omit an exited container from their DNS answers.
+      if (hasExited || item.attributes.has("exited")) {
+        answer.attribute("exited", Json.boolean(hasExited));
+      }
       if (notices.length > 0 || item.attributes.has("notices")) {
         answer.attribute("notices", Json.texts(notices));
       }

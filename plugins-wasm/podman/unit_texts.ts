@@ -7,8 +7,13 @@ import { podUnit } from "./pod";
 
 const podman = "/usr/bin/podman";
 
-/** Treats exit code 143 as success. Podman exits with it if SIGTERM stopped the container. */
-const terminated = "SuccessExitStatus=143";
+/**
+ * Returns the line that treats exit code 143 as success. Podman exits with that code if SIGTERM stopped the container.
+ * With `may_exit`, a success keeps the unit active, so only exit code 0 may be a success.
+ */
+function successLines(item: Item): string[] {
+  return mayExit(item) ? [] : ["SuccessExitStatus=143"];
+}
 
 /** Returns a container's quadlet file, from which podman's generator creates a unit. */
 export function quadletText(item: Item, container: Container, image: string, host: Host): string {
@@ -28,7 +33,9 @@ export function quadletText(item: Item, container: Container, image: string, hos
   for (let i = 0; i < container.volumes.length; i++) {
     lines.push(`ExecStartPre=${createVolumeCommand(container.volumes[i], ["--ignore"])}`);
   }
-  return lines.concat(agentLines(item, container)).concat([terminated, ""]).join("\n");
+  return lines.concat(agentLines(item, container)).concat(successLines(item)).concat([""]).join(
+    "\n",
+  );
 }
 
 /**
@@ -69,9 +76,7 @@ export function serviceText(item: Item, container: Container, image: string, hos
     `ExecStart=${words.join(" ")}`,
     `ExecStop=${removal}`,
     `ExecStopPost=-${removal}`,
-    terminated,
-    "",
-  ]).join("\n");
+  ]).concat(successLines(item)).concat([""]).join("\n");
 }
 
 export function unitSection(item: Item, host: Host): string[] {

@@ -104,3 +104,25 @@ Deno.test("podman rejects mount options without a mount, and may_exit with resta
     }
   });
 });
+
+for (const version of ["4.3.1", "5.4.2"]) {
+  Deno.test(`with podman ${version} and may_exit, only exit code 0 is a success, and the exit is reported`, async () => {
+    await withPodman({ version }, async (host) => {
+      const acceptsSigterm = () =>
+        Object.values(host.machine.disk.texts()).some((text) => text.includes("SuccessExitStatus"));
+      await reconcile(host, web({}));
+      assert(acceptsSigterm());
+      const asked = web({ may_exit: true });
+      await reconcile(host, asked);
+      assert(!acceptsSigterm());
+      const observe = async (attributes = {}) => {
+        const { items: [found] } = await host.call("podman", "observe", [{ ...asked, attributes }]);
+        return [found.phase, found.attributes?.exited];
+      };
+      assert.deepEqual(await observe(), ["ready", undefined]);
+      assert.deepEqual(await observe({ exited: true }), ["ready", false]);
+      for (const process of host.machine.running()) host.machine.exit(process, 0);
+      assert.deepEqual(await observe(), ["ready", true]);
+    });
+  });
+}

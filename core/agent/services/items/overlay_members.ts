@@ -1,7 +1,7 @@
 /** Describes the other hosts of an elastic network to the network's plugin. */
 import type { JsonObject } from "../../../base/mod.ts";
 import { type Instance, partsOfInstanceId, subnetClaim } from "../../../plan/mod.ts";
-import { isRemoved, phaseOf, runningPhases } from "../state/service_state.ts";
+import { isRemoved, observedHere, phaseOf, runningPhases } from "../state/service_state.ts";
 import type { ItemValues } from "./item_values.ts";
 
 /** The claim with a container's offset in its host's block of addresses. */
@@ -33,8 +33,14 @@ export function overlayProperties(values: ItemValues, network: Instance): JsonOb
     others.filter(({ want }) => (want === "absent") === isLeaving)
       .flatMap(({ host }) => addresses.get(host) ?? []);
   const members = others.length === 0 ? [] : membersOf(values, parts);
+  // A container with `may_exit` stays ready after its exit.
+  const hasExited = (instance: Instance) =>
+    state !== undefined && phaseOf(state, instance) === "ready" &&
+    observedHere(state, instance)?.attributes.exited === true;
   const running = new Set(
-    members.filter(({ instance }) => state && runningPhases.has(phaseOf(state, instance))),
+    members.filter(({ instance }) =>
+      state && runningPhases.has(phaseOf(state, instance)) && !hasExited(instance)
+    ),
   );
   const runningNodes = new Set([...running].map(({ instance }) => instance.vertex));
   const remote = members.filter(({ part }) => part.host !== network.host).map((member) => {
@@ -48,7 +54,8 @@ export function overlayProperties(values: ItemValues, network: Instance): JsonOb
       number,
       isWanted,
       // Fail open if no replica is known to run, because a report can arrive after the first query.
-      isListed: running.has(member) || isWanted && !runningNodes.has(instance.vertex),
+      isListed: running.has(member) ||
+        isWanted && !hasExited(instance) && !runningNodes.has(instance.vertex),
     };
   });
   return { overlay: { peers: peers(false), leavingPeers: peers(true), members: remote } };
