@@ -3,7 +3,7 @@ import type { HostState } from "./host_state.ts";
 import { type HostInventory, hostName, overlayObstacles } from "./inventory.ts";
 import { type MachineRequirements, whyNotMachine } from "../graph/machines.ts";
 import type { Reason } from "./reason.ts";
-import type { SelectorPolicy } from "../policies/placement_policies.ts";
+import type { SelectorPolicy, SubnetConflicts } from "../policies/placement_policies.ts";
 
 /** An instance's requirements on a host that are independent of other instances. */
 export interface HostDemand {
@@ -12,6 +12,8 @@ export interface HostDemand {
   readonly machines?: readonly MachineRequirements[];
   /** The name of an elastic network whose overlay the host must be able to join. */
   readonly overlay?: string;
+  /** The conflicts of the subnets of the instance's networks. */
+  readonly subnetConflicts?: readonly SubnetConflicts[];
   /** The hosts that hold the instance's data. Normally there is at most one. */
   readonly dataOn?: readonly string[];
 }
@@ -156,6 +158,10 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
       why: `it cannot join network "${demand.overlay}", because its agent ${why}`,
       lack: { kind: "overlay", fix },
     };
+  }
+  for (const { hosts } of demand.subnetConflicts ?? []) {
+    const conflict = hosts.get(host.id);
+    if (conflict) return { why: conflict.why, lack: { kind: "overlay", fix: conflict.fix } };
   }
   for (const requirements of demand.machines ?? []) {
     const reason = whyNotMachine(host.machine, requirements);

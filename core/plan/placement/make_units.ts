@@ -195,6 +195,9 @@ class UnitBuilder {
     if (known) return known;
     const machines = bundle.flatMap(({ vertex }) => machineRequirements(vertex) ?? []);
     const overlay = this.#overlayOf(templates);
+    const subnetConflicts = (policies.subnetConflicts ?? []).filter((network) =>
+      network.templates.some((each) => templates.includes(each))
+    );
     const demand: HostDemand = {
       selectors: policies.placement.filter((selector) =>
         selector.templates.some((each) => templates.includes(each))
@@ -202,6 +205,7 @@ class UnitBuilder {
       commands: [...new Set(bundle.flatMap(({ vertex }) => needs.get(vertex.id)?.commands ?? []))],
       ...(machines.length > 0 && { machines }),
       ...(overlay !== undefined && { overlay }),
+      ...(subnetConflicts.length > 0 && { subnetConflicts }),
       ...(bound.length > 0 && { dataOn: bound }),
     };
     if (home !== undefined) {
@@ -228,6 +232,7 @@ function isSameDemand(a: HostDemand, b: HostDemand): boolean {
   return a.dataOn?.join("\n") === b.dataOn?.join("\n") &&
     a.commands.join("\n") === b.commands.join("\n") &&
     a.overlay === b.overlay && a.machines === undefined && b.machines === undefined &&
+    a.subnetConflicts === undefined && b.subnetConflicts === undefined &&
     a.selectors.length === b.selectors.length &&
     a.selectors.every((each, index) => each === b.selectors[index]);
 }

@@ -20,7 +20,7 @@ export type Lack =
   | { readonly kind: "command"; readonly command: string }
   /** The host's agent is too old for this plugin. */
   | { readonly kind: "version"; readonly plugin: string }
-  /** The host cannot join the overlay of an elastic network. */
+  /** The host cannot join the overlay of an elastic network, or already uses the network's subnet. */
   | { readonly kind: "overlay"; readonly fix: string }
   /** The command is installed, but is not in the service manager's search path. */
   | { readonly kind: "path"; readonly command: string; readonly path: string }

@@ -41,6 +41,13 @@ export function chooseSubnet(seed: string, used: readonly string[]): string | un
   return undefined;
 }
 
+/** Whether two IPv4 subnets have an address in common. */
+export function overlaps(first: string, second: string): boolean {
+  const [a, b] = [parseSubnet(first), parseSubnet(second)];
+  return a !== undefined && b !== undefined &&
+    a.first < b.first + b.size && b.first < a.first + a.size;
+}
+
 function parseSubnet(text: string): AddressRange | undefined {
   const numbers = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number);
   const length = numbers?.pop();

@@ -10,7 +10,7 @@ import type { Claim, Instance } from "../instances/instance.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
 import { whyNotSelected } from "../placement/eligibility.ts";
 import { overlayObstacles } from "../placement/inventory.ts";
-import { chooseSubnet, divisibleLengthMax, isDivisible } from "../placement/subnets.ts";
+import { chooseSubnet, divisibleLengthMax, isDivisible, overlaps } from "../placement/subnets.ts";
 import type { CurrentService } from "../service/current_service.ts";
 import type { ServicePlanInput } from "../service/service_plan.ts";
 import type { PlacementPolicies, Tie } from "./placement_policies.ts";
@@ -63,6 +63,35 @@ export class ElasticNetworks {
           fix: `rename node "${vertex.name}" in the template, so that a new network replaces it`,
         }
         : this.#memberObstacle(members));
+  }
+
+  /** Returns the hosts that do not have a network yet and already use addresses of its subnet, each with the reason. */
+  conflictingHosts({ id, name }: Vertex): ReadonlyMap<string, Tie> {
+    const conflicts = new Map<string, Tie>();
+    const subnet = this.#subnets.get(id);
+    if (subnet === undefined) return conflicts;
+    const { hosts, ref } = this.#input;
+    const instances = [...this.#current.instances.values()].filter(({ vertex }) => vertex === id);
+    const fix = `give network "${name}" another subnet, or free ${subnet}`;
+    for (const { id: host, claims, routes = [] } of hosts) {
+      if (instances.some((each) => each.host === host)) continue;
+      const claim = claims.find(({ kind, key, namespace, service }) =>
+        kind === subnetClaim && (namespace !== ref.namespace || service !== ref.service) &&
+        overlaps(key, subnet)
+      );
+      // Routes date from the agent's start, so a route to the subnet itself may belong to this network's former bridge.
+      // A route that all hosts have, such as a VPN's route, is no reason to prefer a host.
+      const route = routes.find((each) =>
+        each !== subnet && overlaps(each, subnet) &&
+        hosts.some((other) => other.routes?.includes(each) === false)
+      );
+      const other = claim
+        ? `subnet ${claim.key} of service "${formatServiceRef(claim)}"`
+        : route && `the host's route to ${route}`;
+      if (other === undefined) continue;
+      conflicts.set(host, { why: `subnet ${subnet} of network "${name}" overlaps ${other}`, fix });
+    }
+    return conflicts;
   }
 
   /** Warns about each network that the plan extends from one host to several hosts. */

@@ -182,6 +182,43 @@ Deno.test("the subnet avoids routes and other services' subnets, and then never 
   deepEqual(subnetsOf(plan(given, three)), ["10.78.0.0/16"]);
 });
 
+Deno.test("scaling and failover avoid a host that already uses the network's subnet", () => {
+  const clout = shop({ back: network({ elastic: true, subnet: "172.20.0.0/16" }) });
+  const first = plan(clout, [host("a")]);
+  const claim = {
+    kind: "subnet",
+    key: "172.20.0.0/16",
+    namespace: "default",
+    service: "blog",
+    instance: "net-0",
+  };
+  const cases: [Partial<HostInventory>, RegExp][] = [
+    [{ claims: [claim] }, /overlaps subnet 172.20.0.0\/16 of service "blog"/],
+    [{ routes: ["172.20.5.0/24"] }, /overlaps the host's route to 172.20.5.0\/24/],
+  ];
+  for (const [parts, reason] of cases) {
+    for (const [taken, free] of [["b", "c"], ["c", "b"]]) {
+      const others = [host(taken, parts), host(free, { routes: [] })];
+      const hosts = [host("a", parts), ...others];
+      deepEqual(hostsOf(replan([clout, first], { hosts, scale: { worker: 3 } })), ["a", free]);
+      const down = [host("a", { liveness: "dead" }), ...others];
+      deepEqual(hostsOf(replan([clout, first], { hosts: down, isAsBefore: true })), [free]);
+      const [{ why, fix }] = replan([clout, first], { hosts, scale: { web: 3 } }).problems;
+      match(why!, reason);
+      match(fix!, /network "back" another subnet/);
+    }
+  }
+});
+
+Deno.test("the network's own former bridge and a route of all hosts exclude no host", () => {
+  const clout = shop({ back: network({ elastic: true, subnet: "172.20.0.0/16" }) });
+  const hosts = [
+    host("a", { routes: ["172.16.0.0/12", "172.20.0.0/16"] }),
+    host("b", { routes: ["172.16.0.0/12"] }),
+  ];
+  deepEqual(hostsOf(plan(clout, hosts, { scale: { web: 2 } })), ["a", "b"]);
+});
+
 Deno.test("a plain network is converted by a template change, but not by an agent upgrade", () => {
   const plain = shop({ back: network({}) });
   equal(subnetsOf(replan([plain, plan(plain, three)], { clout: shop() })).length, 1);

@@ -27,6 +27,8 @@ export interface PlacementPolicies {
   readonly eachHost: ReadonlyMap<string, NamedPolicy>;
   /** The elastic networks that may span hosts, with their members as the templates. */
   readonly overlays?: readonly NamedPolicy[];
+  /** The elastic networks whose subnet is in use on some hosts, with their members as the templates. */
+  readonly subnetConflicts?: readonly SubnetConflicts[];
   /** The plugin that a Delegation policy names, by node template. */
   readonly delegation: ReadonlyMap<string, string>;
   readonly problems: readonly Problem[];
@@ -37,6 +39,11 @@ export interface NamedPolicy {
   readonly name: string;
   readonly source?: SourcePosition;
   readonly templates: readonly string[];
+}
+
+export interface SubnetConflicts extends NamedPolicy {
+  /** The reason why the network cannot be created on a host, by host id. */
+  readonly hosts: ReadonlyMap<string, Tie>;
 }
 
 export interface GroupPolicy extends NamedPolicy {

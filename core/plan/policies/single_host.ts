@@ -2,7 +2,13 @@ import type { Clout, Vertex } from "../../clout/mod.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
 import { isSingleCopy } from "../instances/single_copy.ts";
 import { type ElasticNetworks, isElastic } from "./elastic_networks.ts";
-import type { GroupPolicy, NamedPolicy, PlacementPolicies, Tie } from "./placement_policies.ts";
+import type {
+  GroupPolicy,
+  NamedPolicy,
+  PlacementPolicies,
+  SubnetConflicts,
+  Tie,
+} from "./placement_policies.ts";
 
 /**
  * Adds the implicit policies of networks and single-copy directories.
@@ -18,6 +24,7 @@ export function withOneHost(
 ): PlacementPolicies {
   const colocation: GroupPolicy[] = [...policies.colocation];
   const overlays: NamedPolicy[] = [];
+  const subnetConflicts: SubnetConflicts[] = [];
   for (const follower of followers) {
     const { vertex, vertex: { name, source }, users } = follower;
     const templates = [...new Set(users.map((id) => clout.vertexes.get(id)!.name))];
@@ -25,6 +32,8 @@ export function withOneHost(
     const colocate = (tie: Tie, only = templates) =>
       colocation.push({ ...policy, templates: only, strictness: "strict", tie });
     if (isElastic(vertex)) {
+      const hosts = networks.conflictingHosts(vertex);
+      if (hosts.size > 0) subnetConflicts.push({ ...policy, hosts });
       const obstacle = networks.whyOneHost(follower, policies);
       if (obstacle === undefined) overlays.push(policy);
       else colocate({ ...obstacle, why: `network "${name}" cannot span hosts: ${obstacle.why}` });
@@ -35,7 +44,7 @@ export function withOneHost(
       colocate(networkTie(name));
     }
   }
-  return { ...policies, colocation, overlays };
+  return { ...policies, colocation, overlays, subnetConflicts };
 }
 
 function networkTie(name: string): Tie {
