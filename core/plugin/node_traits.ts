@@ -13,6 +13,8 @@ type Trait =
   | "foreignUsers"
   /** The node has the property `service_user`, and its plugin expects `run_as` from the agent. */
   | "offersServiceUser"
+  /** The node has the property `secret_files`, whose secrets the agent must write to the host. */
+  | "offersSecretFiles"
   /** The agent's own user opens or mounts the instance's files. */
   | "isolated"
   /** The instance only groups other workloads, and has no program of its own. */

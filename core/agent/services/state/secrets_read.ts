@@ -15,7 +15,7 @@ const properties = ["secrets", "secret_values", "secret_files"] as const;
 export function secretPropertiesOf(
   { types }: Pick<Item, "types">,
 ): readonly typeof properties[number][] {
-  const hasFiles = types.includes("org.khutulun:1.1::Container");
+  const hasFiles = hasTrait({ types }, "offersSecretFiles");
   return properties.filter((each) => hasFiles || each !== "secret_files");
 }
 
