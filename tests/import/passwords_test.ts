@@ -2,6 +2,7 @@ import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { secretBytesMax as importBytesMax } from "../../core/import/compose/environment.ts";
 import { secretBytesMax } from "../../core/trust/mod.ts";
 import { convert, type Converted } from "./convert.ts";
+import { imported } from "./samples.ts";
 
 const password = "hunter22";
 const web = (lines: string) =>
@@ -37,8 +38,8 @@ environment:
     [name, secret],
   ) => [name, secret, result.secrets.get(secret)]);
   deepEqual(values, [
-    ["SECRET_KEY", "shop--secret-key", "hunter22\nline"],
-    ["PIN_SECRET", "shop--pin-secret", "abc"],
+    ["SECRET_KEY", "shop--web-env-secret-key", "hunter22\nline"],
+    ["PIN_SECRET", "shop--web-env-pin-secret", "abc"],
     ["A", "shop--db-password", password],
     ["B", "shop--web-b", "x-db hunter22"],
     ["PGPASSWORD", "shop--unsuspicious", "hunter22a"],
@@ -69,7 +70,7 @@ Deno.test("import: the names of secrets do not depend on their values, and do no
     "b.env": "TOKEN=second",
   });
   const names = [...secrets.keys()];
-  deepEqual([names[0], names[3], names[1].length], ["shop--token", "shop--b-token", 63]);
+  deepEqual([names[0], names[3], names[1].length], ["shop--a-env-token", "shop--b-env-token", 63]);
   notEqual(names[1], names[2]);
 });
 
@@ -160,4 +161,140 @@ Deno.test("import: a password that cannot be a secret causes a lost note, and no
   const built = await convert(withPassword(web("build: { context: ., args: [DB_PASSWORD] }")));
   assertHidden(built);
   match(built.notes[0].fix!, /--build-arg DB_PASSWORD \./);
+});
+
+Deno.test("import: an env file or a secret's file is never uploaded in clear text", async () => {
+  const options = { project: "shop", envFiles: ["vars.prod"] };
+  const files = {
+    "vars.prod": "DB_PASSWORD=hunter22",
+    "overridden": "A=hunter22",
+    "included.yaml": "services: { other: { image: a/b:1 } }",
+    "included.vars": "B=hunter22",
+    "secrets/pw.txt": "hunter22",
+    "secrets/readme": "public",
+  };
+  const rest =
+    "include: [{ path: included.yaml, env_file: included.vars }]\nsecrets: { pw: { file: ./secrets/pw.txt } }";
+  const mounted = await convert({
+    ...files,
+    "compose.yaml": web(`env_file: overridden
+environment: { A: a, DB_PASSWORD: $DB_PASSWORD }
+volumes: [./vars.prod:/a:ro, ./overridden:/b:ro, ./included.vars:/c:ro, ./secrets:/s:ro]`) + rest,
+  }, options);
+  assertHidden(mounted);
+  deepEqual(mounted.node.web.properties.secret_files, {
+    "/a": "shop--file-vars-prod",
+    "/b": "shop--file-overridden",
+    "/c": "shop--file-included-vars",
+    "/s/pw.txt": "shop--file-secrets-pw-txt",
+  });
+  deepEqual(Object.keys(mounted.node.web.artifacts!), ["readme"]);
+  for (const name of ["vars.prod", "pw.txt"]) {
+    const built = await convert({
+      ...files,
+      "pw.txt": password,
+      "Dockerfile": `FROM a/b:1\nCOPY ${name} /`,
+      "compose.yaml": `${web("build: .")}secrets: { pw: { file: pw.txt } }`,
+    }, options);
+    deepEqual([built.node.web.artifacts, built.noteKeys], [undefined, ["differs build"]]);
+  }
+});
+
+Deno.test("import: passwords with unusual names and values become secrets", async () => {
+  const lines = [
+    ...["DB_PASS=/hunter22", "DB_PASSWD=/hunter", "REDIS_AUTH=hunter22", "DB_PW=hunter22"],
+    ...["MYSQL_PWD=hunter22", "JWT_KEY=hunter22", "HASH_SALT=hunter22", "TS_AUTHKEY=hunter"],
+    ...["GODSN=user:hunter22@tcp(db)/x", "PROXY=user:hunter22@proxy:3128"],
+  ];
+  const result = await convert({
+    "compose.yaml": web(`env_file: web.env
+environment:
+  SECRET_KEY_BASE: \${K}
+  OTHER: \${P}
+  PGPASSWORD: pre\${P}
+  DSN: u:\${G}@tcp(\${H})/x
+  COPY: \${G}
+  HOST: \${H}`),
+    ".env": "K=/ab3/Xyz9\nP=hunter22\nG=hunter22\nH=db",
+    "web.env": [...lines, "TLS_KEY=/keys/web.pem", "IMAGE=a:1@sha256:12"].join("\n"),
+  });
+  assertHidden(result);
+  deepEqual(Object.keys(result.node.web.properties.environment!), ["TLS_KEY", "IMAGE", "HOST"]);
+});
+
+Deno.test("import: only a likely password blocks a deployment", async () => {
+  const cases = [
+    ["REDIS_AUTH=hunter5", "command: [serve, $REDIS_AUTH]", "lost clear-text-password"],
+    ["DB_PASS=/hunter6", "command: [serve, $DB_PASS]", "lost clear-text-password"],
+    ["AUTH=ldap", "command: [serve, $AUTH]", "decide possible-password"],
+    ["AUTH=oauth2", "command: [serve, $AUTH]", "decide possible-password"],
+    ["A=shop", "environment: { TOKEN: x$A }\nlabels: { a: $A }", "decide possible-password"],
+    ["TLS_KEY=/etc/ssl/Key1", "command: [serve, $TLS_KEY]"],
+    ["SECRETS=/disk2/Vault", "volumes: ['$SECRETS:/s']\ncommand: [serve, $SECRETS]"],
+  ];
+  for (const [variable, lines, ...expected] of cases) {
+    const { noteKeys } = await convert({ "compose.yaml": web(lines), ".env": variable });
+    deepEqual(noteKeys.filter((key) => /^lost|password/.test(key)), expected, variable);
+  }
+});
+
+Deno.test("import: a shell script is rewritten only if its meaning stays the same", async () => {
+  const isBlocked = async (script: string, flag = "-c") => {
+    const command = JSON.stringify([
+      "sh",
+      flag,
+      script.replaceAll("$", "$$$$").replaceAll("@", "${DB_PASSWORD}"),
+    ]);
+    const lines = `environment: { P: $DB_PASSWORD }\ncommand: ${command}`;
+    return (await convert(withPassword(web(lines)))).noteKeys.includes("lost clear-text-password");
+  };
+  const unsafe = [
+    ...["P=other; env -i app @", "read P; app @", "unset 'P'; app @", "for P in a; do app @; done"],
+    ...[". /env; app @", "a && source /env; app @", 'eval "$A"; app @', "unset $A; app @"],
+    ...[": ${P:=a}; app @", "app $A@", 'app "$A@"', "app ${A:-@}", "app $'@'", "app \\@"],
+    ...["app # @", "[[ a =~ @ ]]", "@=1 app", "app ~@", "app [@]", "app @>log"],
+  ];
+  for (const script of unsafe) equal(await isBlocked(script), true, script);
+  equal(await isBlocked("app @", "-lc"), true);
+  for (const script of ["A=@ app $P ${P}", "export A=@; ./app", "app --password=@ 'a$' \"#\" @"]) {
+    equal(await isBlocked(script), false, script);
+  }
+  const { node } = await convert(withPassword(
+    web(`environment: { P: $DB_PASSWORD }\ncommand: [sh, -c, "# it's\\napp $DB_PASSWORD"]`),
+  ));
+  deepEqual(node.web.properties.command, ["sh", "-c", `# it's\napp "\${P}"`]);
+});
+
+Deno.test("import: the order of the services does not affect the names of secrets", async () => {
+  const services = [
+    "a: { image: a/b:1, env_file: a.env, volumes: [./x/.env:/e:ro] }",
+    "b: { image: a/b:1, env_file: b.env, volumes: [./x.env:/e:ro] }",
+    "c: { image: a/b:1, environment: [DB_PASSWORD] }",
+    "d: { image: a/b:1, secrets: [db_password], environment: { TOKEN: x$DB_PASSWORD } }",
+    "e: { image: a/b:1, environment: [D_TOKEN] }",
+  ];
+  const secretsOf = async (list: readonly string[], second = "2") =>
+    (await convert({
+      "compose.yaml": `services: { ${list.join(", ")} }\nsecrets: { db_password: { file: pw } }`,
+      "a.env": "DB_PASSWORD=hunter1",
+      "b.env": `DB_PASSWORD=hunter${second}`,
+      ".env": "DB_PASSWORD=hunter3\nD_TOKEN=hunter4",
+      "x/.env": "A=1",
+      "x.env": `A=${second}`,
+      "pw": `hunter${second}`,
+    })).secrets;
+  const secrets = await secretsOf(services);
+  equal(secrets.size, 8);
+  deepEqual(await secretsOf(services.toReversed()), secrets);
+  deepEqual([...(await secretsOf(services, "1")).keys()], [...secrets.keys()]);
+});
+
+Deno.test("import: the note for a quadlet's secret does not mention a compose file", async () => {
+  const { notes } = await imported({
+    "a/web.container": "[Container]\nImage=a/b:1\nEnvironmentFile=vars\nVolume=./vars:/vars:ro\n",
+    "a/vars": "TOKEN=hunter22",
+  });
+  deepEqual(notes.filter(({ key }) => key === "secret-value").map(({ what }) => what), [
+    `set secret "web--file-vars" to the file's content`,
+  ]);
 });

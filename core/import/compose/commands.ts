@@ -1,11 +1,10 @@
 /** Converts the commands of a service: `command`, `entrypoint` and `healthcheck`. */
 import { parseDurationMs } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import { duration, literal, type TemplatePath } from "../draft/mod.ts";
-import { whyNoSecretValue } from "./environment.ts";
+import { duration, type TemplatePath } from "../draft/mod.ts";
 import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
+import { withoutPasswords } from "./shell_script.ts";
 import { entriesOf, get, ignore, isTrue, itemsOf, peek, textOf } from "./tree.ts";
-import { valueOf } from "./variable_uses.ts";
 
 export const commandKeys: KeyImports = {
   command: words("command"),
@@ -36,53 +35,15 @@ function convertWords(
   allowsInputs: boolean,
 ): readonly Writable[] {
   const texts = [...before, ...items].map((item) => peek(item) ?? "");
+  // A login shell (-l) or an interactive shell (-i) sources files, which can change variables.
   const isShell = /(^|\/)(ba|a|da)?sh$/.test(texts[0] ?? "") &&
-    /^-[a-z]*c[a-z]*$/.test(texts[1] ?? "");
+    /^-[a-z]*c[a-z]*$/.test(texts[1] ?? "") && !/[il]/.test(texts[1]);
   return items.map((item, index) => {
     const script = isShell && before.length + index === 2
       ? withoutPasswords(service, item)
       : undefined;
     return script ?? (allowsInputs ? service.context.inputs.text(item) : service.text(item));
   });
-}
-
-/**
- * Replaces the passwords in a shell script with references to the container's variables that have the same values.
- * Returns `undefined` if the script has no password, or if the replacement could change its meaning.
- */
-function withoutPasswords(service: ServiceImport, node: YamlNode): string | undefined {
-  const uses = service.context.passwords.usesIn(node);
-  let script = peek(node) ?? "";
-  if (uses.length === 0 || /`|\$\(|<</.test(script)) return undefined;
-  for (const use of uses.toReversed()) {
-    const value = valueOf(use, node);
-    const variable = entriesOf(get(service.definition, "environment")).find((each) =>
-      peek(each.value) === value && whyNoSecretValue(each.name, value) === undefined &&
-      service.context.passwords.isSecretVariable(each.name, each.value)
-    );
-    const quote = openQuote(script.slice(0, use.start));
-    const special =
-      { "": /[\s|&;<>()$`\\"'*?[{]|^[~#]/, '"': /["$`\\]/, "'": /'/, "\\": /^/ }[quote];
-    if (!variable || special.test(value) || script[use.start - 1] === "$") return undefined;
-    const name = `\${${variable.name}}`;
-    const reference = quote === '"' ? name : `${quote}"${name}"${quote}`;
-    script = script.slice(0, use.start) + reference + script.slice(use.end);
-  }
-  ignore(node);
-  return literal(script);
-}
-
-/** Returns the quote or the backslash that is in effect at the end of a shell text. */
-function openQuote(text: string): "" | '"' | "'" | "\\" {
-  let quote: "" | '"' | "'" = "";
-  for (let at = 0; at < text.length; at++) {
-    const character = text[at];
-    if (character === "\\" && quote !== "'") {
-      if (++at === text.length) return "\\";
-    } else if (character === quote) quote = "";
-    else if (quote === "" && (character === '"' || character === "'")) quote = character;
-  }
-  return quote;
 }
 
 function healthcheck(service: ServiceImport, value: YamlNode): TemplatePath | void {

@@ -1,4 +1,4 @@
-import { shellQuote } from "../../base/mod.ts";
+import { relativePath, shellQuote } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, looksSecret, type TemplatePath } from "../draft/mod.ts";
 import { usesOf } from "./load/mod.ts";
@@ -33,11 +33,14 @@ function setVariable(service: ServiceImport, name: string, node: YamlNode): Temp
   const value = peek(node);
   if (value === undefined) return;
   const place = service.node.at("properties", "environment", literal(name));
-  if (passwords.isSecretVariable(name, node)) {
+  const secrecy = passwords.secrecyOfVariable(name, node);
+  if (secrecy) {
     const obstacle = whyNoSecretValue(name, value);
     if (obstacle === undefined) return setSecretValue(service, name, node, source);
     const what = `${name} would be stored in clear text, because ${obstacle}`;
-    service.addNote("lost", node, what, { place, key: "clear-text-password" });
+    if (secrecy === "likely") {
+      service.addNote("lost", node, what, { place, key: "clear-text-password" });
+    } else service.addNote("decide", node, what, { place, key: "possible-password" });
   } else if (looksSecret(name, value)) {
     const fix = isCompose
       ? `To store it as a secret, move the value to .env and write \${${source ?? name}} here`
@@ -71,16 +74,20 @@ function setSecretValue(
   node: YamlNode,
   source: string | undefined,
 ): TemplatePath {
-  const { secrets, passwords } = service.context;
+  const { secrets, passwords, files, folder } = service.context;
   ignore(node);
-  const isFromEnvFile = passwords.isFromEnvFile(node);
-  // Containers that get the same variable share one secret.
-  const shared = source ?? (isFromEnvFile ? name : undefined);
-  const own = `${service.name}-${name}`;
-  const secret = secrets.store("variable", shared ? [shared, own] : [own], peek(node)!);
+  const file = passwords.isFromEnvFile(node)
+    ? relativePath(folder, files.absolute(node.source.file))
+    : undefined;
+  // Containers that get the same variable from the same file share one secret.
+  const shared = file === undefined ? source : name;
+  const scope = shared === undefined ? service.name : file === ".env" ? undefined : file;
+  const parts = [...scope === undefined ? [] : [scope], shared ?? name];
+  const reader = [service.name, name];
+  const secret = secrets.store(parts.join("-"), ["variable", ...parts], peek(node)!, reader);
   service.node.map("secret_values").set(name, secret);
   const place = service.node.at("properties", "secret_values", name);
-  noteSecretValue(service, node, place, secret, shared ?? `${name} in ${service.name}`);
+  noteSecretValue(service, node, place, secret, parts.toReversed().join(" in "));
   return place;
 }
 
@@ -94,8 +101,10 @@ export function noteSecretValue(
 ): void {
   const value = typeof source === "string" ? `the value of ${source}` : "the file's content";
   const option = typeof source === "string" ? "" : ` --file ${shellQuote(source.file)}`;
-  const what =
-    `set secret "${secret}" to ${value}, unless you have deployed the compose file before`;
+  const unless = service.context.isCompose
+    ? ", unless you have deployed the compose file before"
+    : "";
+  const what = `set secret "${secret}" to ${value}${unless}`;
   const fix = `khutulun secret set ${secret}${option}`;
   service.addNote("decide", at, what, { place, fix, key: "secret-value", isImportOnly: true });
 }

@@ -72,7 +72,7 @@ async function mountSecret(service: ServiceImport, grant: Grant): Promise<Templa
   const value = path !== undefined ? await files.read(path) : peek(get(definition, "content"));
   const at = file ?? get(definition, "environment")!;
   if (value?.length === 0) return mountInlineFile(service, target, "");
-  const secret = secrets.store("secret", [name], value);
+  const secret = secrets.store(name, ["secret", name], value);
   const place = mountSecretFile(service, target, secret);
   if (value === undefined) {
     const source = file ? `the file ${writtenPath(file)}` : `the variable ${variable}`;
@@ -92,11 +92,11 @@ async function mountConfig(service: ServiceImport, grant: Grant): Promise<Templa
   ignore(get(definition, "environment"));
   const text = peek(content);
   if (content && text !== undefined) {
-    if (passwords.usesIn(content).length === 0) {
+    if (passwords.suspectedUsesIn(content).length === 0) {
       return mountInlineFile(service, target, textOf(content)!);
     }
     ignore(content);
-    const secret = secrets.store("config", [name], text);
+    const secret = secrets.store(name, ["config", name], text);
     const place = mountSecretFile(service, target, secret);
     noteSecretValue(service, content, place, secret, `config "${name}"`);
     return place;

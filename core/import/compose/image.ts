@@ -4,7 +4,7 @@ import { secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { copiedFiles } from "./copied_files.ts";
 import { usesOf } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
-import { isEnvFile } from "./shipped_files.ts";
+import { isSecretFile } from "./shipped_files.ts";
 import { entriesOf, get, ignore, isNull, type Pair, peek, textOf } from "./tree.ts";
 import { isMissing } from "./variable_uses.ts";
 
@@ -85,7 +85,7 @@ async function build(service: ServiceImport, value: YamlNode): Promise<TemplateP
   const copied = needsMore || !folder.startsWith("/")
     ? undefined
     : await copiedFiles(service.context.files, folder, file);
-  if (!copied || copied.some((path) => isEnvFile(service, path))) {
+  if (!copied || copied.some((path) => isSecretFile(service, path))) {
     return manualBuild(service, value, folder, file);
   }
   const target = get(value, "target");
@@ -134,7 +134,7 @@ function manualBuild(
   const isOwnFile = folder.startsWith("/") && file !== `${folder}/Dockerfile`;
   // Without a value, podman takes the argument from the shell, so the note does not show a password.
   const argumentText = ({ name, value }: Required<Pair>) =>
-    service.context.passwords.usesIn(value).length > 0 ? name : `${name}=${peek(value)}`;
+    service.context.passwords.suspectedUsesIn(value).length > 0 ? name : `${name}=${peek(value)}`;
   const words = [
     ...["podman", "build", "--tag", image ? missingPrefix(image) + image : name],
     ...isOwnFile ? ["--file", service.shown(file)] : [],

@@ -52,8 +52,9 @@ const earlyKeys = ["network_mode", "networks", "image", "build"];
  * Converts a resolved compose project to a template draft. `more` adds converters for keys that compose does not have,
  * which the quadlet import uses.
  *
- * Trial conversions come first. They determine which variables can be inputs, and which services of inactive profiles
- * must be left out, because their settings would otherwise block the deployment of the active services.
+ * Trial conversions come first. They determine which variables can be inputs, which secret names collide, and which
+ * services of inactive profiles must be left out, because their settings would otherwise block the deployment of the
+ * active services.
  */
 export async function importProject(
   files: ImportFiles,
@@ -67,10 +68,12 @@ export async function importProject(
   const name = projectName(options.project ?? project.name ?? folder.split("/").at(-1)!);
   const isCompose = project.name !== undefined;
   const settings = settingsOf(project);
-  const passwords = new Passwords(settings, texts);
+  const passwords = new Passwords(settings, project);
   const all = servicesInFileOrder(project);
   const inactive = new Set(entriesOf(project.inactiveServices).map(({ name }) => name));
   const omitted = new Map<string, Draft["notes"][number]>();
+
+  let contested: ReadonlySet<string> = new Set();
 
   const convert = async (draft: Draft, types?: InputTypes): Promise<ProjectContext> => {
     const entries = all.filter(({ name }) => !omitted.has(name));
@@ -87,7 +90,7 @@ export async function importProject(
       folder,
       services,
       inactive,
-      secrets: new SecretNames(name, options.secrets),
+      secrets: new SecretNames(name, options.secrets, contested),
       networks: makeNetworks(draft, root, services, isCompose),
       pods: makePods(draft, services),
       links: linkedNames(services),
@@ -104,7 +107,7 @@ export async function importProject(
   };
 
   let types: InputTypes = new Map();
-  let needsTrial = inactive.size > 0 || (variableUses?.size ?? 0) > 0;
+  let needsTrial = true;
   while (needsTrial) {
     const trial = await convert(new Draft());
     const blocking = trial.draft.notes.filter(({ kind, services: [service] }) =>
@@ -112,6 +115,7 @@ export async function importProject(
     );
     for (const note of blocking) omitted.set(note.services[0], note);
     types = trial.inputs.chooseInputs(settings, variableUses ?? new Map(), passwords);
+    contested = trial.secrets.contestedNames();
     needsTrial = blocking.length > 0;
   }
   const context = await convert(draft, types);

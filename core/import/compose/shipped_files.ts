@@ -1,4 +1,5 @@
 /** Mounts files whose content travels with the service: as artifacts, as text in the template, or as secrets. */
+import { relativePath } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { type ImportFiles, literal, type TemplatePath } from "../draft/mod.ts";
 import { noteSecretValue, secretBytesMax } from "./environment.ts";
@@ -14,10 +15,10 @@ const envFileName = /(^|\/)\.env(\.(?!example|sample|dist)[^/]*)?$|\.env$/;
 /** Files that only keep an otherwise empty folder in version control. */
 const placeholder = /^\.(git)?(keep|ignore)$/;
 
-/** Whether a file holds variables, which may include passwords. */
-export function isEnvFile({ context }: ServiceImport, path: string): boolean {
+/** Whether a file may contain passwords, because it is an env file or the file of a secret. */
+export function isSecretFile({ context }: ServiceImport, path: string): boolean {
   return envFileName.test(path) ||
-    [...context.passwords.envFiles].some((each) => context.files.absolute(each) === path);
+    [...context.passwords.files].some((each) => context.files.absolute(each) === path);
 }
 
 export function mountSecretFile(
@@ -38,20 +39,20 @@ export function mountInlineFile(
   return service.node.at("properties", "inline_files", literal(target));
 }
 
-/** Mounts a local file read-only. An env file becomes a secret, because artifacts are stored in clear text. */
+/** Mounts a local file read-only. A file with passwords becomes a secret, because artifacts are stored in clear text. */
 export async function shipFile(
   service: ServiceImport,
   at: YamlNode,
   path: string,
   target: string,
 ): Promise<TemplatePath> {
-  const { files, secrets } = service.context;
+  const { files, secrets, folder } = service.context;
   const shown = service.shown(path);
-  if (isEnvFile(service, path)) {
+  if (isSecretFile(service, path)) {
     const bytes = await files.read(path) ?? new Uint8Array();
     if (bytes.length === 0) return mountInlineFile(service, target, "");
-    const name = path.slice(path.lastIndexOf("/") + 1);
-    const secret = secrets.store("file", [`file-${name}`, `${service.name}-file-${target}`], bytes);
+    const name = relativePath(folder, path);
+    const secret = secrets.store(`file-${name}`, ["file", name], bytes);
     const place = mountSecretFile(service, target, secret);
     if (bytes.length <= secretBytesMax) {
       noteSecretValue(service, at, place, secret, { file: shown });

@@ -2,7 +2,7 @@
  * Access to the resolved model. Reading a scalar with `textOf()` or `isTrue()` marks the scalar as converted.
  * `reportUnconverted()` later reports every value without such a mark, so that no setting is dropped silently.
  */
-import { YamlMap, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
+import type { YamlNode } from "../../yaml/mod.ts";
 import { scalarText } from "./load/mod.ts";
 
 /** A map entry. */
@@ -67,18 +67,4 @@ export function get(node: YamlNode | undefined, ...path: readonly string[]): Yam
     (at, key) => at?.kind === "map" ? at.get(key) : undefined,
     node,
   );
-}
-
-/** Creates a string node with the source position of `at`. */
-export function scalar(text: string, at: YamlNode): YamlScalar {
-  return new YamlScalar(text, at.source, at.start, at.end);
-}
-
-/** Creates a map node with the source position of `at`. */
-export function mapOf(pairs: readonly Pair[], at: YamlNode): YamlMap {
-  const entries = pairs.map(({ name, value, at: site }) => ({
-    key: scalar(name, site),
-    value: value ?? new YamlScalar(null, site.source, site.start, site.end),
-  }));
-  return new YamlMap(entries, at.source, at.start, at.end);
 }

@@ -1,6 +1,6 @@
 /** The checks after a conversion, which ensure that no setting is dropped silently and that no password is exposed. */
 import type { YamlNode } from "../../yaml/mod.ts";
-import { isDefault, type LoadWarning } from "./load/mod.ts";
+import { isDefault, type LoadWarning, type VariableUse } from "./load/mod.ts";
 import type { ProjectContext } from "./service_import.ts";
 import { isWithin, type Setting } from "./settings.ts";
 import { isConverted, isIgnored, peek } from "./tree.ts";
@@ -21,7 +21,7 @@ export function reportUnconverted({ draft }: ProjectContext, settings: readonly 
   }
 }
 
-/** Adds a `lost` note for each converted value that contains a password. */
+/** Adds a note for each converted value that contains a password. Only a likely password blocks a deployment. */
 export function reportPasswords(context: ProjectContext, settings: readonly Setting[]): void {
   const { draft, passwords } = context;
   // The converter of `environment` reports its own values.
@@ -36,6 +36,22 @@ export function reportPasswords(context: ProjectContext, settings: readonly Sett
         `the password ${name} would be stored in clear text, because "${key}" cannot use a secret`;
       draft.addNote("lost", { at: node, service, key: "clear-text-password", what, fix });
     }
+    notePossiblePasswords(context, node, service, passwords.suspectedUsesIn(node));
+  }
+}
+
+/** Adds a note for each of the uses that is a possible password, but not a likely one. */
+export function notePossiblePasswords(
+  { draft, passwords }: ProjectContext,
+  at: YamlNode,
+  service: string | undefined,
+  uses: readonly VariableUse[],
+): void {
+  const likely = passwords.usesIn(at);
+  for (const { name } of uses.filter((use) => !likely.includes(use))) {
+    const what = `the value of ${name} would be stored in clear text`;
+    const fix = 'If it is a password, pass it only in "environment"';
+    draft.addNote("decide", { at, service, key: "possible-password", what, fix });
   }
 }
 
@@ -87,9 +103,10 @@ export function finishNotes(context: ProjectContext, settings: readonly Setting[
   }
   notes.forEach((note, index) => {
     // Notes with these keys quote no values, so a replacement would only reveal that a password is a common word.
-    const quotesNoValue = /^(clear-text-password|password-in-file|secret-value)$/.test(
-      note.key ?? "",
-    );
+    const quotesNoValue = /^(clear-text-password|possible-password|password-in-file|secret-value)$/
+      .test(
+        note.key ?? "",
+      );
     const hide = (text: string) =>
       (quotesNoValue ? [] : hidden.get(note.node) ?? [])
         .reduce((rest, [value, name]) => rest.replaceAll(value, () => `\${${name}}`), text);

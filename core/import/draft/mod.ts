@@ -21,7 +21,14 @@ export {
   projectName,
   readText,
 } from "./sources.ts";
-export { looksSecret, secretLabel, SecretNames } from "./secrets.ts";
+export {
+  hasCredentials,
+  looksSecret,
+  type Secrecy,
+  secrecyOf,
+  secretLabel,
+  SecretNames,
+} from "./secrets.ts";
 export { createSourceMap, type SourceMap } from "./source_map.ts";
 export { duration, float, literal, type Names, size } from "./values.ts";
 export { writeTemplate } from "./write_template.ts";

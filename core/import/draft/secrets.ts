@@ -6,14 +6,49 @@ const secretName =
 const notSecret =
   /_(FILE|PATH|DIR|URL|URI|TTL|LENGTH|LIFETIME|EXPIR\w*|ENABLED?|POLICY|NAME|HEADER|TYPE|ALGORITHM|HASHER|AGE|TIMEOUT|RESET|LIMIT)$|^(ALLOW|DISABLE|ENABLE|REQUIRE|USE)_/i;
 
-/** Matches a file path. The first part must be in lower case, because a base64 password can also start with a slash. */
-const path = /^(\.{1,2}|~|\/[a-z0-9_.-]+)(\/[\w.-]*)*$/;
+/** Matches names that hold a password in some programs, and a mode or an identifier in others. */
+const ambiguousName =
+  /((^|_)(AUTH|PIN|SEED)|(?<!PUBLIC_?|SITE_?|PUB_?)KEYS?|PW|SALTS?|PEPPER)(_?\d+)?$/i;
+const authenticationMethod =
+  /^(oauth|saml|ntlm|krb|x509|scram|sha\d|pbkdf|argon|auth0)[\w-]{0,12}$/i;
+
+/** Matches a path that is relative, starts in a standard folder, or ends with a file extension. */
+const certainPath =
+  /^(\.{1,2}|~|\/(etc|run|var|usr|opt|srv|home|root|mnt|tmp|dev|data|app|config|certs?|secrets?))(\/[\w.-]*)*$|^(\/[\w.-]+)+\.[a-z][a-z0-9]{1,6}$/;
+/** Matches an absolute path, but also one in 64 base64 passwords. */
+const possiblePath = /^\/[\w./-]*$/;
+
+/** Matches a password in a URL, in a list of `key=value` pairs, or in a Go DSN such as `user:password@tcp(db)/shop`. */
+const connectionString =
+  /:\/\/[^/\s:@]*:[^@/\s]+@|\b(password|pwd)=[^\s;&$]|(^|[\s=])[\w.-]+:(?!\/\/)\S{1,256}@((tcp[46]?|unix)?\(|\/)/i;
+/** Matches `user:password@host`, but neither an image with a digest nor a mail address. */
+const userAndHost = /^(?!mailto:|sips?:)[\w.-]+:[^\s@/]+@(?!sha\d+:)[\w[]/i;
+
+/** Whether a value is a connection string with a password. Its other parts, such as the host, are not secret. */
+export function hasCredentials(value: string): boolean {
+  return connectionString.test(value);
+}
+
+/** A `possible` secret is worth encrypting, but the evidence is too weak to block a deployment. */
+export type Secrecy = "likely" | "possible" | undefined;
 
 /** Guesses from a variable's name and value whether the value is a secret. */
+export function secrecyOf(name: string, value: string): Secrecy {
+  if (value === "" || /^(true|false|yes|no|on|off|none|\d{1,3})$/i.test(value)) return undefined;
+  if (hasCredentials(value)) return "likely";
+  const isNamed = secretName.test(name);
+  if (notSecret.test(name) || !(isNamed || ambiguousName.test(name))) {
+    return userAndHost.test(value) ? "possible" : undefined;
+  }
+  if (certainPath.test(value)) return undefined;
+  if (possiblePath.test(value)) return isNamed && /[A-Z\d]/.test(value) ? "likely" : "possible";
+  if (isNamed) return "likely";
+  const looksRandom = /^[^\s:,]{6,}$/.test(value) && /\d/.test(value) && /[a-z]/i.test(value);
+  return looksRandom && !authenticationMethod.test(value) ? "likely" : "possible";
+}
+
 export function looksSecret(name: string, value: string): boolean {
-  if (value === "" || /^(true|false|yes|no|on|off|none|\d{1,3})$/i.test(value)) return false;
-  if (/:\/\/[^/\s:@]*:[^@/\s]+@|\b(password|pwd)=[^\s;&$]/i.test(value)) return true;
-  return secretName.test(name) && !notSecret.test(name) && !path.test(value);
+  return secrecyOf(name, value) === "likely";
 }
 
 /** Guesses from an input's name whether its value is a secret. Returns `undefined` if the name mentions no credential. */
@@ -31,8 +66,8 @@ export interface SecretUse {
 /** Tracks which variables come from secrets, and suggests secret names. Equal values get the same name. */
 export class SecretNames {
   readonly #names = new Map<string, string>();
-  /** The source and value of each stored secret, by secret name. */
-  readonly #identities = new Map<string, string>();
+  /** The sources and values that claimed each secret name. */
+  readonly #claims = new Map<string, Set<string>>();
   /** The `--secret` variables that matched a variable of a service. */
   readonly used = new Set<string>();
   /** All variable names, for suggestions after a typo in `--secret`. */
@@ -44,6 +79,8 @@ export class SecretNames {
     readonly project: string,
     /** The `--secret` options: variable name to secret name. */
     readonly given: ReadonlyMap<string, string>,
+    /** The result of `contestedNames()` after a trial conversion. */
+    readonly contested: ReadonlySet<string> = new Set(),
   ) {}
 
   /** Returns the secret that `--secret` assigns to a variable, or to one of the variables that its value refers to. */
@@ -60,27 +97,32 @@ export class SecretNames {
   }
 
   /**
-   * Records the value of a secret that the project defines, and returns the secret's name. The name comes from the first
-   * candidate that no other value uses. `value` is `undefined` if the user must supply the value.
+   * Records the value of a secret that the project defines, and returns the secret's name. `value` is `undefined` if the
+   * user must supply the value. `source` identifies the value, and starts with its kind, such as `["config", "app"]`.
+   *
+   * If several sources or values claim a name, none gets it, because the order of the services would choose the winner.
+   * Each name then ends with a hash of `source` and of `reader`, which separates different values of one source.
    */
   store(
-    kind: string,
-    candidates: readonly string[],
+    label: string,
+    source: readonly string[],
     value: Uint8Array | string | undefined,
+    reader: readonly string[] = [],
   ): string {
+    const plain = scopedLabel(this.project, label);
     const content = value instanceof Uint8Array ? value.toBase64() : value;
-    const identity = JSON.stringify([kind, candidates[0], content]);
-    const names = [...candidates, `${kind}-${candidates.at(-1)}`].map((each) =>
-      scopedLabel(this.project, each)
-    );
-    const isUsable = (name: string) => (this.#identities.get(name) ?? identity) === identity;
-    let name = names.find(isUsable) ?? names[0];
-    for (let number = 2; !isUsable(name); number++) {
-      name = scopedLabel(this.project, `${candidates.at(-1)}-${number}`);
-    }
-    this.#identities.set(name, identity);
+    const claims = this.#claims.get(plain) ?? new Set();
+    this.#claims.set(plain, claims.add(JSON.stringify([source, content])));
+    const name = this.contested.has(plain)
+      ? withHash(plain, JSON.stringify([source, reader]))
+      : plain;
     if (value !== undefined) this.values.set(name, value);
     return name;
+  }
+
+  /** Returns the names that several sources or values have claimed. */
+  contestedNames(): ReadonlySet<string> {
+    return new Set([...this.#claims].filter(([, { size }]) => size > 1).map(([name]) => name));
   }
 
   /** Returns the commands that move a variable's value into a secret. */
@@ -118,8 +160,12 @@ const labelLengthMax = 63;
 function scopedLabel(project: string, text: string): string {
   const own = cleanName(text.toLowerCase().replaceAll("_", "-")).replaceAll(/-+/g, "-");
   const name = `${project}--${own}`;
-  if (name.length <= labelLengthMax) return name;
+  return name.length <= labelLengthMax ? name : withHash(name, name);
+}
+
+/** Appends the FNV-1a hash of a text to a name, and shortens the name if necessary. */
+function withHash(name: string, text: string): string {
   let hash = 0x811c9dc5;
-  for (const character of name) hash = Math.imul(hash ^ character.charCodeAt(0), 0x01000193) >>> 0;
+  for (const character of text) hash = Math.imul(hash ^ character.charCodeAt(0), 0x01000193) >>> 0;
   return `${name.slice(0, labelLengthMax - 9)}-${hash.toString(16).padStart(8, "0")}`;
 }

@@ -13,10 +13,10 @@ service_template:
         image: registry.example.org/app:1
         environment: { NAME: with blanks, LEVEL: high }
         secret_values:
-          # decide: set secret "quoted-env--token" to the value of TOKEN, unless you have deployed the
-          # compose file before
-          # khutulun secret set quoted-env--token
-          TOKEN: quoted-env--token
+          # decide: set secret "quoted-env--app-env-token" to the value of TOKEN in app.env, unless
+          # you have deployed the compose file before
+          # khutulun secret set quoted-env--app-env-token
+          TOKEN: quoted-env--app-env-token
         restart: "no"
         may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]

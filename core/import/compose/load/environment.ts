@@ -112,6 +112,8 @@ async function readEnvFiles(
 ): Promise<Assignments> {
   const { diagnostics } = files;
   const assignments: Assignments = new Map();
+  // Record all files first, because an error in an inactive service ends the loop below but not the load.
+  for (const at of list) files.envFiles.add(textAt(at, "path"));
   for (const at of list) {
     const [path, format] = [textAt(at, "path"), textAt(at, "format")];
     if (path === "/dev/null") continue;

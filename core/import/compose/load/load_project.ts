@@ -4,27 +4,12 @@ import { type ImportFiles, readText } from "../../draft/mod.ts";
 import { checkConsistency } from "./consistency.ts";
 import { countUses, Diagnostics } from "./diagnostics.ts";
 import { readServiceFiles, resolveBareNames } from "./environment.ts";
-import { addDefaults, toLongSyntax } from "./long_syntax.ts";
-import { removeDuplicates } from "./merge.ts";
-import {
-  deepCopy,
-  entries,
-  field,
-  items,
-  mapAt,
-  recordAt,
-  rewrite,
-  textAt,
-  withFields,
-} from "./nodes.ts";
+import { deepCopy, entries, field, items, mapAt, recordAt, textAt, withFields } from "./nodes.ts";
 import { normalize } from "./normalize.ts";
-import { resolvePaths } from "./paths.ts";
-import type { ComposeProject, LoadOptions, LoadWarning } from "./project.ts";
+import type { ComposeProject, LoadOptions } from "./project.ts";
 import { ProjectFiles } from "./project_files.ts";
 import { ModelReader } from "./read_model.ts";
-import { casts, projectShape } from "./schema.ts";
-import { normalizeName, readSettings, type Settings } from "./settings.ts";
-import { validate } from "./shapes.ts";
+import { readSettings, type Settings } from "./settings.ts";
 
 /**
  * Loads compose files, like `docker compose -f FILE…`, or one folder, like `docker compose` run in that folder. Throws
@@ -63,7 +48,8 @@ export async function loadProject(
     variableUses.set(variable, (variableUses.get(variable) ?? 0) + count);
   }
   const { warnings } = diagnostics;
-  return { name, folder, root, inactiveServices, texts: files.texts, variableUses, warnings };
+  const { texts, envFiles } = files;
+  return { name, folder, root, inactiveServices, texts, envFiles, variableUses, warnings };
 }
 
 /** Returns the active and the inactive services, with their env files and label files merged in. */
@@ -83,31 +69,4 @@ async function selectServices(
     (isActive ? active : inactive).push({ key, value: service });
   }
   return [mapAt(active, services), mapAt(inactive, services)];
-}
-
-/**
- * Converts a model from another source to the form of `ComposeProject.root`, without interpolation, env files or
- * consistency checks. Unknown keys stay in the model. An invalid value is reported to `onWarning`. Without that handler, a
- * value that cannot be repaired is an error.
- */
-export function normalizeModel(
-  root: YamlMap,
-  folder: string,
-  onWarning?: (warning: LoadWarning) => void,
-): YamlMap {
-  const diagnostics = new Diagnostics(true);
-  const typed = removeDuplicates(rewrite(root, casts, diagnostics), diagnostics);
-  const valid = validate(typed, projectShape, diagnostics, []) as YamlMap;
-  const expanded = addDefaults(removeDuplicates(toLongSyntax(valid, diagnostics), diagnostics));
-  const name = normalizeName(textAt(root, "name") || folder.split("/").at(-1)!);
-  const model = normalize(resolvePaths(expanded, { folder, home: undefined }), name, diagnostics);
-  for (const warning of diagnostics.warnings.filter(({ key }) => key !== "unknown-key")) {
-    if (onWarning) onWarning(warning);
-    else if (warning.key === "ignored-value") {
-      const { at, what: why, fix } = warning;
-      const where = { position: { ...at, column: 1 } };
-      fail("IMPORT_COMPOSE", { what: `Cannot import "${at.file}"`, where, why, fix });
-    }
-  }
-  return deepCopy(model);
 }

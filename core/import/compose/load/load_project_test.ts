@@ -4,16 +4,9 @@ import { memoryImport } from "../../../../tests/import/samples.ts";
 import { invalidCases } from "../../../../tests/support/compose/cases.ts";
 import { generateProject } from "../../../../tests/support/compose/generate.ts";
 import { formatProblem, type Problem, ProblemError } from "../../../base/mod.ts";
-import { parseYaml, positionOf, toJson, type YamlMap, type YamlNode } from "../../../yaml/mod.ts";
+import { positionOf, toJson, type YamlNode } from "../../../yaml/mod.ts";
 import { variableLimits } from "./diagnostics.ts";
-import {
-  type ComposeProject,
-  isDefault,
-  type LoadOptions,
-  loadProject,
-  normalizeModel,
-  usesOf,
-} from "./mod.ts";
+import { type ComposeProject, isDefault, type LoadOptions, loadProject, usesOf } from "./mod.ts";
 import { entries, field, forEachNode, items, nameOf, textAt } from "./nodes.ts";
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
@@ -221,28 +214,4 @@ Deno.test("other kinds of file, and remote files, get a specific message", async
     assert.match((await problemOf({ "compose.yaml": text })).why!, message);
   }
   assert.match((await problemOf({ "other.yaml": "" })).why!, /folder without compose.yaml/);
-});
-
-Deno.test("normalizeModel expands the short syntax and leaves dollar signs alone", () => {
-  const parse = (settings: string): YamlMap =>
-    parseYaml(`services: {web: {${settings}}}`, "web.container").value as YamlMap;
-  const model = normalizeModel(
-    parse("volumes: ['./a:/a:ro'], environment: [A=$B], own: 1"),
-    "/srv",
-  );
-  assert.deepEqual(toJson(field(model, "services", "web")!), {
-    volumes: [
-      {
-        type: "bind",
-        source: "/srv/a",
-        target: "/a",
-        read_only: true,
-        bind: { create_host_path: true },
-      },
-    ],
-    environment: { A: "$B" },
-    own: 1,
-    networks: { default: null },
-  });
-  assert.throws(() => normalizeModel(parse("ports: [a]"), "/srv"), ProblemError);
 });

@@ -3,7 +3,7 @@
  *
  *     const { root } = await loadProject(files, ["shop"], { environment: new Map() });
  */
-export { loadProject, normalizeModel } from "./load_project.ts";
+export { loadProject } from "./load_project.ts";
 export type { ComposeProject, LoadOptions, LoadWarning } from "./project.ts";
 export {
   hasUnsetUse,

@@ -64,6 +64,8 @@ export interface ComposeProject {
   readonly inactiveServices: YamlMap;
   /** The YAML files that were read. */
   readonly texts: readonly CommentedFile[];
+  /** The absolute paths of the env files, both for interpolation and for `env_file`. */
+  readonly envFiles: ReadonlySet<string>;
   /** The number of references to each variable: in the model, in settings, in paths of files and in other variables. */
   readonly variableUses: ReadonlyMap<string, number>;
   readonly warnings: readonly LoadWarning[];

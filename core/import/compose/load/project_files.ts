@@ -7,6 +7,7 @@ import { type ComposeDocument, readDocuments } from "./document.ts";
 /** Reads and caches the files of a project by absolute path. Positions name a file as the user would type it. */
 export class ProjectFiles {
   readonly texts: CommentedFile[] = [];
+  readonly envFiles = new Set<string>();
   readonly #documents = new Map<string, readonly ComposeDocument[]>();
   readonly #sources = new Map<string, SourceText>();
   /** Maps the absolute paths of the files and folders that the user named to the user's spelling. */

@@ -93,6 +93,7 @@ export async function addEnvFiles(
   const { diagnostics } = files;
   const assignments: Assignments = new Map();
   for (const path of paths.filter((path) => path !== "/dev/null")) {
+    files.envFiles.add(path);
     parseEnvFile(await files.source(path), { lookup, assignments, diagnostics });
   }
   for (const { name, node } of assignments.values()) {
@@ -124,7 +125,7 @@ async function findFiles(
   });
 }
 
-export function normalizeName(text: string): string {
+function normalizeName(text: string): string {
   return text.toLowerCase().replaceAll(/[^a-z\d_-]/g, "").replace(/^[_-]+/, "");
 }
 
