@@ -115,3 +115,15 @@ Deno.test("import: volumes_from mounts the other service's directories", async (
   deepEqual(directories("backup"), uses({ inside: "/rows", read_only: true }));
   equal(nodes.Directory, 1);
 });
+
+Deno.test("import: replicas share named volumes and writable host folders, but no other mounts", async () => {
+  const text = `services:
+  web: { image: "a/b:1", volumes: ["named:/a", "/srv/written:/b", "/srv/read:/c:ro", "/own"] }
+  db: { image: "a/b:1", volumes: ["/lent"] }
+  dump: { image: "a/b:1", volumes_from: [db] }
+volumes: { named: {} }
+`;
+  const { node } = await convert({ "compose.yaml": text }, { project: "shop" });
+  const shared = Object.keys(node).filter((name) => node[name].properties?.single_copy);
+  deepEqual(shared.sort(), ["db-lent", "named", "written"]);
+});
