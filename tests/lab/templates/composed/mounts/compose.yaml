@@ -3,6 +3,9 @@ services:
     image: localhost/web:one
     command: [sh, -c, "mkdir -p /shared/part; echo prepared > /shared/part/file; exit ${EXIT:-0}"]
     volumes: ["shared:/shared"]
+  worker:
+    image: localhost/web:one
+    command: [sh, -c, "trap 'exit 143' TERM; sleep 9999 & wait"]
   app:
     image: localhost/web:one
     restart: always
@@ -11,8 +14,9 @@ services:
     environment:
       APP_PASSWORD: ${APP_PASSWORD}
       DB_PASSWORD: ${DB_PASSWORD}
+      ANSWER: "42"
     healthcheck:
-      test: test '${DB_PASSWORD}' = sesame-$${ANSWER:-42}
+      test: test '${DB_PASSWORD}' = sesame-$$ANSWER
       interval: 1s
     secrets: [token]
     configs: [{ source: greeting, target: /etc/greeting }]
