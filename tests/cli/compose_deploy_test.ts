@@ -167,8 +167,7 @@ Deno.test("compose: errors of the planner point to the compose file", async () =
       const { code, stderr } = await cluster.run(`service ${verb} shop shop`);
       notEqual(code, 0);
       match(stderr, /^shop\/compose.yaml:\d+:\d+: .*PLAN_\w+\n {2}\d+ \| /m);
-      match(stderr, /To change the template, edit the compose file/);
-      doesNotMatch(stderr, /generated-template/);
+      doesNotMatch(stderr, /generated-template|To change the template/);
     }
   });
 });

@@ -66,10 +66,8 @@ Deno.test("import: existing data blocks the deploy, unless --in-place keeps its 
 
 Deno.test("import: an empty or missing folder moves to /srv, and different folders stay apart", async () => {
   const { node, noteKeys } = await mounted('"./data:/a", "../data:/b"', { "data/.gitkeep": "" });
-  deepEqual([node.data.properties.path, node["web-b"].properties.path], [
-    "/srv/shop/data",
-    "/srv/shop/data-2",
-  ]);
+  const paths = Object.values(node).flatMap(({ properties }) => properties.path ?? []);
+  match(paths.join(" "), /^\/srv\/shop\/data \/srv\/shop\/data-[0-9a-f]{6}$/);
   deepEqual(noteKeys, ["differs moved-folder"]);
 });
 

@@ -25,6 +25,7 @@ export async function followChange(
   flags: ServiceFlags & WaitFlags,
   ref: ServiceRef,
   { generation, problems }: { readonly generation: number; readonly problems: Problem[] },
+  toLocalPaths: (problem: Problem) => Problem = (found) => found,
 ): Promise<"settled" | "waiting" | "interrupted"> {
   const input = { path: { namespace: ref.namespace, name: ref.service }, query: { generation } };
   let last: Progress | undefined;
@@ -37,9 +38,10 @@ export async function followChange(
         const { problem: found } = progress;
         if (found?.code === "AGENT_DATA_UNKEPT") {
           if (problems.some(({ what }) => what === found.what)) continue;
-          problems.push(found);
+          const warning = toLocalPaths(found);
+          problems.push(warning);
           view.clear();
-          await printProblems(env, [found]);
+          await printProblems(env, [warning]);
           continue;
         }
         if (progress.kind === "step" || progress.kind === "phase") view.show(progress);

@@ -1,5 +1,7 @@
 import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
 import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
+import { fakeAgent, serveInMemory } from "../../../tests/support/fake_agent.ts";
+import type { Problem } from "../../base/mod.ts";
 
 const web = "services:\n  web:\n    image: registry.example.org/web:${TAG:-1}\n";
 const template = `tosca_definitions_version: tosca_2_0
@@ -81,4 +83,38 @@ Deno.test("an invalid generated template is reported at the compose line, and im
   match(imported.stderr, /^compose.yaml:4:5: IMPORT_INVALID\n {2}4 \| {5}restart/);
   const { stderr } = await run("tosca validate compose.yaml", files);
   match(stderr, /^compose.yaml:4:5: TOSCA_\w+\n {2}4 \| {5}restart/);
+});
+
+Deno.test("the agent's warnings get fixes and locations that suit a compose file", async () => {
+  const warning = { severity: "warning", fix: "Add a node of type Directory" } as const;
+  const unkept: Problem = { ...warning, code: "AGENT_DATA_UNKEPT", what: "Data is lost" };
+  const spans: Problem = {
+    ...warning,
+    code: "PLAN_NETWORK_SPANS",
+    what: "The network extends to 2 hosts",
+    where: { subject: "net" },
+    fix: "Allow that port",
+  };
+  const renames: Problem = { ...spans, where: { subject: "web-0" }, fix: "Edit the template" };
+  const deploy = async (problems: Problem[]) => {
+    const agent = fakeAgent({
+      services: {
+        deploy: () => Promise.resolve({ generation: 1, changed: true, problems }),
+        async *follow() {
+          const progress = { at: "", message: "", done: 1, total: 1 };
+          yield { ...progress, kind: "phase", problem: unkept };
+          yield { ...progress, kind: "settled" };
+        },
+      },
+    });
+    const connection = serveInMemory(agent);
+    const words = ["service", "deploy", "shop", "compose.yaml"];
+    return (await runInMemory(words, { files: { "compose.yaml": web }, connection })).stderr;
+  };
+  for (const problems of [[spans], [spans, unkept]]) {
+    const stderr = await deploy(problems);
+    match(stderr, /PLAN_NETWORK_SPANS[^]*Mount a named volume/);
+    doesNotMatch(stderr, /Directory|To change the template|compose.yaml:2:/);
+  }
+  match(await deploy([renames]), /compose.yaml:2:[^]*To change the template, edit the compose/);
 });

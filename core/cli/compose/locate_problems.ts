@@ -21,15 +21,15 @@ export function locateInSources(
     "--to",
     "-",
   ]);
-  return function locate(problem, file): Problem {
+  return function locate(original, file): Problem {
+    const fix = composeFix(original);
+    const problem = { ...original, ...(fix !== undefined && { fix }) };
     const cause = problem.cause && { cause: locate(problem.cause, file) };
     const { position, path: _, ...where } = problem.where ?? {};
     if (position === undefined) {
       const source = sourceOfSubject(result, where.subject);
       if (source === undefined) return { ...problem, ...cause };
-      // The planner's fixes often refer to the template.
-      const fix = problem.code.startsWith("PLAN_") ? withHint(problem.fix) : problem.fix;
-      return { ...problem, ...cause, where: at(where, source), fix };
+      return { ...problem, ...cause, where: at(where, source) };
     }
     if (position.file !== file) return { ...problem, ...cause };
     const source = result.sourceOf(position.line, position.column);
@@ -38,13 +38,28 @@ export function locateInSources(
       ...rest,
       ...cause,
       where: source ? at(where, source) : { ...where, subject: where.subject ?? paths[0] },
-      fix: `${withHint(problem.fix)}. To see the generated template: ${show}`,
+      fix: `${withHint(original.fix)}. To see the generated template: ${show}`,
     };
   };
 
   function at(where: Where, source: SourceLine): Where {
     return { ...where, ...whereIs(env, result, source) };
   }
+}
+
+/** Fixes for problems whose own fixes need a TOSCA template. */
+const composeFixes: Partial<Record<Problem["code"], string>> = {
+  AGENT_DATA_UNKEPT:
+    'Mount a named volume at that path: add NAME:PATH to the service\'s "volumes", and NAME to the top-level "volumes"',
+  PLAN_DATA_EMPTY: [
+    "To keep the data, keep the names of the service and of its volume, and the volume's mount path",
+    "If you added a service, volume or folder with a name like that of an existing mount, choose another name for the addition",
+    "To deploy without the data at that path, repeat the command with --confirm. Unused data is set aside or stays in place",
+  ].join("\n"),
+};
+
+function composeFix({ code, fix }: Problem): string | undefined {
+  return composeFixes[code] ?? (/\btemplate\b/.test(fix ?? "") ? withHint(fix) : fix);
 }
 
 function withHint(fix: string | undefined): string {

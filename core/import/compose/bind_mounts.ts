@@ -5,7 +5,15 @@
 import { shellQuote } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, type TemplatePath } from "../draft/mod.ts";
-import { hostPath, localPath, looksLikeFile, mountHostFile, writtenPath } from "./host_paths.ts";
+import {
+  bindMountsOf,
+  contains,
+  hostPath,
+  localPath,
+  looksLikeFile,
+  mountHostFile,
+  writtenPath,
+} from "./host_paths.ts";
 import { usesOf } from "./load/mod.ts";
 import {
   addMountOptions,
@@ -84,13 +92,18 @@ function hostFile(service: ServiceImport, mount: Mount, path: string): TemplateP
 
 /** Mounts a `Directory` node with a fixed path, creating the node on first use. */
 function hostDirectory(service: ServiceImport, mount: BindMount, path: string): TemplatePath {
-  const { directories, draft } = service.context;
+  const { directories, directoryNames, draft } = service.context;
+  const parts = nameSource(mount.source).toLowerCase().split("/");
+  const inside = mount.target.split("/").findLast((part) => part !== "") ?? "files";
+  const name = directoryNames.nameOf({
+    kind: "path",
+    source: path,
+    preferred: parts.findLast((part) => !/^[.~]*$/.test(part)) ?? "files",
+    fallback: `${service.name}-${inside}`,
+  });
   let node = directories.get(`path ${path}`);
   if (!node) {
-    const parts = nameSource(mount.source).toLowerCase().split("/");
-    const last = parts.findLast((part) => !/^[.~]*$/.test(part)) ?? "files";
-    const inside = mount.target.split("/").findLast((part) => part !== "") ?? "files";
-    node = draft.node(draft.freeName(last, `${service.name}-${inside}`), "Directory");
+    node = draft.node(name, "Directory");
     node.properties.set("path", literal(path)).set("keep", true);
     directories.set(`path ${path}`, node);
   }
@@ -114,7 +127,7 @@ async function projectFile(
   path: string,
 ): Promise<TemplatePath> {
   const { source, target, isReadOnly } = mount;
-  if (!isReadOnly && dataFile.test(path)) {
+  if (await isWriter(service, path, isReadOnly) || await isShared(service, path, false)) {
     const there = hostPath(service.context, source);
     const place = hostFile(service, mount, there);
     const copy = `install -D -m 600 ${shellQuote(service.shown(path))} ${shellQuote(there)}`;
@@ -146,9 +159,10 @@ async function projectFolder(
   const { source, target, isReadOnly } = mount;
   const item = writtenPath(source);
   const there = hostPath(service.context, source);
-  const hasProject = `${folder}/`.startsWith(`${path}/`);
+  const hasProject = contains(path, folder);
   const names = hasProject ? undefined : await listSmallFolder(files, path);
-  const isShipped = names !== undefined && names.length > 0 && !hasWriter(service, path) &&
+  const isShipped = names !== undefined && names.length > 0 &&
+    !await isShared(service, path, !isReadOnly) &&
     (isReadOnly || (there !== path && await isConfiguration(service, mount, path, names)));
   if (isShipped) {
     // The mount hides the image's own files in that folder, as the original mount does.
@@ -211,12 +225,29 @@ async function isConfiguration(
   return true;
 }
 
-/** Whether a service mounts the folder writable while another mounts it read-only. A copy would miss the writes. */
-function hasWriter({ context }: ServiceImport, path: string): boolean {
-  const modes = [...context.services.values()].flatMap((each) => itemsOf(get(each, "volumes")))
-    .filter((item) => peek(get(item, "source")) === path)
-    .map((item) => peek(get(item, "read_only")) === "true");
-  return modes.includes(true) && modes.includes(false);
+/** Whether a container can write through a mount. A file is copied and becomes read-only, unless it is named like data. */
+async function isWriter(
+  { context }: ServiceImport,
+  path: string,
+  isReadOnly: boolean,
+): Promise<boolean> {
+  return !isReadOnly && (dataFile.test(path) || await context.files.kind(path) !== "file");
+}
+
+/**
+ * Whether a writer and a reader mount the same path, or one mounts a parent folder of the other's path. A copy would miss
+ * the writes. `writes` is the role of the mount at `path`.
+ */
+async function isShared(service: ServiceImport, path: string, writes: boolean): Promise<boolean> {
+  for (const { source, isReadOnly } of bindMountsOf(service.context)) {
+    const other = localPath(service.context, source);
+    // A mount such as `/:/host` contains the project folder only by coincidence.
+    const isRelated = writtenPath(source).startsWith("/")
+      ? contains(path, other)
+      : contains(path, other) || contains(other, path);
+    if (isRelated && await isWriter(service, other, isReadOnly) !== writes) return true;
+  }
+  return false;
 }
 
 /** Whether another mount of the service covers a file of the folder that is mounted at `target`. */

@@ -9,6 +9,7 @@ import {
 import { commandKeys } from "./commands.ts";
 import { shareCopies } from "./copies.ts";
 import { deployKeys } from "./deploy.ts";
+import { DirectoryNames, type NameRequest } from "./directory_names.ts";
 import { environmentKeys } from "./environment.ts";
 import { applyServiceExtension, applyVolumeExtension } from "./extension.ts";
 import { grantedFileKeys } from "./granted_files.ts";
@@ -52,9 +53,9 @@ const earlyKeys = ["network_mode", "networks", "image", "build"];
  * Converts a resolved compose project to a template draft. `more` adds converters for keys that compose does not have,
  * which the quadlet import uses.
  *
- * Trial conversions come first. They determine which variables can be inputs, which secret names collide, and which
- * services of inactive profiles must be left out, because their settings would otherwise block the deployment of the
- * active services.
+ * Trial conversions come first. They determine which directories need names, which variables can be inputs, which secret
+ * names collide, and which services of inactive profiles must be left out, because their settings would otherwise block
+ * the deployment of the active services.
  */
 export async function importProject(
   files: ImportFiles,
@@ -74,11 +75,15 @@ export async function importProject(
   const omitted = new Map<string, Draft["notes"][number]>();
 
   let contested: ReadonlySet<string> = new Set();
+  let directories: readonly NameRequest[] = [];
 
   const convert = async (draft: Draft, types?: InputTypes): Promise<ProjectContext> => {
     const entries = all.filter(({ name }) => !omitted.has(name));
     const services = new Map(entries.map(({ name, value }) => [name, value]));
     draft.reserve(all.map(({ name }) => name));
+    const directoryNames = new DirectoryNames(draft, directories);
+    directoryNames.assign("volume");
+    directoryNames.assign("anonymous");
     const context: ProjectContext = {
       draft,
       files,
@@ -96,8 +101,10 @@ export async function importProject(
       links: linkedNames(services),
       jobs: jobsOf(services),
       directories: new Map(),
-      hostPaths: new Map(),
+      directoryNames,
     };
+    // Bind mounts come after networks and pods, because a renamed bind mount keeps its data.
+    directoryNames.assign("path");
     await importServices(context, entries, { ...keys, ...more });
     const included = settings.filter(({ service }) => !omitted.has(service ?? ""));
     reportUnconverted(context, included);
@@ -116,6 +123,7 @@ export async function importProject(
     for (const note of blocking) omitted.set(note.services[0], note);
     types = trial.inputs.chooseInputs(settings, variableUses ?? new Map(), passwords);
     contested = trial.secrets.contestedNames();
+    directories = trial.directoryNames.requests;
     needsTrial = blocking.length > 0;
   }
   const context = await convert(draft, types);

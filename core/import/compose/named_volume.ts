@@ -7,10 +7,16 @@ import { get, ignore, isTrue, textOf } from "./tree.ts";
 
 /** Returns the `Directory` node for a named volume, creating the node on first use. */
 export function volumeNode(service: ServiceImport, name: string): NodeDraft {
-  const { directories, draft, root } = service.context;
+  const { directories, directoryNames, draft, root } = service.context;
   const known = directories.get(`volume ${name}`);
   if (known) return known;
-  const node = draft.node(draft.freeName(name, `${name}-data`), "Directory");
+  const request = {
+    kind: "volume",
+    source: name,
+    preferred: name,
+    fallback: `${name}-data`,
+  } as const;
+  const node = draft.node(directoryNames.nameOf(request), "Directory");
   directories.set(`volume ${name}`, node);
   const volume = get(root, "volumes", name);
   if (volume) {

@@ -12,6 +12,7 @@ import {
   type SecretNames,
   type TemplatePath,
 } from "../draft/mod.ts";
+import type { DirectoryNames } from "./directory_names.ts";
 import type { Inputs } from "./inputs.ts";
 import type { Passwords } from "./passwords.ts";
 import { ignore, textOf } from "./tree.ts";
@@ -42,8 +43,7 @@ export interface ProjectContext {
   readonly networks: ReadonlyMap<string, NodeDraft>;
   /** `Directory` nodes, keyed by mount source (`volume NAME` or `path PATH`). */
   readonly directories: Map<string, NodeDraft>;
-  /** The local path that each path under `/srv/PROJECT` replaces. */
-  readonly hostPaths: Map<string, string>;
+  readonly directoryNames: DirectoryNames;
 }
 
 /** The conversion state of one compose service. */

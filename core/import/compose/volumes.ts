@@ -166,11 +166,17 @@ function mountTmpfs(
 
 /** Returns the `Directory` node for an anonymous volume of a service, creating the node on first use. */
 function anonymousVolume({ context }: ServiceImport, owner: string, target: string): NodeDraft {
-  const { directories, draft } = context;
+  const { directories, directoryNames, draft } = context;
   const key = `anonymous ${owner} ${target}`;
   const name = target.split("/").findLast((part) => part !== "") ?? "data";
   if (!directories.has(key)) {
-    directories.set(key, draft.node(draft.freeName(`${owner}-${name}`), "Directory"));
+    const nodeName = directoryNames.nameOf({
+      kind: "anonymous",
+      source: `${owner} ${target}`,
+      preferred: `${owner}-${name}`,
+      fallback: `${owner}-${target.slice(1)}`,
+    });
+    directories.set(key, draft.node(nodeName, "Directory"));
   }
   return directories.get(key)!;
 }

@@ -92,6 +92,10 @@ export class Draft {
     for (const name of names) this.#taken.add(name);
   }
 
+  isTaken(name: string): boolean {
+    return this.#taken.has(name);
+  }
+
   /** Claims the first unused candidate name. If all are taken, appends a number to the last candidate. */
   freeName(...candidates: readonly string[]): string {
     const names = candidates.map(cleanName);

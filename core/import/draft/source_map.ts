@@ -18,7 +18,12 @@ export function createSourceMap(draft: Draft, template: string): SourceMap {
       const [section, ...path] = root ? pathAt(root, line, column) : [];
       return section === "service_template" ? sourceOfPath(draft, path) : undefined;
     },
-    sourceOfNode: (name) => sourceOfPath(draft, ["node_templates", name]),
+    sourceOfNode(name) {
+      const path = ["node_templates", name];
+      // All services share the default network, so no single service is its source.
+      if (draft.nodes.get(name)?.type === "Network") return draft.sources.get(pathKey(path));
+      return sourceOfPath(draft, path);
+    },
   };
 }
 

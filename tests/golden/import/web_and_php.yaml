@@ -11,15 +11,16 @@ service_template:
       type: Container
       properties:
         image: docker.io/library/nginx:alpine
-        files:
-          # differs: ./docker/nginx.conf is mounted read-only, because the container gets a copy
-          # If the program writes to the file, use --in-place; otherwise add ":ro"
-          /etc/nginx/conf.d/default.conf: nginx
         restart: "no"
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
-      artifacts: { nginx: { type: File, file: web_and_php/docker/nginx.conf } }
+        # lost: ./docker/nginx.conf is not copied: the container mounts
+        # /srv/web-and-php/docker/nginx.conf from its host instead
+        # To keep the current path, use --in-place. Or copy the data to that host: install -D -m 600 web_and_php/docker/nginx.conf /srv/web-and-php/docker/nginx.conf
+        podman_arguments:
+          - --volume
+          - /srv/web-and-php/docker/nginx.conf:/etc/nginx/conf.d/default.conf
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }

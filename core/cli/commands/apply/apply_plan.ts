@@ -119,7 +119,13 @@ class Applier implements ApplyResult {
 
   async #await({ ref, request }: PlannedService, { generation }: DeployAnswer): Promise<void> {
     const flags = { ...this.#options, wait: true };
-    const ended = await followChange(this.#env, flags, ref, { generation, problems: [] });
+    const ended = await followChange(
+      this.#env,
+      flags,
+      ref,
+      { generation, problems: [] },
+      request?.source?.toLocalPaths,
+    );
     if (ended === "interrupted") return;
     this.done.push(ref);
     const name = `"${formatServiceRef(ref)}"`;

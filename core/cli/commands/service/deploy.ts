@@ -105,6 +105,7 @@ async function sendDeploy(
     }" is up to date (generation ${answer.generation})`,
     continues: "The deploy continues in the agent",
     undo: undoCommand(ref, answer),
+    toLocalPaths: source?.toLocalPaths,
   }).catch((error) => {
     for (const { name } of secrets?.filter(({ change }) => change === "update") ?? []) {
       env.stderr.write(`The secret "${name}" keeps its new value, even after a rollback\n`);
@@ -231,6 +232,7 @@ export async function reportChange(
     unchanged: unchanged ??
       `No changes: "${formatServiceRef(ref)}" is up to date (generation ${generation})`,
     continues: "The change continues in the agents",
+    toLocalPaths: source?.toLocalPaths,
     ...(done !== undefined && { done }),
     ...(undo !== undefined && { undo }),
   });
@@ -277,6 +279,8 @@ interface ChangeMessages {
   /** Monotonic start time, if the work began before the agent's response. */
   readonly beganMs?: number;
   readonly undo?: string;
+  /** Adapts the warnings that arrive during the change to the user's files. */
+  readonly toLocalPaths?: NonNullable<SourcedRequest["source"]>["toLocalPaths"];
 }
 
 /** Waits for a service change to complete (unless `--no-wait`), prints the result and returns the exit code. */
@@ -290,7 +294,7 @@ export async function awaitChange(
   const startMs = messages.beganMs ?? env.monotonicMs();
   const problems = [...answer.problems];
   const ended = flags.wait
-    ? await followChange(env, flags, ref, { ...answer, problems })
+    ? await followChange(env, flags, ref, { ...answer, problems }, messages.toLocalPaths)
     : "not waited";
   const log = (text: string) => env.stderr.write(`${text}\n`);
   if (ended === "interrupted") {

@@ -12,12 +12,13 @@ PLAN_REFUSED:
 
 PLAN_DATA_EMPTY:
   cause: >-
-    The new template renames, removes or replaces a directory that holds data, so a program would
-    start without that data. The change is refused unless you confirm it.
+    The new template renames, removes or replaces a directory that holds data, or mounts another
+    directory in its place, so a program would start without that data. The change is refused unless
+    you confirm it.
   fix: >-
     To keep the data, keep the names of the Directory node and of the nodes that use it. To start
     without the data, repeat the command with `--confirm`. The data of a removed node is set aside
-    for 30 days. See concepts/data.md in the manual.
+    for 30 days. See concepts/data.md in the manual, or deploy/compose.md for a compose file.
 
 PLAN_SECRET_REPLACED:
   cause: >-
