@@ -83,7 +83,7 @@ export function withFields(map: YamlMap, fields: Fields): YamlMap {
     if (value) all.set(name, { key: all.get(name)?.key ?? scalarAt(name, value), value });
     else all.delete(name);
   }
-  return keepDefault(map, mapAt([...all.values()], map));
+  return withDefaultMark(map, mapAt([...all.values()], map));
 }
 
 /** Returns a map with default values for the keys that it lacks. */
@@ -100,7 +100,7 @@ export function defaultAt(value: ScalarValue, at: YamlNode): YamlScalar {
 }
 
 /** Marks `copy` as a default value if `original` is one. */
-export function keepDefault<Node extends YamlNode>(original: YamlNode, copy: Node): Node {
+export function withDefaultMark<Node extends YamlNode>(original: YamlNode, copy: Node): Node {
   return isDefault(original) ? markDefault(copy) : copy;
 }
 
@@ -119,7 +119,7 @@ export function mapChildren<Node extends YamlNode>(
       }),
       node,
     );
-  return keepDefault(node, copy as Node);
+  return withDefaultMark(node, copy as Node);
 }
 
 /** Values by path pattern. A pattern is keys joined by dots, and `*` matches any key or list item. */
@@ -197,7 +197,7 @@ export function deepCopy<Node extends YamlNode>(node: Node): Node {
     : node.kind === "list"
     ? listAt(node.items.map(deepCopy), node)
     : mapAt(node.entries.map(copyEntry), node);
-  return keepDefault(node, withWrittenForm(copy as Node, writtenFormOf(node)));
+  return withDefaultMark(node, withWrittenForm(copy as Node, writtenFormOf(node)));
 }
 
 function copyEntry(entry: YamlEntry): YamlEntry {

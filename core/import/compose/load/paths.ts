@@ -5,11 +5,11 @@ import {
   field,
   inService,
   isString,
-  keepDefault,
   PathTable,
   rewrite,
   type Rule,
   textAt,
+  withDefaultMark,
   withFields,
 } from "./nodes.ts";
 import { scalarAt, scalarText, usesOf, withWrittenForm } from "./scalars.ts";
@@ -64,7 +64,7 @@ function replacePath(node: YamlScalar, path: string): YamlScalar {
       ? { ...use, start: use.start + shift, end: use.end + shift }
       : { ...use, start: 0, end: path.length, isPartial: true };
   });
-  return keepDefault(node, withWrittenForm(scalarAt(path, node, uses), node));
+  return withDefaultMark(node, withWrittenForm(scalarAt(path, node, uses), node));
 }
 
 const rules = new PathTable<Rule<PathBase>>({
