@@ -95,7 +95,7 @@ Deno.test("the agent's warnings get fixes and locations that suit a compose file
     where: { subject: "net" },
     fix: "Allow that port",
   };
-  const renames: Problem = { ...spans, where: { subject: "web-0" }, fix: "Edit the template" };
+  const renames: Problem = { ...spans, where: { subject: "web-0" }, fix: "Rename the node" };
   const deploy = async (problems: Problem[]) => {
     const agent = fakeAgent({
       services: {
@@ -116,5 +116,5 @@ Deno.test("the agent's warnings get fixes and locations that suit a compose file
     match(stderr, /PLAN_NETWORK_SPANS[^]*Mount a named volume/);
     doesNotMatch(stderr, /Directory|To change the template|compose.yaml:2:/);
   }
-  match(await deploy([renames]), /compose.yaml:2:[^]*To change the template, edit the compose/);
+  match(await deploy([renames]), /compose.yaml:2:[^]*Rename the node/);
 });

@@ -22,7 +22,7 @@ export function locateInSources(
     "-",
   ]);
   return function locate(original, file): Problem {
-    const fix = composeFix(original);
+    const fix = composeFixes[original.code] ?? original.fix;
     const problem = { ...original, ...(fix !== undefined && { fix }) };
     const cause = problem.cause && { cause: locate(problem.cause, file) };
     const { position, path: _, ...where } = problem.where ?? {};
@@ -57,10 +57,6 @@ const composeFixes: Partial<Record<Problem["code"], string>> = {
     "To deploy without the data at that path, repeat the command with --confirm. Unused data is set aside or stays in place",
   ].join("\n"),
 };
-
-function composeFix({ code, fix }: Problem): string | undefined {
-  return composeFixes[code] ?? (/\btemplate\b/.test(fix ?? "") ? withHint(fix) : fix);
-}
 
 function withHint(fix: string | undefined): string {
   return `${fix === undefined ? "" : `${fix}\n`}To change the template, edit the compose file`;
