@@ -38,7 +38,7 @@ testWith(
   () =>
     withExample("operator", async (agent) => {
       const database = async () =>
-        (await agent.run(["service", "exec", "shop", "web-0", "--", "printenv", "DATABASE"]))
+        (await agent.run(["service", "exec", "shop", "web-0", "--", "printenv", "DB_ENDPOINT"]))
           .stdout;
       const before = await database();
       match(before, /:\d+\n$/);
