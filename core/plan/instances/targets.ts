@@ -1,5 +1,4 @@
 import type { Clout, Edge } from "../../clout/mod.ts";
-import { followsOf } from "../graph/node_kinds.ts";
 import type { Instance } from "./instance.ts";
 import { targetOf, targetsAllReplicas } from "./links.ts";
 import { partsOfInstanceId } from "./names.ts";
@@ -21,24 +20,12 @@ export class Targets {
    */
   of(source: Instance, edge: Edge): readonly Instance[] {
     if (!targetsAllReplicas(edge)) {
-      const target = targetOf(source, edge, this.#candidates(source, edge));
+      const target = targetOf(source, edge, this.#byVertex.get(edge.target) ?? []);
       return target ? [target] : [];
     }
     const copies = this.replicas(edge);
     const wanted = copies.filter(({ want }) => want !== "absent");
     return wanted.length > 0 ? wanted : copies;
-  }
-
-  /**
-   * Returns the instances of a relationship's target vertex. A tombstone has used the directory or network on its own
-   * host. If that instance is being removed too, it remains the target, so that it is removed after its user has stopped.
-   */
-  #candidates(source: Instance, edge: Edge): readonly Instance[] {
-    const all = this.#byVertex.get(edge.target) ?? [];
-    const vertex = this.#clout.vertexes.get(edge.target);
-    if (source.want !== "absent" || !vertex || followsOf(vertex) !== "host") return all;
-    const local = all.filter(({ host }) => host === source.host);
-    return local.length > 0 && local.every(({ want }) => want === "absent") ? local : all;
   }
 
   /**

@@ -31,15 +31,3 @@ Deno.test("replicas that are being removed are targets only if there are no othe
   assert.deepEqual(targets({ ...toDb, metadata }, without("db-0")), ["db-1"]);
   assert.deepEqual(targets({ ...toDb, metadata }, without("db-0", "db-1")), ["db-0", "db-1"]);
 });
-
-Deno.test("a removed replica targets the directory that is removed from its own host", () => {
-  const clout = graph({ web: { to: { directory: "files" } }, files: { type: "Directory" } }, {
-    copies: { type: "Redundancy", targets: ["web"], properties: { min: 1, max: 2 } },
-  });
-  const hosts = [host("a"), host("b")];
-  const before = { clout, instances: plan(clout, hosts).instances };
-  const after = plan(clout, hosts, { before, scale: { web: 1 } }).instances;
-  const removed = after.find(({ id }) => id === "web-1")!;
-  const [target] = new Targets(clout, after).of(removed, clout.vertexes.get("web")!.edges[0]);
-  assert.deepEqual([removed.want, target.want, target.host], ["absent", "absent", removed.host]);
-});

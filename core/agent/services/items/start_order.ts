@@ -1,4 +1,4 @@
-import type { Instance } from "../../../plan/mod.ts";
+import { followsOf, type Instance } from "../../../plan/mod.ts";
 import { portOpenedBy } from "../state/open_ports.ts";
 import { awaitedLinks, isOrdering, type Link } from "../state/wiring.ts";
 import { scriptsOf } from "./edge_items.ts";
@@ -14,10 +14,24 @@ export function needsOf(values: ItemValues, instance: Instance): string[] {
     ...requiredOpenPort(values, link),
   ]);
   return [
-    ...values.implementedItems(needs),
+    ...values.implementedItems([...needs, ...removedWith(values, instance)]),
     ...awaited.flatMap((link) => scriptsOf(values, link)),
     ...requiredExternalPorts(values, instance),
   ];
+}
+
+/**
+ * Returns the directories and networks that are removed from a host together with their user. The links of a removed
+ * instance do not name them, because a link prefers a target that remains, even on another host.
+ */
+function removedWith(values: ItemValues, instance: Instance): string[] {
+  if (instance.want !== "absent") return [];
+  const { clout, instances } = values.snapshot;
+  const used = clout.vertexes.get(instance.vertex)?.edges.map(({ target }) => target) ?? [];
+  return instances.filter(({ host, want, vertex }) => {
+    const node = host === instance.host && want === "absent" && clout.vertexes.get(vertex);
+    return node && used.includes(vertex) && followsOf(node) === "host";
+  }).map(({ id }) => id);
 }
 
 /** Returns the port that must be open to the source's host before the source starts. */
