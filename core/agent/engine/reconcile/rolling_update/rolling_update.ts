@@ -151,11 +151,17 @@ export class RollingUpdate {
     );
     const serving = leaving.filter((each) => each.handsOver && each.host === this.#context.host);
     const ending = leaving.filter((each) => !each.handsOver && this.#awaitedSuccessor(each));
+    // A directory or network that no successor replaces is removed from the host after its last user.
+    const { vertexes } = this.#state.graph?.spec.clout ?? {};
+    const followers = leaving.filter(({ host, vertex }) => {
+      const node = host === this.#context.host && vertexes?.get(vertex);
+      return node && followsOf(node) === "host";
+    });
     const needed = new Map<string, WaitReason>();
     for (const predecessor of serving) {
       const next = this.#awaitedSuccessor(predecessor);
       if (next === undefined || !this.#hasServed(predecessor)) continue;
-      const used = this.#withUsed(predecessor, [...serving, ...ending]);
+      const used = this.#withUsed(predecessor, [...serving, ...ending, ...followers]);
       if (ending.some((each) => used.has(each))) continue;
       const why = `it keeps running until ${predecessor.id} is ready on host "${next.host}"`;
       for (const { id } of used) needed.set(id, { code: "WAIT_SUCCESSOR", why });
