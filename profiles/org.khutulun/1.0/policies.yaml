@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Policies for replica counts, placement, health checks, updates and backups.
 
 metadata:
-  khutulun.added: [ Backup, HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Reaction, Update.min_uptime ]
+  khutulun.added: [ Backup, HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Reaction, Update.min_uptime, Update.order ]
 
 imports:
 - data.yaml
@@ -156,6 +156,14 @@ policy_types:
   Update:
     description: Configures rolling updates of the targets, and the reaction to an instance that fails during an update.
     properties:
+      order:
+        description: >-
+          With `start-first`, a temporary replica of the new version must pass its health check and `min_uptime` before
+          any old replica stops. With `stop-first`, each replica restarts in place. Defaults to `start-first` for a
+          workload that has sites and a health check but no data, and to `stop-first` otherwise.
+        type: string
+        required: false
+        validation: { $valid_values: [ $value, [ start-first, stop-first ] ] }
       parallel:
         description: >-
           How many instances are updated at once. An update never reduces the ready instances below the `min` of the
