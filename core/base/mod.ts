@@ -57,6 +57,14 @@ export {
 } from "./roles.ts";
 export { redactedCharactersMin, redactedText, Redactor } from "./redactor.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
+export {
+  compareSites,
+  formatSite,
+  type InvalidSite,
+  parseSite,
+  type Site,
+  siteUrl,
+} from "./sites.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";
 export { formatPosition, formatWhere, type SourcePosition, type Where } from "./where.ts";
 export { slotToEvict } from "./fair_eviction.ts";

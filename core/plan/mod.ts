@@ -70,6 +70,14 @@ export {
   type Machine,
   type Resources,
 } from "./placement/inventory.ts";
+export {
+  hasFronts,
+  hasSites,
+  isSitePort,
+  servesSites,
+  type ServiceSite,
+  sitesIn,
+} from "./graph/sites.ts";
 export { requestsOf } from "./graph/resources.ts";
 export {
   compareInstanceIds,

@@ -9,6 +9,7 @@ import { boundToHost } from "./data_problems.ts";
 import { dataLeftBehind, eachHostProblems } from "../instances/each_host_problems.ts";
 import type { Instance } from "../instances/instance.ts";
 import { resourceLimitWarnings } from "../graph/resources.ts";
+import { siteProblems } from "../graph/sites.ts";
 import { simpleProfileWarnings } from "../graph/machines.ts";
 import { unsupportedOperationWarnings } from "../graph/unsupported_operations.ts";
 import { dependencyProblem } from "../graph/dependency_order.ts";
@@ -44,6 +45,7 @@ export function graphProblems(
     ...controlProblems(clout),
     ...backupProblems(clout),
     ...certificateProblems(clout),
+    ...siteProblems(clout),
     ...unsupportedOperationWarnings(clout),
     ...simpleProfileWarnings(clout),
     ...resourceLimitWarnings(clout),

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Workloads and the host resources that they need.
 
 metadata:
-  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Unit ]
+  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Port.sites, Unit ]
 
 imports:
 - data.yaml
@@ -188,8 +188,8 @@ node_types:
       open_to:
         description: >-
           The allowed clients: `all`, `cluster` (the cluster's hosts and their containers), `connections` (hosts with a
-          connection to the node that reserves the port), addresses and subnets. All other clients are blocked, except
-          the host itself. If omitted, only the host's own firewall applies.
+          connection to the node that reserves the port, and the hosts of fronts if the port has `sites`), addresses and
+          subnets. All other clients are blocked, except the host itself. If omitted, only the host's own firewall applies.
         type: list
         entry_schema:
           type: string
@@ -204,6 +204,14 @@ node_types:
           of Prometheus targets, on whichever host it is.
         type: string
         validation: { $matches: [ $value, "^/[^?#]*$" ] }
+        required: false
+      sites:
+        description: >-
+          The names under which the cluster's front serves this port over HTTPS, each with an optional path prefix, such
+          as [ shop.example.org, example.org/api ]. The program on the port speaks plain HTTP. Only one service can have
+          a site, and only services of one namespace can share a name.
+        type: list
+        entry_schema: string
         required: false
     attributes:
       address:

@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.service_user, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.settings ]
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -40,6 +40,12 @@ node_types:
           the user can do on the host. To lift a single restriction, use `settings` instead.
         type: boolean
         default: true
+      serves_sites:
+        description: >-
+          Whether the process is a front: a proxy for the `sites` of all services. Its rendered files and its socket then
+          have the list `sites`. With a `reload_signal`, a changed site only reloads the program.
+        type: boolean
+        required: false
       settings:
         description: >-
           Additional directives for the unit's [Service] section (systemd.exec(5)). A directive replaces the sandbox's
@@ -60,6 +66,12 @@ node_types:
           `data`. Its own ports and paths are those inside the container. `environment` overrides the variables. In
           `command`, `entrypoint`, `environment` and `working_directory`, "{{NAME}}" then stands for the value of a
           variable. Defaults to false.
+        type: boolean
+        required: false
+      serves_sites:
+        description: >-
+          Whether the container is a front: a proxy for the `sites` of all services. Its rendered files and its socket then
+          have the list `sites`. With a `reload_signal`, a changed site only reloads the program.
         type: boolean
         required: false
       service_user:

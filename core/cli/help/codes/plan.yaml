@@ -197,6 +197,13 @@ PLAN_NOT_MADE:
     Add scripts to the node's `Standard` interface, or choose hosts with a Placement policy. If the
     resource already exists, no action is needed. See reference/tosca.md in the manual.
 
+PLAN_SITE:
+  cause: >-
+    An entry of `sites` is not a lower-case DNS name with an optional path, two ports have the same
+    site, or the port is a UDP port or is reserved by no workload. The deploy was refused.
+  fix: >-
+    Write each site as `shop.example.org` or `example.org/api`, without a scheme, a port number or a
+    wildcard. Write international names in punycode. See `khutulun type show Port`.
 PLAN_CERTIFICATE:
   cause: >-
     A Certificate node has invalid or conflicting properties, or properties that are unknown at
