@@ -137,6 +137,9 @@ const env: CliEnvironment = {
     const { readEmbedded } = await import("./core/platform/embedded/mod.ts");
     return (await readEmbedded(here)).profiles;
   },
+  async library() {
+    return await (await import("./core/platform/embedded/mod.ts")).readLibrary(here);
+  },
   async cacheProfile(name, files) {
     return await (await import("./core/wiring/editor.ts")).cacheProfile(name, files);
   },

@@ -241,6 +241,8 @@ export interface CliEnvironment {
   seed(options: SeedOptions): Promise<number>;
   /** The built-in profiles: name (`org.khutulun:1.0`) → path → bytes. */
   profiles(): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>>;
+  /** The templates of the library, sorted by name: name (`front`) → path → bytes. */
+  library(): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>>;
   /** Writes a profile's files to a folder where the user's editor can open them, and returns the folder. */
   cacheProfile(name: string, files: ReadonlyMap<string, Uint8Array>): Promise<string | undefined>;
   /** Starts the worker thread that validates templates for the language server. */

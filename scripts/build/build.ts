@@ -29,6 +29,7 @@ const licences = "build/licences.txt";
 /** The paths that are copied into the bundle unchanged, at the same relative paths as in the checkout. */
 const embedded = [
   "profiles",
+  "library",
   "examples",
   "build/plugins",
   "build/kits",
@@ -51,7 +52,7 @@ const chunkRoots = ["core/agent/engine/mod.ts", "core/store/mod.ts"];
 /** All paths of a checkout that are needed to build an executable. */
 export const checkoutParts: readonly string[] = [
   ...sources,
-  ...["profiles", "examples", "plugins-wasm", "plugin-pdk", "LICENSE"],
+  ...["profiles", "library", "examples", "plugins-wasm", "plugin-pdk", "LICENSE"],
 ];
 
 /**
@@ -105,7 +106,7 @@ export async function build(): Promise<string> {
 function inputs(): string[] {
   return [
     ...walkFiles(root, [...sources, "plugins-wasm", "LICENSE", "build/engine"], ""),
-    ...embeddedFiles(root, ["profiles", "examples"]),
+    ...embeddedFiles(root, ["profiles", "library", "examples"]),
     ...kitSources().keys(),
     ...kitInputs(),
   ].filter((path) => !path.endsWith("_test.ts"));

@@ -9,6 +9,9 @@ const sourceFile = /\.(?:j2|json|py|sh|yaml)$/;
 /** Yields the root-relative paths of the files in `folders` that are embedded in the executable. */
 export function* embeddedFiles(root: string, folders: readonly string[]): Generator<string> {
   for (const path of walkFiles(root, folders, "")) {
-    if (path.startsWith("build/") ? !path.endsWith(".digest") : sourceFile.test(path)) yield path;
+    if (path.startsWith("library/")) yield path; // The library has no generated files.
+    else if (path.startsWith("build/") ? !path.endsWith(".digest") : sourceFile.test(path)) {
+      yield path;
+    }
   }
 }

@@ -15,7 +15,7 @@ import { readArguments } from "../lib/read_arguments.ts";
 const root = new URL("../..", import.meta.url).pathname;
 const watched = [
   ...["main.ts", "core", "dashboard"],
-  ...["profiles", "plugins-wasm", "plugin-pdk"],
+  ...["profiles", "library", "plugins-wasm", "plugin-pdk"],
 ];
 const names = ["alpha", "bravo", "charlie", "delta", "echo", "foxtrot", "golf", "hotel"];
 const settleMs = 200;

@@ -20,6 +20,7 @@ import {
   type PreUpload,
 } from "./pack_upload.ts";
 import { archiveBytesMax, isPackage, openPackage, readFolder, unpackPackage } from "./archives.ts";
+import { findInLibrary, isScript, libraryEntry, type LibraryTemplate } from "./library.ts";
 import { isUrl, RemoteFiles } from "./remote_files.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { noSuchPath, readFile } from "./user_files.ts";
@@ -45,6 +46,8 @@ export async function isPath(env: CliEnvironment, word: string): Promise<boolean
  * the agent's compiler reports its problems.
  */
 export async function uploadTemplate(env: CliEnvironment, path: string): Promise<SourceUpload> {
+  const builtIn = await findInLibrary(env, path);
+  if (builtIn) return await uploadLibraryTemplate(builtIn);
   const remote = new RemoteFiles(env);
   if (await isPackage(env, path)) {
     const archive = await openPackage(env, remote, path);
@@ -59,6 +62,19 @@ export async function uploadTemplate(env: CliEnvironment, path: string): Promise
     return await packContents(byPackagePath(fetched), fetchedPath(path));
   }
   return await uploadLocal(env, normalPath(await findTemplate(env, path)));
+}
+
+/** Collects all files of a library template. The service keeps this copy, so an upgrade of Khutulun does not change it. */
+export async function uploadLibraryTemplate(template: LibraryTemplate): Promise<SourceUpload> {
+  const { files, ahead } = await packFiles(
+    new Map(
+      [...template.files].map((
+        [path, content],
+      ) => [path, { content, executable: isScript(content) }]),
+    ),
+  );
+  const toLocalPaths = prefixPositions(files, `${template.name}/`);
+  return { upload: { files, entry: libraryEntry }, ahead, toLocalPaths };
 }
 
 /** Collects a template that exists only in memory, as if it were the file `entry`. */
@@ -303,20 +319,22 @@ async function packFolder(
   return {
     upload: { files, ...(entry !== undefined && { entry: inside(entry) }) },
     ahead,
-    toLocalPaths: function atHome(problem): Problem {
-      const position = problem.where?.position;
-      const isOurs = position !== undefined && Object.hasOwn(files, position.file);
-      return {
-        ...problem,
-        ...(isOurs && {
-          where: {
-            ...problem.where,
-            position: { ...position, file: prefix + position.file },
-          },
-        }),
-        ...(problem.cause && { cause: atHome(problem.cause) }),
-      };
-    },
+    toLocalPaths: prefixPositions(files, prefix),
+  };
+}
+
+/** Returns a function that adds a prefix to a problem's positions in the uploaded files. */
+function prefixPositions(files: Upload["files"], prefix: string): SourceUpload["toLocalPaths"] {
+  return function addPrefix(problem): Problem {
+    const position = problem.where?.position;
+    const isOurs = position !== undefined && Object.hasOwn(files, position.file);
+    return {
+      ...problem,
+      ...(isOurs && {
+        where: { ...problem.where, position: { ...position, file: prefix + position.file } },
+      }),
+      ...(problem.cause && { cause: addPrefix(problem.cause) }),
+    };
   };
 }
 

@@ -42,13 +42,21 @@ export async function readExample(root: URL, name: string): Promise<FileTree | u
 }
 
 /** Reads the starter files for new plugins, by language. The map is empty in a checkout that was not built. */
-export async function readKits(root: URL): Promise<ReadonlyMap<string, FileTree>> {
-  const folder = new URL("build/kits/", root);
-  const kits = new Map<string, FileTree>();
+export function readKits(root: URL): Promise<ReadonlyMap<string, FileTree>> {
+  return readSubfolders(new URL("build/kits/", root));
+}
+
+/** Reads the templates of the library, by name. */
+export function readLibrary(root: URL): Promise<ReadonlyMap<string, FileTree>> {
+  return readSubfolders(new URL("library/", root));
+}
+
+async function readSubfolders(folder: URL): Promise<ReadonlyMap<string, FileTree>> {
+  const trees = new Map<string, FileTree>();
   for (const name of await namesIn(folder)) {
-    kits.set(name, await readTree(new URL(`${name}/`, folder)));
+    trees.set(name, await readTree(new URL(`${name}/`, folder)));
   }
-  return kits;
+  return trees;
 }
 
 /**

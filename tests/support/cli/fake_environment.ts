@@ -64,6 +64,7 @@ export interface FakeCliOptions {
   readonly workbench?: ReturnType<CliEnvironment["workbench"]>;
   readonly stdin?: string;
   readonly profiles?: CliEnvironment["profiles"];
+  readonly library?: CliEnvironment["library"];
   readonly nowMs?: () => number;
 }
 
@@ -141,6 +142,7 @@ export async function runInMemory(
         );
       },
     }),
+    library: world.library ?? (() => Promise.resolve(new Map())),
     download: (url) => {
       const text = world.web?.[url];
       return Promise.resolve(

@@ -4,7 +4,7 @@ import { embeddedFiles } from "../../../scripts/build/embedded_files.ts";
 const root = new URL("../../..", import.meta.url).pathname;
 
 Deno.test("embeddedFiles() includes every committed file of the profiles and examples", async () => {
-  const folders = ["examples", "profiles"];
+  const folders = ["examples", "library", "profiles"];
   const git = new Deno.Command("git", { args: ["ls-files", ...folders], cwd: root });
   const { success, stdout, stderr } = await git.output();
   ok(success, new TextDecoder().decode(stderr));

@@ -15,10 +15,12 @@ import { convertCompose } from "../../compose/convert.ts";
 import { type ComposeReview, reviewNotes } from "../../compose/differences.ts";
 import { isCompose } from "../../compose/find_compose.ts";
 import { generatedName, generatedSources } from "../../compose/generated_sources.ts";
+import { librarySources } from "./library_sources.ts";
 import { builtInProfiles, withProfiles } from "./registered_profiles.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { isPackage, openPackage } from "../../files/archives.ts";
 import { displayPath } from "../../files/import_access.ts";
+import { findInLibrary } from "../../files/library.ts";
 import { isUrl, RemoteFiles } from "../../files/remote_files.ts";
 import { findTemplate } from "../../files/upload.ts";
 import {
@@ -180,10 +182,12 @@ async function openTemplate(
   path: string,
 ): Promise<OpenedTemplate> {
   if (path === standardInput || !await isCompose(env, path)) {
-    const entry = path === standardInput ? path : await findTemplate(env, path);
+    const builtIn = await findInLibrary(env, path);
+    const entry = builtIn || path === standardInput ? path : await findTemplate(env, path);
     rejectComposeFlags(flags, path);
     const inputs = await readLocatedInputs(env, flags);
-    const sources = { ...await compilerSources(env, entry), ...inputs };
+    const files = builtIn ? await librarySources(env, builtIn) : await compilerSources(env, entry);
+    const sources = { ...files, ...inputs };
     return { entry, sources, locate: (problem) => problem, formatPlace: formatPosition };
   }
   const project = await convertCompose(env, path, {
