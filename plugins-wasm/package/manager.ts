@@ -14,6 +14,26 @@ const aptShielded = "trap exit TERM; " +
   '[ -z "$(ls /var/lib/dpkg/updates)" ] || setsid --wait dpkg --force-confold --configure --pending; ' +
   'setsid --wait "$@"';
 
+/**
+ * Runs a package manager so that it starts and enables no unit. The script runs in a private mount namespace, so unlike
+ * a policy-rc.d file, it affects no other installation and leaves no file after a crash.
+ *
+ * - The preset keeps new units disabled. The package scripts of both apt and dnf apply presets.
+ * - `SYSTEMD_OFFLINE` makes systemctl ignore requests to start a unit.
+ * - The wrapper of update-rc.d disables SysV links, with which a later upgrade of the package would start the unit.
+ * - The empty pg_createcluster prevents Debian's default PostgreSQL cluster, which would be assigned port 5432.
+ */
+const withoutUnits = "d=/run/systemd/system-preset; mkdir -p $d && " +
+  "mount -t tmpfs -o mode=755 khutulun $d && " +
+  'echo "disable *" > $d/00-khutulun.preset && ' +
+  'printf "%s\\n" "#!/bin/sh" "[ \\"\\$2\\" != defaults ] || set -- \\"\\$1\\" defaults-disabled" "exec /usr/sbin/update-rc.d \\"\\$@\\"" > $d/update-rc.d && ' +
+  'echo "#!/bin/sh" > $d/pg_createcluster && ' +
+  "chmod +x $d/update-rc.d $d/pg_createcluster && " +
+  'PATH=$d:$PATH SYSTEMD_OFFLINE=1 exec "$@"';
+
+/** apt replaces the PATH of package scripts, so the wrappers of `withoutUnits` need this option. */
+const wrappersPath = "DPkg::Path=/run/systemd/system-preset:/usr/sbin:/usr/bin:/sbin:/bin";
+
 /** Queries the host's package manager (apt or dnf) and builds its commands. */
 export class PackageManager {
   /** The distribution and its parents from os-release, such as `ubuntu` and `debian`. */
@@ -107,9 +127,16 @@ export class PackageManager {
   /**
    * Returns the command that installs packages by name or from files. Existing configuration files are kept. The
    * command fails instead of removing a conflicting package, and apt does not treat an unknown name as a regular
-   * expression.
+   * expression. Unless `mayStart` is set, the units of the new packages stay stopped and disabled.
    */
-  install(what: string[]): string[] {
+  install(what: string[], mayStart: bool): string[] {
+    if (mayStart) return this.installCommand(what);
+    const options: string[] = this.isApt ? ["--option", wrappersPath] : [];
+    return ["unshare", "--mount", "--propagation", "slave", "sh", "-c", withoutUnits, "sh"]
+      .concat(this.installCommand(options.concat(what)));
+  }
+
+  private installCommand(what: string[]): string[] {
     if (!this.isApt) {
       return ["sh", "-c", shielded, "sh"]
         .concat(["dnf", "install", "--assumeyes", "--setopt=install_weak_deps=False"]).concat(what);

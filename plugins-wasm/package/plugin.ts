@@ -194,7 +194,9 @@ function install(item: Item, host: HostPackages, files: PackageFiles): void {
   }
   const key = `install package ${name}`;
   new Step(key, item.id, `install the package "${name}"`).needingAll(needs).lasting()
-    .exec(manager.install(hasFiles ? files.paths : [name]));
+    .exec(
+      manager.install(hasFiles ? files.paths : [name], item.properties.booleanOr("start", true)),
+    );
   files.recordInstalled(key);
 }
 

@@ -35,6 +35,46 @@ commands:
       "**",
     ]
   - change: [dnf, mark, "/remove|dependency/", "/[A-Za-z0-9][\\w.+:-]*/"]
+  # The same installations for `start: false`.
+  - change: [
+      unshare,
+      --mount,
+      --propagation,
+      slave,
+      sh,
+      -c,
+      &withoutUnits 'd=/run/systemd/system-preset; mkdir -p $d && mount -t tmpfs -o mode=755 khutulun $d && echo "disable *" > $d/00-khutulun.preset && printf "%s\n" "#!/bin/sh" "[ \"\$2\" != defaults ] || set -- \"\$1\" defaults-disabled" "exec /usr/sbin/update-rc.d \"\$@\"" > $d/update-rc.d && echo "#!/bin/sh" > $d/pg_createcluster && chmod +x $d/update-rc.d $d/pg_createcluster && PATH=$d:$PATH SYSTEMD_OFFLINE=1 exec "$@"',
+      sh,
+      env,
+      DEBIAN_FRONTEND=noninteractive,
+      sh,
+      -c,
+      'trap exit TERM; [ -z "$(ls /var/lib/dpkg/updates)" ] || setsid --wait dpkg --force-confold --configure --pending; setsid --wait "$@"',
+      sh,
+      apt-get,
+      install,
+      --yes,
+      "**",
+    ]
+  - change: [
+      unshare,
+      --mount,
+      --propagation,
+      slave,
+      sh,
+      -c,
+      *withoutUnits,
+      sh,
+      sh,
+      -c,
+      'trap exit TERM; setsid --wait "$@"',
+      sh,
+      dnf,
+      install,
+      --assumeyes,
+      --setopt=install_weak_deps=False,
+      "**",
+    ]
 writes:
   - "{data}/{name}"
   - "{data}/{name}/*"

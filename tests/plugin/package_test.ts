@@ -42,6 +42,7 @@ function commands(packages: Set<string>): Record<string, FakeCommand> {
     rpm: query,
     env: install,
     sh: install,
+    unshare: install,
     dnf: install,
     "apt-get": () => ({ exit: 100, stderr: "E: The repository does not answer\n" }),
     "apt-mark": (argv) => {
@@ -262,3 +263,21 @@ Deno.test("the package plugin reports unsupported distributions, and shows the i
     assert.match(items[0].fix!, /apt-get install default-jre$/);
   });
 });
+
+for (const distribution of ["debian", "fedora"]) {
+  Deno.test(`start: false installs in a private mount namespace with a disabling preset on ${distribution}`, async () => {
+    const properties = { names: { [distribution]: "haproxy" }, start: false };
+    await onHost({ distribution }, async (host, packages) => {
+      const { steps, items } = await host.apply("package", "reconcile", [java({ properties })]);
+      const { argv } = (steps.at(-1)!.do as { exec: { argv: readonly string[] } }).exec;
+      assert.deepEqual(argv.slice(0, 2), ["unshare", "--mount"]);
+      assert.match(argv[6], /"disable \*".*SYSTEMD_OFFLINE=1 exec "\$@"$/);
+      assert.match(unshielded(argv.slice(8)).join(" "), /(apt-get|dnf) install .* haproxy$/);
+      assert.deepEqual([[...packages], items[0].phase], [["haproxy"], "ready"]);
+    });
+    await onHost({ distribution, packages: ["haproxy"] }, async (host) => {
+      const { steps } = await host.apply("package", "reconcile", [java({ properties })]);
+      assert.deepEqual(steps, [], "a pre-existing package is not changed");
+    });
+  });
+}

@@ -285,6 +285,13 @@ node_types:
         type: map
         entry_schema: string
         validation: { $greater_or_equal: [ { $length: [ $value ] }, 1 ] }
+      start:
+        description: >-
+          Whether the installation may start and enable the systemd units of the package and of its new dependencies,
+          as the distribution does by default. Set it to false if a Process runs the program. Has no effect on a
+          package that is already installed. Defaults to true.
+        type: boolean
+        required: false
     attributes:
       version:
         description: The installed version.
