@@ -1,22 +1,6 @@
 /** The conversion of `deploy`, `networks` and `x-khutulun`. */
 import { deepEqual, equal, match } from "node:assert/strict";
-import { parseData } from "../../core/yaml/mod.ts";
-import { imported, problemsOf } from "./samples.ts";
-
-/** Imports a project whose service `web` has the given settings, and checks that the template is valid. */
-async function convert(web: string, rest = "") {
-  const text = `services:\n  web: { image: example.org/web:1, restart: always, ${web} }\n${rest}`;
-  const { template, notes } = await imported({ "shop/compose.yaml": text });
-  deepEqual(await problemsOf(template), []);
-  // deno-lint-ignore no-explicit-any
-  const { node_templates, policies = [] } = (parseData(template) as any).service_template;
-  return {
-    nodes: node_templates,
-    policies: Object.assign({}, ...policies),
-    notes,
-    keys: notes.map(({ kind, key }) => `${kind} ${key}`),
-  };
-}
+import { convert } from "./convert_web.ts";
 
 Deno.test("replicas, placement and updates become policies on an elastic network", async () => {
   const { nodes, policies, keys } = await convert(`deploy: {
@@ -40,6 +24,7 @@ Deno.test("replicas, placement and updates become policies on an elastic network
       parallel: 2,
       pause: "10 s",
       min_uptime: "1 m",
+      order: "stop-first",
       rollback: true,
     }),
   });
@@ -48,7 +33,7 @@ Deno.test("replicas, placement and updates become policies on an elastic network
 Deno.test("settings of deploy and networks that cannot be applied exactly are reported", async () => {
   const network = (text: string) => ["networks: [back]", `networks: { back: { ${text} } }`];
   const cases = {
-    "differs deploy.update_config.order": ["deploy: { update_config: { order: start-first } }"],
+    "differs deploy.update_config.parallelism": ["deploy: { update_config: { parallelism: 0 } }"],
     "differs deploy.update_config.failure_action": [
       "deploy: { update_config: { failure_action: continue } }",
     ],

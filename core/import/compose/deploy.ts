@@ -152,13 +152,12 @@ function updateConfig(service: ServiceImport, value: YamlNode): TemplatePath {
     ...(parallel > 1 && { parallel }),
     ...(pause && { pause }),
     ...(uptime && { min_uptime: uptime }),
+    ...(order && { order: service.text(order) }),
     rollback: textOf(action) === "rollback",
   });
-  if (textOf(order) === "start-first") {
-    const what =
-      "order start-first is not supported: each replica stops before its replacement starts";
-    const fix = "To update without downtime, run two or more replicas behind a load balancer";
-    service.addNote("differs", order!, what, { place, fix });
+  if (parallel === allReplicas) {
+    const what = "one replica stays ready while all other replicas are updated";
+    service.addNote("differs", parallelism!, what, { place });
   }
   if (!/^(pause|rollback)$/.test(peek(action) ?? "pause")) {
     service.addNote("differs", action!, "an update pauses if a replica fails", { place });

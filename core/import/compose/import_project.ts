@@ -27,6 +27,7 @@ import { addDockerCapabilities, addPrivilegeOptOuts, allowLowPorts } from "./pri
 import { applyExitDefaults, runtimeKeys } from "./runtime.ts";
 import { type KeyImports, type ProjectContext, ServiceImport } from "./service_import.ts";
 import { type Project, settingsOf } from "./settings.ts";
+import { addSites } from "./sites.ts";
 import { entriesOf, get, ignore, isNull, itemsOf, type Pair, peek } from "./tree.ts";
 import { finishNotes, reportPasswords, reportUnconverted, reportWarnings } from "./unconverted.ts";
 import { volumeKeys } from "./volumes.ts";
@@ -204,7 +205,8 @@ async function importService(service: ServiceImport, keys: KeyImports): Promise<
     service.addNote("lost", definition, "the service has no image", more);
   }
   applyServiceExtension(service);
-  if (isCompose) applyExitDefaults(service);
+  const hasSites = await addSites(service);
+  if (isCompose) applyExitDefaults(service, hasSites);
   // Other containers use the service's name rather than its pod's name, so add an alias.
   addAliases(service, [
     ...pod && !get(definition, "network_mode") && !get(definition, podKey) ? [name] : [],

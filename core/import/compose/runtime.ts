@@ -22,10 +22,9 @@ export const runtimeKeys: KeyImports = {
       draft.recordOrigin(at, service.node.at("properties", "labels", literal(name)));
     }
     const place = service.node.at("properties", "labels");
+    // Traefik and Caddy labels become sites, in `addSites()`.
     const reader = labels
-      .map(({ name }) =>
-        /^(traefik|caddy|homepage|com\.centurylinklabs\.watchtower)\b/.exec(name)?.[1]
-      )
+      .map(({ name }) => /^(homepage|com\.centurylinklabs\.watchtower)\b/.exec(name)?.[1])
       .find((name) => name !== undefined);
     if (reader) {
       const what = `${reader} reads labels through the socket of the container engine`;
@@ -75,13 +74,13 @@ export const runtimeKeys: KeyImports = {
 
 /**
  * Applies Compose's defaults for exits: a container without a restart policy is not restarted, and may finish its work
- * and exit. A container with ports or a health check is a server, so its exit is still reported.
+ * and exit. A container with ports, sites or a health check is a server, so its exit is still reported.
  */
-export function applyExitDefaults({ node, definition }: ServiceImport): void {
+export function applyExitDefaults({ node, definition }: ServiceImport, hasSites: boolean): void {
   const { properties } = node;
   if (properties.has("schedule")) return;
   if (!properties.has("restart")) properties.set("restart", "no");
-  const isServer = itemsOf(get(definition, "ports")).length > 0 ||
+  const isServer = hasSites || itemsOf(get(definition, "ports")).length > 0 ||
     itemsOf(get(definition, "healthcheck", "test")).length > 1;
   if (properties.get("restart") !== "always" && !isServer) properties.set("may_exit", true);
 }

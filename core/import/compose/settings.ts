@@ -36,14 +36,15 @@ export function settingsOf({ root, inactiveServices }: Project): readonly Settin
     }
     for (const { name, value, at } of entriesOf(node)) {
       const path = hasNames ? key : key === "" ? name : `${key}.${name}`;
-      const isExtension = !hasNames && name.startsWith("x-") && name !== "x-khutulun";
+      const isOurs = name === "x-khutulun" || path === "x-sites";
+      const isExtension = !hasNames && name.startsWith("x-") && !isOurs;
       const child = { node: value, at, key: path, isForeign: isForeign || isExtension };
       visit({ ...setting, ...child, parent: setting }, !hasNames && namedMap.test(path));
     }
   };
   const sections = entriesOf(root).filter(({ name }) => name !== "services");
   for (const { name, value, at } of sections) {
-    const isForeign = name.startsWith("x-") && name !== "x-khutulun";
+    const isForeign = name.startsWith("x-") && !/^x-(khutulun|sites)$/.test(name);
     visit({ node: value, at, key: name, isForeign }, namedMap.test(name));
   }
   const services = [...entriesOf(get(root, "services")), ...entriesOf(inactiveServices)];

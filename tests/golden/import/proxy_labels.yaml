@@ -38,15 +38,25 @@ service_template:
       type: Container
       properties:
         image: docker.io/traefik/whoami:v1.11
-        # decide: traefik reads labels through the socket of the container engine
-        # If you do not mount that socket, move these settings to the program's own configuration
         labels:
           traefik.enable: "true"
+          # decide: the service names no port, so its sites use the container's port 80
+          # Name the port: x-sites: [{ site: shop.example.org, port: 8080 }]
+          # decide: the service has no health check, so its sites may be down during an update
+          # Add "healthcheck". The new container then starts before the old container stops
           traefik.http.routers.whoami.rule: Host(`whoami.example.org`)
         restart: "no"
-        may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
+        - port: { node: whoami-site, relationship: { properties: { inside: 80 } } }
+    whoami-site:
+      type: Port
+      properties:
+        # differs: whoami.example.org is converted from a proxy's label, and is served by the
+        # cluster's front
+        # To turn the conversion off, add "x-sites: []" to the service
+        sites: [whoami.example.org]
+        open_to: [connections]

@@ -41,10 +41,10 @@ service_template:
 
   policies:
     - web-copies: { type: Redundancy, targets: [web], properties: { min: 1, max: 3 } }
-    # differs: order start-first is not supported: each replica stops before its replacement
-    # starts
-    # To update without downtime, run two or more replicas behind a load balancer
-    - web-updates: { type: Update, targets: [web], properties: { pause: 10 s, rollback: true } }
+    - web-updates:
+        type: Update
+        targets: [web]
+        properties: { pause: 10 s, order: start-first, rollback: true }
     - web-restarts: { type: Restart, targets: [web], properties: { limit: 4, within: 2 m } }
     - web-place: { type: Placement, targets: [web], properties: { labels: { zone: [north] } } }
     - web-apart: { type: Scattering, targets: [web], properties: { mode: strict } }

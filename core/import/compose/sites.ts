@@ -1,0 +1,152 @@
+/** Converts `x-sites`, or else the labels of a reverse proxy, to `Port` nodes with `sites`. */
+import { joinPath, normalPath, parseSite } from "../../base/mod.ts";
+import type { YamlNode } from "../../yaml/mod.ts";
+import { literal, readText, type TemplatePath } from "../draft/mod.ts";
+import { type SiteRequest, sitesOfLabels } from "./proxy_labels.ts";
+import type { ServiceImport } from "./service_import.ts";
+import { get, itemsOf, peek, textOf } from "./tree.ts";
+
+const sitesKey = "x-sites";
+
+const defaultPort = "80";
+const portExample = `${sitesKey}: [{ site: shop.example.org, port: 8080 }]`;
+
+/** Adds the service's sites, and returns whether the service has any. */
+export async function addSites(service: ServiceImport): Promise<boolean> {
+  const given = get(service.definition, sitesKey);
+  const all = given
+    ? itemsOf(given).flatMap((item) => requestOf(service, item))
+    : labelRequests(service);
+  if (all.length === 0) return false;
+  const needsPort = all.find(({ port }) => port === undefined);
+  const onlyPort = needsPort && await findOnlyPort(service, needsPort.at, given !== undefined);
+  if (needsPort && onlyPort === undefined) return false;
+  for (const [port, group] of Map.groupBy(all, ({ port }) => port ?? onlyPort!)) {
+    const place = addPort(service, Number(port), group);
+    if (given) continue;
+    for (const site of sitesOf(group)) {
+      const what = "is converted from a proxy's label, and is served by the cluster's front";
+      const fix = `To turn the conversion off, add "${sitesKey}: []" to the service`;
+      service.addNote("differs", group[0].at, what, { place, item: site, key: "proxy-site", fix });
+    }
+  }
+  if (itemsOf(get(service.definition, "healthcheck", "test")).length < 2) {
+    const what = "the service has no health check, so its sites may be down during an update";
+    const fix = 'Add "healthcheck". The new container then starts before the old container stops';
+    service.addNote("decide", all[0].at, what, { key: "site-health-check", fix });
+  }
+  return true;
+}
+
+function requestOf(service: ServiceImport, item: YamlNode): readonly SiteRequest[] {
+  const site = textOf(item.kind === "map" ? get(item, "site") : item);
+  const port = textOf(get(item, "port"));
+  const refuse = (what: string, fix = `Write ${portExample}`) => {
+    service.addNote("lost", item, what, { key: sitesKey, fix });
+    return [];
+  };
+  if (site === undefined) {
+    return refuse(`an entry of ${sitesKey} must be a name, or a map with "site" and "port"`);
+  }
+  const parsed = parseSite(site);
+  if ("why" in parsed) {
+    const fix = /:\d+(\/|$)/.test(site) ? `Name the container's port: ${portExample}` : parsed.fix;
+    return refuse(`"${site}" is not a site. ${parsed.why}`, fix);
+  }
+  if (port !== undefined && !isPort(port)) return refuse(`"${port}" is not a port number`);
+  return [{ site, port, at: item }];
+}
+
+function labelRequests(service: ServiceImport): readonly SiteRequest[] {
+  const found = sitesOfLabels(service.definition, [...service.context.services.values()]);
+  if (!found) return [];
+  const { proxy, requests, labels, unsupported } = found;
+  // As an input, a variable would change the label but not the site.
+  for (const name of labels.flatMap(({ variables }) => variables)) {
+    service.context.inputs.exclude(name);
+  }
+  const invalid = requests.find(({ site, port }) =>
+    "why" in parseSite(site) || !isPort(port ?? defaultPort)
+  );
+  if (!unsupported && !invalid) return requests;
+  const reason = unsupported
+    ? `the front cannot apply "${unsupported.name}"`
+    : `the name, path or port of "${invalid!.site}" is not valid for a site`;
+  const what = `the ${proxy} labels are not converted to sites, because ${reason}`;
+  const fix = `If the front may serve the application without that setting, add ${sitesKey}`;
+  service.addNote("decide", (unsupported ?? invalid!).at, what, { key: "proxy-labels", fix });
+  return [];
+}
+
+function isPort(text: string): boolean {
+  return /^[1-9]\d{0,4}$/.test(text) && Number(text) < 65_536;
+}
+
+function sitesOf(requests: readonly SiteRequest[]): readonly string[] {
+  return [...new Set(requests.map(({ site }) => site.replace(/\/$/, "")))];
+}
+
+/** Adds a port that only the front's hosts can reach, so that no client bypasses HTTPS or forges a forwarding header. */
+function addPort(
+  service: ServiceImport,
+  inside: number,
+  requests: readonly SiteRequest[],
+): TemplatePath {
+  const { context: { draft }, name, node } = service;
+  const port = draft.node(draft.freeName(`${name}-site`, `${name}-site-${inside}`), "Port");
+  const isOnHost = node.properties.get("host_network") === true;
+  if (isOnHost) port.properties.set("port", inside);
+  port.properties.set("sites", sitesOf(requests).map(literal));
+  if (!isOnHost) port.properties.set("open_to", ["connections"]);
+  service.networkOwner.require("port", port.name, isOnHost ? {} : { inside });
+  const place = port.at("properties", "sites");
+  for (const { at } of requests) draft.recordOrigin(at, place);
+  return place;
+}
+
+/** Returns the container's only TCP port, from the first source that names any: `expose`, `ports`, the Dockerfile. */
+async function findOnlyPort(
+  service: ServiceImport,
+  at: YamlNode,
+  isRequired: boolean,
+): Promise<string | undefined> {
+  const { definition } = service;
+  const sources = [
+    itemsOf(get(definition, "expose")).map(peek),
+    itemsOf(get(definition, "ports"))
+      .map((item) => `${peek(get(item, "target"))}/${peek(get(item, "protocol")) ?? "tcp"}`),
+    await exposedByDockerfile(service),
+  ].map((words) => [...new Set(words.map((word) => word?.replace(/\/tcp$/, "") ?? ""))]);
+  const ports = sources.map((words) => words.filter(isPort)).find(({ length }) => length > 0) ?? [];
+  if (ports.length === 1) return ports[0];
+  const more = { key: "site-port", fix: `Name the port: ${portExample}` };
+  if (ports.length === 0) {
+    const what = `the service names no port, so its sites use the container's port ${defaultPort}`;
+    service.addNote("decide", at, what, more);
+    return defaultPort;
+  }
+  const what = `the site is not served, because the container has several ports: ${
+    ports.join(", ")
+  }`;
+  service.addNote(isRequired ? "lost" : "decide", at, what, more);
+}
+
+/** Returns the words of the `EXPOSE` instructions in the stage that is built. */
+async function exposedByDockerfile(service: ServiceImport): Promise<readonly string[]> {
+  const { files, folder } = service.context;
+  const build = get(service.definition, "build");
+  if (!build) return [];
+  const context = peek(get(build, "context")) ?? folder;
+  for (const name of [peek(get(build, "dockerfile")) ?? "Dockerfile", "Containerfile"]) {
+    const path = normalPath(joinPath(context, name));
+    if (await files.kind(path) !== "file") continue;
+    const stages = (await readText(files, path)).split(/^\s*FROM\s/im);
+    const target = peek(get(build, "target"))?.toLowerCase();
+    const stage = stages.find((each) =>
+      /^.*\sAS\s+(\S+)/i.exec(each)?.[1].toLowerCase() === target
+    );
+    return [...(target && stage || stages.at(-1)!).matchAll(/^\s*EXPOSE\s+(.+)$/gim)]
+      .flatMap(([, words]) => words.trim().split(/\s+/));
+  }
+  return [];
+}
