@@ -174,6 +174,20 @@ export const operations = {
     isReading: true,
     summary: "Upload a part of a large file of a package",
   },
+  missingChunks: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/chunk/{namespace}/missing",
+    isReading: true,
+    summary: "Find out which chunks of a folder must be uploaded",
+  },
+  sendChunks: {
+    kind: "answer",
+    method: "PUT",
+    path: "/v1/chunk/{namespace}",
+    isReading: true,
+    summary: "Upload chunks of a folder",
+  },
   removePackage: del("/v1/package/{kind}/{namespace}/{name}", "Remove an unused package"),
 
   profiles: get("/v1/profile", "List the profiles that templates can import, with their files"),

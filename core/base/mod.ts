@@ -12,7 +12,19 @@ export { awaitedNames } from "./awaited_names.ts";
 export { type ProblemCode, problemCodes } from "./codes/mod.ts";
 export { formatDurationMs, parseDurationMs } from "./duration.ts";
 export { formatEndpoint, parseEndpoint } from "./endpoint_text.ts";
-export { fetchedPath, privateFilesName } from "./package_paths.ts";
+export {
+  findEscapingLink,
+  type FolderEntry,
+  type FolderIndex,
+  folderIndexName,
+  folderKey,
+  folderLimits,
+  folderPatterns,
+  folderType,
+  isFolderKey,
+  type PackedImage,
+} from "./folders.ts";
+export { fetchedPath, isEnvFile, privateFilesName } from "./package_paths.ts";
 export { isMemoryFileSystem, isSharedFileSystem } from "./file_systems.ts";
 export { Float } from "./float.ts";
 export { compareStrings, type Json, type JsonObject, sameJson, stableJson } from "./json.ts";

@@ -17,3 +17,8 @@ export function fetchedPath(url: string): string {
  * that agents of earlier versions accept the package and compute the same digest.
  */
 export const privateFilesName = ".khutulun-private";
+
+/** Whether a file's name suggests variables with passwords, which a package would store in clear text. */
+export function isEnvFile(path: string): boolean {
+  return /(^|\/)\.env(\.(?!example|sample|dist)[^/]*)?$|\.env$/.test(path);
+}

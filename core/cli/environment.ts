@@ -41,6 +41,13 @@ export interface SourceInfo {
   readonly isPrivate?: boolean;
 }
 
+/** An entry of a directory. A symbolic link is not followed. */
+export interface DirectoryEntry extends Pick<SourceInfo, "sizeBytes" | "executable"> {
+  readonly name: string;
+  readonly kind: "file" | "directory" | "link" | "other";
+  readonly target?: string;
+}
+
 /** A file that is written in chunks under a temporary name. */
 export interface PendingFile {
   write(bytes: Uint8Array): Promise<void>;
@@ -59,6 +66,8 @@ export interface UserFiles {
   /** Starts an atomic write of a file that only this user can read. */
   begin(path: string): Promise<PendingFile>;
   list(path: string): Promise<string[]>;
+  /** Returns the entries of a directory, sorted by name. */
+  entries(path: string): Promise<DirectoryEntry[]>;
   /** Follows symbolic links. Returns `undefined` if the path does not exist. */
   stat(path: string): Promise<SourceInfo | undefined>;
 }

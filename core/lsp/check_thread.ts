@@ -36,7 +36,8 @@ export function createCheckHandler(
     };
     const files = { read, failure: (path: string) => failures.get(path) };
     const findArtifact = async (path: string) =>
-      /^https?:/i.test(path) || await requestFile(path, true) ? {} : undefined;
+      // The editor's file access cannot see folders, so only a deploy checks them.
+      /^https?:|\/$/i.test(path) || await requestFile(path, true) ? {} : undefined;
     const problems = await validate({ files, entry, profiles, cache, findArtifact })
       .then((found) => found.problems, (error) => [toProblem(error, "check the template")]);
     respond({ kind: "checked", id, problems, files: [...known.keys()] });

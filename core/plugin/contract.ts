@@ -187,6 +187,10 @@ export interface BootNeeds {
 /** An artifact that is stored in the state directory. */
 export interface ItemArtifact {
   readonly types: readonly string[];
+  /**
+   * For a Folder, a local directory that exists only while a step's command that contains this path runs, so a plugin
+   * cannot read it while planning. A `write` step with a Folder as its source creates a directory.
+   */
   readonly path: string;
   readonly digest: string;
   /** The artifact's file name, without a directory. */

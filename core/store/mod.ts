@@ -118,3 +118,4 @@ export type * from "./schemas/mirror.ts";
 export type * from "./schemas/maintenance.ts";
 export type { ContextsSpec, IssuedContextSpec } from "./schemas/contexts.ts";
 export type * from "./schemas/service_users.ts";
+export { removeTree } from "./files/directories.ts";

@@ -19,6 +19,7 @@ import type { SealSpec, SecretRef, SecretSpec, TokenSpec, TrustedSpec } from "./
 import type { HandEdit } from "./documents/hand_edits.ts";
 import type { LocalMirror } from "./local/local_mirror.ts";
 import type { MirrorFiles } from "./shared/mirror_files.ts";
+import type { Chunks } from "./packages/chunks.ts";
 import type { PackageFile } from "./packages/package_digest.ts";
 import type { PersistedRunStateSpec, ResultsSpec, RunSpec } from "./schemas/runs.ts";
 import type { FilePart } from "./packages/uploaded_files.ts";
@@ -75,6 +76,7 @@ export interface Store {
 
   readonly events: EventLog;
   readonly packages: Packages;
+  readonly chunks: Chunks;
   readonly runs: RunStore;
   readonly maintenance: MaintenanceFiles;
   readonly mirror: MirrorFiles;

@@ -1,17 +1,24 @@
 import { exec, Item, Json, Step } from "../../plugin-pdk/assemblyscript/mod";
 
 const archiveType = "org.khutulun:1.0::Archive";
+const folderType = "org.khutulun:1.0::Folder";
 
 /** The timeout for unpacking an archive. */
 const unpackMs: i32 = 600_000;
 
 /** Suffixes of two files next to an unpacked folder: the archive itself, and the marker that unpacking has finished. */
 const packedEnd = ".archive";
+/** A Folder has no archive. An empty file with this suffix stands in for it. */
+const begunEnd = ".folder";
 const markEnd = ".unpacked";
 const digitsOfDigest: i32 = 8;
 
 export function isArchive(artifact: Json): bool {
   return artifact.at("types").asTexts().includes(archiveType);
+}
+
+export function isFolder(artifact: Json): bool {
+  return artifact.at("types").asTexts().includes(folderType);
 }
 
 /** Returns the program that unpacks this archive. */
@@ -21,7 +28,7 @@ export function unpackerOf(artifact: Json): string {
   return isTar ? "tar" : "bsdtar";
 }
 
-/** An archive artifact, which is unpacked into its own folder. */
+/** An Archive or a Folder, which is unpacked into its own folder. */
 export class Archive {
   readonly folder: string;
   readonly packed: string;
@@ -30,7 +37,7 @@ export class Archive {
   constructor(private readonly item: Item, private readonly artifact: Json) {
     const folder = artifact.at("hostPath").asText();
     this.folder = folder;
-    this.packed = folder + packedEnd;
+    this.packed = folder + (isFolder(artifact) ? begunEnd : packedEnd);
     this.mark = folder + markEnd;
   }
 
@@ -38,6 +45,20 @@ export class Archive {
   unpack(needs: string[]): string {
     const folder = this.folder;
     const fileName = this.artifact.at("fileName").asText();
+    if (isFolder(this.artifact)) {
+      this.step(`write ${this.packed}`, `prepare the folder for "${fileName}"`)
+        .owning(`directory:${folder.substring(0, folder.lastIndexOf("/"))}`)
+        .owning(`file:${this.packed}`).write(this.packed, "0644", "");
+      this.step(`write ${folder}`, `copy "${fileName}" for ${this.item.id}`)
+        .needing(`write ${this.packed}`).within(unpackMs)
+        .copy(
+          folder,
+          "0755",
+          this.artifact.at("path").asText(),
+          this.artifact.at("digest").asText(),
+        );
+      return this.writeMark(`write ${folder}`, fileName);
+    }
     const strip = this.artifact.at("properties").integerOr("strip", 0);
     const argv = [unpackerOf(this.artifact), "--extract", "--file", this.packed];
     argv.push("--directory");
@@ -50,8 +71,12 @@ export class Archive {
       .needing(`make ${folder}`).within(unpackMs).exec(argv);
     this.step(`sync ${folder}`, `sync the files of "${fileName}" to disk`)
       .needing(`unpack ${folder}`).within(unpackMs).exec(["sync", "--file-system", folder]);
+    return this.writeMark(`sync ${folder}`, fileName);
+  }
+
+  private writeMark(after: string, fileName: string): string {
     this.step(`write ${this.mark}`, `record that "${fileName}" is unpacked`)
-      .needing(`sync ${folder}`).owning(`file:${this.mark}`).write(this.mark, "0644", fileName);
+      .needing(after).owning(`file:${this.mark}`).write(this.mark, "0644", fileName);
     return `write ${this.mark}`;
   }
 
@@ -74,7 +99,7 @@ export class ObsoleteFolder {
 
   /** `names` lists the entries of the item's directory. */
   constructor(private readonly item: Item, private readonly packed: string, names: string[]) {
-    const folder = packed.substr(0, packed.length - packedEnd.length);
+    const folder = packed.substr(0, packed.lastIndexOf("."));
     this.folder = folder;
     this.mark = folder + markEnd;
     this.exists = names.includes(nameOf(folder));
@@ -89,18 +114,11 @@ export class ObsoleteFolder {
     if (!this.exists || !this.isMarked) return;
     // A file that changed before the archive or after the marker was not unpacked from it. This also holds if the clock
     // was set back.
-    const argv = [
-      "find",
-      this.folder,
-      "(",
-      "-cnewer",
-      this.mark,
-      "-o",
-      "!",
-      "-cnewer",
-      this.packed,
-    ];
-    const found = exec(argv.concat([")", "-print", "-quit"]));
+    // The first files of a Folder may have the same time as the file that stands in for its archive.
+    const test = this.packed.endsWith(begunEnd)
+      ? ["-cnewer", this.mark]
+      : ["(", "-cnewer", this.mark, "-o", "!", "-cnewer", this.packed, ")"];
+    const found = exec(["find", this.folder].concat(test).concat(["-print", "-quit"]));
     this.isModified = !found.isOk || found.stdout.length > 0;
   }
 
@@ -133,7 +151,7 @@ export function obsoleteFolders(
   const folders: ObsoleteFolder[] = [];
   for (let i = 0; i < names.length; i++) {
     const path = `${directory}/${names[i]}`;
-    const isFormer = isOfArchive(path) && path.endsWith(packedEnd) && !wanted.includes(path);
+    const isFormer = isOfArchive(path) && !path.endsWith(markEnd) && !wanted.includes(path);
     if (isFormer && item.owns(`file:${path}`)) folders.push(new ObsoleteFolder(item, path, names));
   }
   return folders;
@@ -144,7 +162,7 @@ export function obsoleteFolders(
  * digits rule out a template file named `site.archive` next to a folder `site` that the program has written.
  */
 export function isOfArchive(path: string): bool {
-  const end = path.endsWith(packedEnd) ? packedEnd : markEnd;
+  const end = path.endsWith(packedEnd) ? packedEnd : path.endsWith(begunEnd) ? begunEnd : markEnd;
   const start = path.length - end.length - digitsOfDigest;
   if (!path.endsWith(end) || start < 1 || path.charAt(start - 1) != "-") return false;
   for (let i = start; i < start + digitsOfDigest; i++) {

@@ -8,7 +8,14 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { InlineFile, inlineFilesOf } from "../_shared/inline_files";
-import { Archive, isArchive, isOfArchive, ObsoleteFolder, obsoleteFolders } from "./archive";
+import {
+  Archive,
+  isArchive,
+  isFolder,
+  isOfArchive,
+  ObsoleteFolder,
+  obsoleteFolders,
+} from "./archive";
 import { isRendered } from "./reload";
 
 /** The number of digest characters that identify a file's content. */
@@ -61,9 +68,11 @@ export class Artifacts {
         panic(`${item.id}: two artifacts would be copied to the same path "${path}"`);
       }
       wanted.push(path);
-      const isSame = isThere && digestFile(path) == artifact.at("digest").asText();
+      // A Folder's path is derived from its digest.
+      const isSame = isFolder(artifact) ||
+        isThere && digestFile(path) == artifact.at("digest").asText();
       if (!isSame) this.differing.push(this.names[i]);
-      if (!isArchive(artifact)) continue;
+      if (!isUnpacked(artifact)) continue;
       const mark = new Archive(item, artifact).mark;
       wanted.push(mark);
       if (!found.includes(mark.substr(this.directory.length + 1))) this.packed.push(this.names[i]);
@@ -172,7 +181,7 @@ export class Artifacts {
     for (let i = 0; i < this.names.length; i++) {
       const artifact = this.item.artifacts.at(this.names[i]);
       resources.push("file:" + this.pathOf(artifact));
-      if (isArchive(artifact)) resources.push("file:" + new Archive(this.item, artifact).mark);
+      if (isUnpacked(artifact)) resources.push("file:" + new Archive(this.item, artifact).mark);
     }
     for (let i = 0; i < this.inline.length; i++) resources.push(`file:${this.inline[i].path}`);
     return resources.concat(this.owned);
@@ -180,10 +189,14 @@ export class Artifacts {
 
   /** Returns the host path of an artifact's file. For an archive, this is the archive and not its folder. */
   private pathOf(artifact: Json): string {
-    return isArchive(artifact)
+    return isUnpacked(artifact)
       ? new Archive(this.item, artifact).packed
       : artifact.at("hostPath").asText();
   }
+}
+
+function isUnpacked(artifact: Json): bool {
+  return isArchive(artifact) || isFolder(artifact);
 }
 
 /** Returns an artifact's file mode. Files that are not private are executable, because a command may run them. */

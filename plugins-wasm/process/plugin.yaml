@@ -6,6 +6,7 @@ realises:
   nodes: ["org.khutulun:1.0::Process"]
 commands:
   - observe: [find, "*", "(", -cnewer, "*", -o, "!", -cnewer, "*", ")", -print, -quit]
+  - observe: [find, "*", -cnewer, "*", -print, -quit]
   - change: [mkdir, -p, "/\\/.+/"]
   - change: ["/tar|bsdtar/", --extract, --file, "*", --directory, "*", --no-same-owner, "*"]
   - change: [sync, --file-system, "/\\/.+/"]

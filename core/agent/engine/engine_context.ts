@@ -1,5 +1,6 @@
 import type { ServicesContext } from "../services/services_context.ts";
 import type { BackgroundCommandTracker } from "./execute/background_commands.ts";
+import type { HostFolders } from "./execute/host_folders.ts";
 import type { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import type { HostPlanner } from "./host_plan/host_planner.ts";
@@ -13,5 +14,6 @@ export interface EngineContext extends ServicesContext {
   /** The cache of recent plugin responses. */
   readonly responseCache: PluginResponseCache;
   readonly backgroundCommands: BackgroundCommandTracker;
+  readonly folders: HostFolders;
   readonly hooks: HookChain<ReconcileHooks>;
 }

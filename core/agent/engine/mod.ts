@@ -15,6 +15,7 @@ import type { EngineContext } from "./engine_context.ts";
 import { emptyFiles, idleProcesses } from "./execute/empty_host.ts";
 import { BackgroundCommandTracker } from "./execute/background_commands.ts";
 import type { Feature } from "./feature.ts";
+import { HostFolders } from "./execute/host_folders.ts";
 import { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import { HostPlanner } from "./host_plan/host_planner.ts";
@@ -57,8 +58,10 @@ export function createKernel(
   const renderedFiles = new RenderedFiles(ports, facts);
   const responseCache = new PluginResponseCache(clock);
   const hooks = new HookChain<ReconcileHooks>();
+  const folders = new HostFolders(services, options.paths.data);
   const context: EngineContext = {
     ...services,
+    folders,
     hooks,
     responseCache,
     planner: new HostPlanner(invoker, facts, { responseCache, renderedFiles, hooks }),
@@ -66,6 +69,7 @@ export function createKernel(
     backgroundCommands: new BackgroundCommandTracker({
       ...services,
       background: ports.background,
+      folders,
       responseCache,
     }),
   };

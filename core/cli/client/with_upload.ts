@@ -3,6 +3,7 @@ import { type Client, ProblemsError, toProblems } from "../../api/mod.ts";
 import { chunkBytes, type PreUpload } from "../files/pack_upload.ts";
 import type { CliEnvironment } from "../environment.ts";
 import type { SourceUpload } from "../files/upload.ts";
+import { TransferProgress } from "../render/transfer_progress.ts";
 import { type AgentFlags, explainOldAgent, withAgent } from "./with_agent.ts";
 
 /**
@@ -12,11 +13,14 @@ import { type AgentFlags, explainOldAgent, withAgent } from "./with_agent.ts";
 export async function withSources<T>(
   env: CliEnvironment,
   flags: AgentFlags,
-  source: SourceUpload | undefined,
+  request:
+    | { readonly source?: SourceUpload; readonly ref: { readonly namespace: string } }
+    | undefined,
   action: (client: Client) => Promise<T>,
 ): Promise<T> {
+  const source = request?.source;
   return await withAgent(env, flags, async (client) => {
-    if (source) await sendPreUploads(env, client, source);
+    if (source) await sendPreUploads(env, client, source, request.ref.namespace);
     try {
       return await action(client);
     } catch (error) {
@@ -36,12 +40,17 @@ export function explainRejectedSecrets(
   };
 }
 
-/** Sends an upload's large files, which the agent needs before a request can refer to them. */
+/** Sends an upload's large files and folders, which the agent needs before a request can refer to them. */
 export async function sendPreUploads(
   env: CliEnvironment,
   client: Client,
-  { ahead }: SourceUpload,
+  { ahead, folders = [] }: SourceUpload,
+  namespace: string,
 ): Promise<void> {
+  for (const folder of folders) {
+    const { sendFolder } = await import("../folders/send_folders.ts");
+    await sendFolder(env, client, namespace, folder);
+  }
   for (const file of ahead) await sendFile(env, client, file);
 }
 
@@ -66,15 +75,21 @@ async function sendFile(
     }
     throw error;
   });
-  if (sentBytes < sizeBytes) env.stderr.write(`send ${name} (${formatBytes(sizeBytes)})\n`);
-  while (sentBytes < sizeBytes) {
-    const piece = await readPart(sentBytes, chunkBytes);
-    if (piece.length === 0) {
-      fail("CLI_FILE", {
-        what: `Cannot send "${name}": the file became shorter meanwhile`,
-        fix: "Retry when no program writes to the file",
-      });
+  if (sentBytes >= sizeBytes) return;
+  const progress = new TransferProgress(env, `send ${name} (${formatBytes(sizeBytes)})`, sizeBytes);
+  try {
+    while (sentBytes < sizeBytes) {
+      const piece = await readPart(sentBytes, chunkBytes);
+      if (piece.length === 0) {
+        fail("CLI_FILE", {
+          what: `Cannot send "${name}": the file became shorter meanwhile`,
+          fix: "Retry when no program writes to the file",
+        });
+      }
+      sentBytes = await send(sentBytes, piece);
+      progress.add(piece.length);
     }
-    sentBytes = await send(sentBytes, piece);
+  } finally {
+    progress.end();
   }
 }

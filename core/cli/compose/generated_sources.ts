@@ -12,11 +12,12 @@ export function generatedSources(
   folder: string,
   template: string,
 ): { readonly files: SourceFiles; readonly entry: string } {
-  const { read } = importFileAccess(env);
+  const { read, kind } = importFileAccess(env);
   const bytes = new TextEncoder().encode(template);
   const files: SourceFiles = {
     read: async (path) =>
       path === generatedName ? bytes : await read(normalPath(joinPath(folder, path))),
+    isFolder: async (path) => await kind(normalPath(joinPath(folder, path))) === "directory",
   };
   return { files, entry: generatedName };
 }

@@ -25,7 +25,8 @@ export async function composeRequest(
   const project = await convertCompose(env, path, { ...options, project: service });
   const { folder, locate, result } = project;
   const entry = normalPath(joinPath(folder, generatedName));
-  const { upload, ahead, toLocalPaths } = await uploadGenerated(env, entry, result.template);
+  const source = await uploadGenerated(env, entry, result.template);
+  const { upload, toLocalPaths } = source;
   const secrets = [...result.secrets].map(([name, value]) => [
     name,
     (typeof value === "string" ? new TextEncoder().encode(value) : value).toBase64(),
@@ -36,7 +37,7 @@ export async function composeRequest(
       template: { upload },
       ...(secrets.length > 0 && { secrets: Object.fromEntries(secrets) }),
     },
-    source: { upload, ahead, toLocalPaths: (problem) => locate(toLocalPaths(problem), entry) },
+    source: { ...source, toLocalPaths: (problem) => locate(toLocalPaths(problem), entry) },
     compose: reviewNotes(env, project, options.ignore, syntax),
   };
 }

@@ -1,6 +1,9 @@
 import {
   fail,
   fetchedPath,
+  type FolderIndex,
+  folderIndexName,
+  folderKey,
   formatBytes,
   joinPath,
   nearest,
@@ -23,6 +26,8 @@ import { archiveBytesMax, isPackage, openPackage, readFolder, unpackPackage } fr
 import { findInLibrary, isScript, libraryEntry, type LibraryTemplate } from "./library.ts";
 import { isUrl, RemoteFiles } from "./remote_files.ts";
 import type { CliEnvironment } from "../environment.ts";
+import type { ChunkedFolder } from "../folders/chunk_folder.ts";
+import type { LocalFolder } from "../folders/find_folders.ts";
 import { noSuchPath, readFile } from "./user_files.ts";
 
 /** Files prepared for upload to the agent. */
@@ -30,6 +35,8 @@ export interface SourceUpload {
   readonly upload: Upload;
   /** Large files that must be sent before the request. */
   readonly ahead: readonly PreUpload[];
+  /** The folders whose chunks must be sent before the request. */
+  readonly folders?: readonly ChunkedFolder[];
   /** Maps a problem's positions from paths inside the package to the user's local paths. */
   readonly toLocalPaths: (problem: Problem) => Problem;
 }
@@ -299,7 +306,9 @@ async function packFolder(
   folder?: string,
   fetched: ReadonlyMap<string, Content> = new Map(),
 ): Promise<SourceUpload> {
-  const root = folder ?? commonFolder([...found.keys()]);
+  const folders = await foldersOf(env, found);
+  const root = folder ??
+    commonFolder([...found.keys(), ...folders.map(({ path }) => joinPath(path, "file"))]);
   // The common folder of absolute paths is "" if they share only the root directory.
   const prefix = root !== "" || entry?.startsWith("/") ? `${root}/` : "";
   const inside = (path: string) => path.slice(prefix.length);
@@ -314,11 +323,20 @@ async function packFolder(
     const content = new TextEncoder().encode(privatePaths.join(""));
     contents.set(privateFilesName, { content, executable: false });
   }
+  if (folders.length > 0) {
+    const digests = folders.filter(({ path }) => `${path}/`.startsWith(prefix)).map((
+      { path, patterns, content },
+    ) => [folderKey(`${inside(path) || "."}/`, patterns), content.digest]);
+    const index: FolderIndex = { folders: Object.fromEntries(digests) };
+    const content = new TextEncoder().encode(JSON.stringify(index));
+    contents.set(folderIndexName, { content, executable: false });
+  }
   for (const [path, content] of fetched) contents.set(path, { content, executable: false });
   const { files, ahead } = await packFiles(contents);
   return {
     upload: { files, ...(entry !== undefined && { entry: inside(entry) }) },
     ahead,
+    ...(folders.length > 0 && { folders: folders.map(({ content }) => content) }),
     toLocalPaths: prefixPositions(files, prefix),
   };
 }
@@ -336,6 +354,19 @@ function prefixPositions(files: Upload["files"], prefix: string): SourceUpload["
       ...(problem.cause && { cause: addPrefix(problem.cause) }),
     };
   };
+}
+
+/** Reads the Folder artifacts that the YAML files among `found` define. */
+async function foldersOf(
+  env: CliEnvironment,
+  found: ReadonlyMap<string, Content>,
+): Promise<readonly LocalFolder[]> {
+  const documents = [...found].flatMap(([path, content]) =>
+    /\.ya?ml$/.test(path) && content instanceof Uint8Array ? [[path, content] as const] : []
+  );
+  if (!documents.some(([, bytes]) => new TextDecoder().decode(bytes).includes("Folder"))) return [];
+  const { readFolders } = await import("../folders/find_folders.ts");
+  return await readFolders(env, new Map(documents));
 }
 
 /** Returns the deepest folder that contains all paths, without a trailing slash. The working directory is `""`. */

@@ -15,7 +15,16 @@ export async function readFile(
   path: string,
   words: FileMessage = {},
 ): Promise<Uint8Array> {
-  return await env.files.read(path).catch((error) =>
+  return await awaitRead(path, env.files.read(path), words);
+}
+
+/** Awaits a read of a user's file or directory. A failure becomes a `CLI_FILE` problem. */
+export async function awaitRead<T>(
+  path: string,
+  reading: Promise<T>,
+  words: FileMessage = {},
+): Promise<T> {
+  return await reading.catch((error) =>
     failFile(error, { what: `Cannot read "${path}"`, fix: "Check the path", ...words }, "read")
   );
 }

@@ -1,10 +1,15 @@
-import { joinPath, normalPath, shellQuote } from "../../base/mod.ts";
+import {
+  isEnvFile,
+  joinPath,
+  normalPath,
+  parentOf,
+  relativePath,
+  shellQuote,
+} from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import { secretLabel, type TemplatePath } from "../draft/mod.ts";
-import { copiedFiles } from "./copied_files.ts";
+import { readText, secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { usesOf } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
-import { isSecretFile } from "./shipped_files.ts";
 import { entriesOf, get, ignore, isNull, type Pair, peek, textOf } from "./tree.ts";
 import { isMissing } from "./variable_uses.ts";
 
@@ -78,16 +83,20 @@ function missingPrefix(image: string): string {
 
 async function build(service: ServiceImport, value: YamlNode): Promise<TemplatePath> {
   const folder = textOf(get(value, "context")) ?? service.context.folder;
-  const file = normalPath(joinPath(folder, textOf(get(value, "dockerfile")) ?? "Dockerfile"));
-  const needsMore = entriesOf(value).some(({ name }) =>
+  const file = await containerfileOf(service, value, folder);
+  const unsupported = entriesOf(value).map(({ name }) => name).find((name) =>
     !/^(context|dockerfile|target|args|x-.*)$/.test(name) && !minorBuildOptions.test(name)
   );
-  const copied = needsMore || !folder.startsWith("/")
-    ? undefined
-    : await copiedFiles(service.context.files, folder, file);
-  if (!copied || copied.some((path) => isSecretFile(service, path))) {
-    return manualBuild(service, value, folder, file);
-  }
+  const obstacle = unsupported !== undefined
+    ? `"${unsupported}" is not supported`
+    : !folder.startsWith("/")
+    ? "its context is not a local folder"
+    : await service.context.files.kind(folder) !== "directory"
+    ? `there is no folder "${service.shown(folder)}"`
+    : await service.context.files.kind(file) !== "file"
+    ? `there is no file "${service.shown(file)}"`
+    : undefined;
+  if (obstacle !== undefined) return manualBuild(service, value, { folder, file }, obstacle);
   const target = get(value, "target");
   const args = new Map(
     argumentsOf(service, value).map(({ name, value }) => [name, service.text(value)]),
@@ -103,14 +112,54 @@ async function build(service: ServiceImport, value: YamlNode): Promise<TemplateP
     hasOptions ? properties : undefined,
     "containerfile",
   );
-  for (const path of copied) service.addArtifact(path);
+  const exclude = await excludedFrom(service, folder, file);
+  service.node.artifacts.set("context", {
+    type: "Folder",
+    file: parentOf(relativePath(service.context.options.folder, `${folder}/file`)) || ".",
+    ...(exclude.length > 0 && { properties: { exclude } }),
+  });
   const place = service.node.at("artifacts", "containerfile");
-  // Each host names the image after its content.
+  // The image is named after its content.
   ignore(get(service.definition, "image"));
   for (const { name, at } of entriesOf(value).filter(({ name }) => minorBuildOptions.test(name))) {
     service.addNote("differs", at, "is not applied to the build", { place, item: name });
   }
   return place;
+}
+
+/** Returns the path of the build file. As with podman-compose, a `Containerfile` stands in for a missing `Dockerfile`. */
+async function containerfileOf(
+  { context: { files } }: ServiceImport,
+  build: YamlNode,
+  folder: string,
+): Promise<string> {
+  const name = textOf(get(build, "dockerfile")) ?? "Dockerfile";
+  const [given, other] = [name, "Containerfile"].map((it) => normalPath(joinPath(folder, it)));
+  const isOther = name === "Dockerfile" && folder.startsWith("/") &&
+    await files.kind(given) === undefined && await files.kind(other) === "file";
+  return isOther ? other : given;
+}
+
+/**
+ * Returns the patterns that keep files out of a build context: those of the build file's own ignore file, the compose files, whose
+ * changes must not cause a build, and the files with secrets. The upload itself leaves out files that are named like `.env`.
+ */
+async function excludedFrom(
+  { context: { files, passwords } }: ServiceImport,
+  folder: string,
+  containerfile: string,
+): Promise<string[]> {
+  const ignoreFile = `${containerfile}.dockerignore`;
+  const ignored = await files.kind(ignoreFile) === "file"
+    ? (await readText(files, ignoreFile, { allowEmpty: true })).split("\n")
+      .filter((line) => line.trim() !== "" && !line.startsWith("#"))
+    : [];
+  const own = [...passwords.composeFiles, ...[...passwords.files].filter((it) => !isEnvFile(it))]
+    .map((path) => relativePath(folder, files.absolute(path)))
+    .filter((path) => !path.startsWith("../"))
+    .map((path) => path.replaceAll(/[\\*?[\]]|^[!#]/g, "\\$&"));
+  // In TOSCA, a leading "$" starts a function name.
+  return [...ignored, ...new Set(own.sort())].map((pattern) => pattern.replace(/^\$/, "\\$&"));
 }
 
 /** Returns the build arguments that have a value. For the others, the defaults in the Containerfile apply. */
@@ -124,8 +173,8 @@ function argumentsOf(service: ServiceImport, build: YamlNode) {
 function manualBuild(
   service: ServiceImport,
   value: YamlNode,
-  folder: string,
-  file: string,
+  { folder, file }: { readonly folder: string; readonly file: string },
+  reason: string,
 ): TemplatePath {
   const given = get(service.definition, "image");
   const name = `localhost/${secretLabel(`${service.context.options.project}-${service.name}`)}`;
@@ -144,8 +193,6 @@ function manualBuild(
   ];
   const place = service.set("image", given ? qualifiedImage(service, given) : `${name}:latest`);
   if (!given) service.set("pull", "never");
-  const reason =
-    "Khutulun builds only from a Dockerfile and the files beside it, with args and target";
   const what = given
     ? `the image is pulled instead of built: ${reason}`
     : `the image is not built: ${reason}`;

@@ -21,12 +21,12 @@ export class Passwords {
   readonly #possible = new Set<string>();
   /** Variables that are used as an absolute path, such as the source of a mount. */
   readonly #paths = new Set<string>();
-  readonly #composeFiles: ReadonlySet<string>;
+  readonly composeFiles: ReadonlySet<string>;
   /** The files that must not be uploaded in clear text: env files, and the files of top-level `secrets`. */
   readonly files: Set<string>;
 
   constructor(settings: readonly Setting[], { texts, envFiles }: Project) {
-    this.#composeFiles = new Set(texts.map(({ file }) => file));
+    this.composeFiles = new Set(texts.map(({ file }) => file));
     this.files = new Set(envFiles);
     for (const { node, at, key } of settings) {
       const text = peek(node);
@@ -55,7 +55,7 @@ export class Passwords {
   }
 
   isFromEnvFile(node: YamlNode): boolean {
-    return !this.#composeFiles.has(node.source.file);
+    return !this.composeFiles.has(node.source.file);
   }
 
   /** Returns the variable uses that put a likely password into a scalar. */

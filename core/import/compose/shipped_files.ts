@@ -1,5 +1,5 @@
 /** Mounts files whose content travels with the service: as artifacts, as text in the template, or as secrets. */
-import { relativePath } from "../../base/mod.ts";
+import { fail, isEnvFile, relativePath } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { type ImportFiles, literal, type TemplatePath } from "../draft/mod.ts";
 import { noteSecretValue, secretBytesMax } from "./environment.ts";
@@ -11,13 +11,12 @@ export const shippedLimits = { entriesMax: 100, bytesMax: 4 * 1024 * 1024 } as c
 /** The size limit for a file that is written into the template because its name is taken. */
 const inlineBytesMax = 256 * 1024;
 
-const envFileName = /(^|\/)\.env(\.(?!example|sample|dist)[^/]*)?$|\.env$/;
 /** Files that only keep an otherwise empty folder in version control. */
 const placeholder = /^\.(git)?(keep|ignore)$/;
 
 /** Whether a file may contain passwords, because it is an env file or the file of a secret. */
 export function isSecretFile({ context }: ServiceImport, path: string): boolean {
-  return envFileName.test(path) ||
+  return isEnvFile(path) ||
     [...context.passwords.files].some((each) => context.files.absolute(each) === path);
 }
 
@@ -92,7 +91,7 @@ export async function readIfText(
 
 /**
  * Returns the files in a folder and its subfolders, relative to the folder and sorted. Returns `undefined` if the folder
- * exceeds `shippedLimits`, has special files, or cannot be read, as is usual for the folder of a database.
+ * exceeds `shippedLimits`, has special files, or belongs to another user, as is usual for the folder of a database.
  */
 export async function listSmallFolder(
   files: ImportFiles,
@@ -102,7 +101,7 @@ export async function listSmallFolder(
   const waiting = [""];
   let [entries, bytes] = [0, 0];
   for (let inside = waiting.pop(); inside !== undefined; inside = waiting.pop()) {
-    const names = await files.list(`${folder}/${inside}`.replace(/\/$/, "")).catch(() => undefined);
+    const names = await listIfPermitted(files, `${folder}/${inside}`.replace(/\/$/, ""));
     if (!names || (entries += names.length) > shippedLimits.entriesMax) return undefined;
     for (const name of names.filter((each) => !placeholder.test(each))) {
       const path = `${folder}/${inside}${name}`;
@@ -116,4 +115,16 @@ export async function listSmallFolder(
     }
   }
   return bytes > shippedLimits.bytesMax ? undefined : found.sort();
+}
+
+/** Any other error fails the import, because the folder would be mistaken for data and mounted empty. */
+function listIfPermitted(files: ImportFiles, path: string): Promise<readonly string[] | undefined> {
+  return files.list(path).catch((error: Error & { readonly code?: string }) => {
+    if (error.code === "EACCES" || error.code === "EPERM") return undefined;
+    return fail("IMPORT_FILE", {
+      what: `Cannot list the mounted folder "${path}"`,
+      why: error.message,
+      fix: "Check the folder and its file system, then try again",
+    });
+  });
 }

@@ -5,6 +5,12 @@ interface PathInfo {
   readonly isPrivate: boolean;
 }
 
+interface DirectoryEntry extends Pick<PathInfo, "sizeBytes" | "executable"> {
+  readonly name: string;
+  readonly kind: "file" | "directory" | "link" | "other";
+  readonly target?: string;
+}
+
 /** File access for the CLI user. Relative paths are resolved from the working directory. */
 export const userFiles = {
   read: (path: string): Promise<Uint8Array> => Deno.readFile(path),
@@ -56,6 +62,21 @@ export const userFiles = {
   async list(path: string): Promise<string[]> {
     const entries = await Array.fromAsync(Deno.readDir(path));
     return entries.map((each) => each.name).sort();
+  },
+
+  /** Returns the entries of a directory, sorted by name. Synchronous calls are several times faster for many small files. */
+  async entries(directory: string): Promise<DirectoryEntry[]> {
+    return (await userFiles.list(directory)).map((name) => {
+      const path = `${directory}/${name}`;
+      const { isFile, isDirectory, isSymlink, size, mode } = Deno.lstatSync(path);
+      return {
+        name,
+        kind: isFile ? "file" : isDirectory ? "directory" : isSymlink ? "link" : "other",
+        sizeBytes: size,
+        executable: ((mode ?? 0) & 0o111) !== 0,
+        ...(isSymlink && { target: Deno.readLinkSync(path) }),
+      };
+    });
   },
 
   /** Follows symbolic links. Returns `undefined` if the path is missing, or is neither a file nor a directory. */

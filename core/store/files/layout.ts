@@ -12,6 +12,7 @@ import type { PackageRef } from "../schemas/packages.ts";
  *     audit/<host>.jsonl, <host>+<log>.jsonl
  *     upkeep/<topic>/<name>.<generation>
  *     sent/sha256-<digest>
+ *     chunks/<ns>/<digest>
  *     rescued/<item>~<unique>/…
  *     namespaces/<ns>/profile|template|plugin/<name>/<digest>/…
  *     namespaces/<ns>/service/<name>/service.<generation>, clout.<generation>, observed/<host>.yaml,
@@ -65,6 +66,11 @@ export class Layout {
   /** Uploaded large files, which are later linked into packages. */
   get sent(): string {
     return `${this.root}/sent`;
+  }
+
+  /** The chunks of Folder artifacts. */
+  get chunks(): string {
+    return `${this.root}/chunks`;
   }
 
   get namespaces(): string {

@@ -42,6 +42,7 @@ import { HeartbeatFiles } from "./heartbeat_files.ts";
 import { decodeName, encodeName, Layout } from "../files/layout.ts";
 import { MirrorFiles } from "./mirror_files.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
+import { Chunks } from "../packages/chunks.ts";
 import { DirectoryPackages } from "../packages/packages.ts";
 import { RunFiles } from "./run_files.ts";
 import type { AuditLog, Claims, EventLog, Packages, RunStore, Store } from "../store.ts";
@@ -77,6 +78,7 @@ const claimListsMax = 4_096;
 export class SharedStore implements Store {
   readonly events: EventLog;
   readonly packages: Packages;
+  readonly chunks: Chunks;
   readonly audit: AuditLog;
   readonly runs: RunStore;
   readonly maintenance: MaintenanceFiles;
@@ -95,6 +97,7 @@ export class SharedStore implements Store {
     this.#heartbeats = new HeartbeatFiles(context, this.#layout);
     this.events = new HostEventLog(context);
     this.packages = new DirectoryPackages(context);
+    this.chunks = new Chunks(context);
     this.#removal = new ServiceRemoval(
       context,
       this.#layout,

@@ -18,7 +18,7 @@ export interface ArtifactFile {
   readonly pieces?: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
-/** Locates an artifact file by the path or URL that appears in the Clout. */
+/** Locates an artifact file by the path or URL that appears in the Clout. The path of a folder ends with a slash. */
 export type FindArtifact = (file: string) => Promise<ArtifactFile | undefined>;
 
 /**
@@ -33,6 +33,10 @@ export async function checkArtifactFiles(
   for (const [definition, [first, ...others]] of byDefinition) {
     const { file, label } = first;
     const isPath = !/^[a-z][a-z0-9+.-]*:/i.test(file);
+    if (first.isFolder && definition.file) {
+      checkFolder(definition, isPath && await find(file) !== undefined, label, report);
+      continue;
+    }
     // Skip URLs with other schemes, such as images in a registry: they are not files.
     if (!definition.file || !isPath && !/^https?:/i.test(file)) continue;
     const found = await find(file);
@@ -51,6 +55,26 @@ export async function checkArtifactFiles(
       await checkDigest(definition, found, label, report);
       if (first.isUnpacked) await checkArchive(definition, found, label, report);
     }
+  }
+}
+
+function checkFolder(
+  { file, checksum }: ArtifactDefinition,
+  isFound: boolean,
+  label: string,
+  report: Model["report"],
+): void {
+  if (!isFound) {
+    report.error("TOSCA_ARTIFACT_FILE", file!.node, {
+      what: `Cannot find the folder "${file!.value}" of ${label}`,
+      why: "A Folder must be a local directory, and cannot come from an archive or a URL",
+      fix: "Correct the path; it is relative to the file that defines the artifact",
+    });
+  } else if (checksum) {
+    report.error("TOSCA_ARTIFACT_FILE", checksum.node, {
+      what: `Cannot verify ${label}: a folder has no checksum`,
+      fix: "Remove the checksum",
+    });
   }
 }
 

@@ -509,6 +509,8 @@ export interface GraphArtifact {
   readonly definition: ArtifactDefinition;
   /** Whether the artifact is an archive to extract, as indicated by `khutulun.unpacked` in its type's metadata. */
   readonly isUnpacked: boolean;
+  /** Whether the artifact is a folder, as indicated by `khutulun.folder` in its type's metadata. */
+  readonly isFolder: boolean;
 }
 
 /** A value that is being evaluated, with the details needed to report a dependency cycle. */

@@ -8,6 +8,8 @@ import { fetchedPath } from "../../base/mod.ts";
  */
 export interface SourceFiles {
   read(path: string): Promise<Uint8Array | undefined>;
+  /** Whether a path is a directory. If absent, the source has no folders. */
+  isFolder?(path: string): Promise<boolean>;
   /** Whether paths must not escape the root with `..`. True for packages and archives, false for a user's folder. */
   readonly isContained?: boolean;
   /** Returns the display name of a path. Defaults to the path itself. */

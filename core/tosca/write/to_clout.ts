@@ -244,11 +244,12 @@ function toArtifact(
   const slots = type
     ? lazyValuesOf(type.properties, definition.properties, scope, { label }, "property")
     : noValues;
-  const file = filePath(definition, toscaFile);
+  const isFolder = type !== undefined && typeMetadata(type).get("khutulun.folder") === true;
+  const file = filePath(definition, toscaFile, isFolder);
   const isUnpacked = type !== undefined && typeMetadata(type).get("khutulun.unpacked") === true;
   // A client has only the TOSCA files of a registered profile, so only an agent can check its artifacts.
   if (!toscaFile.profilePaths || toscaFile.artifactPrefix !== "") {
-    model.artifacts.push({ node: node.id, name, file, label, definition, isUnpacked });
+    model.artifacts.push({ node: node.id, name, file, label, definition, isUnpacked, isFolder });
   }
   return {
     types: type?.lineage ?? [],
@@ -265,8 +266,8 @@ function toArtifact(
   };
 }
 
-/** Returns the location of an artifact's file: a URL, or a path from the package root. */
-function filePath(definition: ArtifactDefinition, toscaFile: ToscaFile): string {
+/** Returns the location of an artifact's file: a URL, or a path from the package root. A folder's path ends with a slash. */
+function filePath(definition: ArtifactDefinition, toscaFile: ToscaFile, isFolder = false): string {
   const file = definition.file?.value ?? "";
   const repository = definition.repository &&
     toscaFile.definition.repositories?.get(definition.repository.value)?.value.url?.value;
@@ -274,6 +275,7 @@ function filePath(definition: ArtifactDefinition, toscaFile: ToscaFile): string 
   if (/^[a-z][a-z0-9+.-]*:/i.test(file)) return file;
   if (/^https?:/i.test(toscaFile.path)) return new URL(file, toscaFile.path).href;
   const path = joinPath(toscaFile.path, file);
+  if (isFolder) return `${toscaFile.artifactPrefix}${path || "."}/`;
   return toscaFile.profilePaths?.has(path) === false ? path : toscaFile.artifactPrefix + path;
 }
 

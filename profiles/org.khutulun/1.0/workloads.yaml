@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Containers, pods, networks and their artifacts.
 
 metadata:
-  khutulun.added: [ Archive, PrivateFile, Container, Containerfile, Elsewhere, Network, Pod ]
+  khutulun.added: [ Archive, PrivateFile, Container, Containerfile, Elsewhere, Folder, Network, Pod ]
 
 imports:
 - data.yaml
@@ -26,6 +26,21 @@ artifact_types:
         type: integer
         default: 0
         validation: { $greater_or_equal: [ $value, 0 ] }
+
+  Folder:
+    description: >-
+      A folder that comes with the template, without the files that its .containerignore or .dockerignore lists. As a
+      Container's artifact `context` it is the build context, and as `image` it is an image in the OCI layout. Any other
+      Folder is copied to the host, and $get_artifact returns the copy. The copy is replaced when the folder changes, so
+      a program should write its data to a Directory.
+    metadata:
+      khutulun.folder: true
+    properties:
+      exclude:
+        description: Additional patterns, which follow those of the ignore file. They cannot come from inputs or functions.
+        type: list
+        entry_schema: string
+        required: false
 
   PrivateFile:
     description: >-

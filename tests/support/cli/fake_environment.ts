@@ -222,7 +222,7 @@ export async function runInMemory(
 /** Also finds the files of the working directory by their absolute paths, and by paths such as `./a/`. */
 function withAbsolutePaths(
   directory: string,
-  files: CliEnvironment["files"],
+  files: Omit<CliEnvironment["files"], "entries">,
 ): CliEnvironment["files"] {
   const resolve = async (path: string) => {
     if (await files.stat(path)) return path;
@@ -235,6 +235,15 @@ function withAbsolutePaths(
     ...files,
     read: async (path) => await files.read(await resolve(path)),
     list: async (path) => await files.list(await resolve(path)),
+    readPart: async (path, ...range) => await files.readPart(await resolve(path), ...range),
+    async entries(path) {
+      const folder = await resolve(path);
+      const entryOf = async (name: string) => ({
+        name,
+        ...(await files.stat(normalPath(`${folder}/${name}`)))!,
+      });
+      return await Promise.all((await files.list(folder)).map(entryOf));
+    },
     stat: async (path) => await files.stat(await resolve(path)),
   };
 }

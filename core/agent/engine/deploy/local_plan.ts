@@ -1,4 +1,4 @@
-import { type JsonObject, sameJson, type ServiceRef } from "../../../base/mod.ts";
+import { isFolderKey, type JsonObject, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import type { HostPlan, Instance } from "../../../plan/mod.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
@@ -89,6 +89,7 @@ async function snapshotOf(
     // Each host may mount shared storage at a different path.
     artifacts: new Map(
       Object.entries(artifacts).map(([file, digest]) => {
+        if (isFolderKey(file)) return [file, { path: "", digest }];
         const { ref, path } = substituteFile(file) ?? profileFile(file) ??
           { ref: template, path: file };
         return [file, { path: store.packages.path(ref, path), digest }];

@@ -14,6 +14,7 @@ import { freeTakenClaims } from "../../services/claims/free_claims.ts";
 import { takeClaims } from "../../services/claims/take_claims.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { recordRelocation } from "../../services/data/relocation_guard.ts";
+import { requireFolders } from "../../services/packages/folder_index.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { rollbackTargetOf } from "../../services/state/rolled_back.ts";
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
@@ -40,6 +41,7 @@ export async function writeDraft(
   if (draft.upload) {
     const { namespace, kind, name, entry } = draft.template;
     await store.packages.put({ namespace, kind, name }, draft.upload, { entry });
+    await requireFolders(store, namespace, draft.upload);
   }
   const spec: ServiceSpec = {
     template: draft.template,

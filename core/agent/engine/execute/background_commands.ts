@@ -20,7 +20,9 @@ import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import type { Bus } from "../../runtime/context/bus.ts";
 import type { Recorder } from "../../runtime/context/recorder.ts";
 import type { Redactors } from "../../runtime/context/redactors.ts";
+import { foldersNamedIn } from "../../services/items/artifact_names.ts";
 import type { PluginResponseCache } from "../host_plan/response_cache.ts";
+import type { HostFolders } from "./host_folders.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
 const foregroundWaitMs = 3_000;
@@ -56,6 +58,7 @@ interface Services {
   readonly bus: Bus;
   readonly recorder: Pick<Recorder, "record">;
   readonly redactors?: Redactors;
+  readonly folders?: Pick<HostFolders, "hold" | "provide">;
   readonly responseCache: Pick<PluginResponseCache, "forget">;
 }
 
@@ -203,7 +206,13 @@ export class BackgroundCommandTracker {
   #start(step: Step, command: Command, { ref, isRemoval }: CommandRequester): Run {
     const note = JSON.stringify({ step, ref, isRemoval } satisfies CommandNote);
     const description = `${step.why} (${formatServiceRef(ref)})`;
-    const started = this.#services.background.start({ ...command, description, note, graceMs });
+    const { background, folders } = this.#services;
+    const start = (): Promise<BackgroundCommand> =>
+      background.start({ ...command, description, note, graceMs });
+    // Unpacking a large folder is part of the wait that the reconcile pass can leave.
+    const started = folders && foldersNamedIn(step.do).length > 0
+      ? folders.provide(ref.namespace, step, this.#detach.signal).then(start)
+      : start();
     return this.#follow(step, started, 0);
   }
 
@@ -220,12 +229,14 @@ export class BackgroundCommandTracker {
       events: eventsAfterMs.filter((each) => each <= ageMs).length,
     };
     this.#runs.add(run);
+    const releaseFolders = this.#services.folders?.hold(step);
     const onLine = (line: string) => this.#onOutput(run, line);
     started
       .then((command) => command.wait({ onLine, stop: stop.signal, detach: this.#detach.signal }))
       .catch((error) => ({ exit: -1, stdout: "", stderr: String(error), truncated: false }))
       .then((result) => {
         if (result === undefined) return over.resolve();
+        void releaseFolders?.();
         run.outcome = { result, atMs: this.#clock.monotonicMs() };
         if (run.requesters.size === 0) this.#runs.delete(run);
         over.resolve();

@@ -27,6 +27,7 @@ import {
 } from "../../../ports/mod.ts";
 import { readPieces } from "../../../store/mod.ts";
 import { describeFailure, readPidFile } from "../../runtime/context/commands.ts";
+import { foldersNamedIn } from "../../services/items/artifact_names.ts";
 
 export type AsideEffect = RemoveEffect & { readonly aside: string };
 
@@ -38,6 +39,10 @@ export interface EffectPorts {
   readonly processes: Processes;
   /** Shared storage, which holds the packages. */
   readonly artifacts: Pick<Files, "readPart">;
+  /** Creates the directory of a Folder artifact. */
+  readonly unpackFolder?: (digest: string, path: string) => Promise<void>;
+  /** Unpacks the Folder artifacts that a step's command names, for the duration of `run`. */
+  readonly withFolders?: (step: Step, run: () => Promise<CommandResult>) => Promise<CommandResult>;
   readonly openSecret?: (source: SecretSource) => Promise<Uint8Array>;
   readonly host: string;
   /** Removes secret values from the problems of failed steps. */
@@ -99,9 +104,10 @@ async function exec(
   signal?: AbortSignal,
 ): Promise<void> {
   const command: Command = { ...effect, timeoutMs: step.timeoutMs };
+  const run = (): Promise<CommandResult> => ports.processes.run(command, signal);
   const result = effect.lasting && ports.runInBackground && signal
     ? await ports.runInBackground(step, command, signal)
-    : await ports.processes.run(command, signal);
+    : await (ports.withFolders?.(step, run) ?? run());
   if (result.exit !== undefined && (effect.okExit ?? [0]).includes(result.exit)) return;
   // A killed command may have created some of its resources, so they stay in the ledger.
   const hasFailed = result.exit !== undefined || /^not-/.test(result.failure ?? "");
@@ -132,6 +138,10 @@ function refuseMissing(
 async function write(step: Step, effect: WriteEffect, ports: EffectPorts): Promise<void> {
   const { files } = ports;
   const { artifact, secret } = effect;
+  if (artifact && foldersNamedIn({ write: effect }).length > 0) {
+    assert(ports.unpackFolder !== undefined, "a plan with folders needs the unpackFolder port");
+    return await ports.unpackFolder(artifact.digest, effect.path);
+  }
   const content = effect.text ?? (secret && await secretBytes(step, secret, ports));
   assert(content !== undefined || artifact !== undefined, "a write effect has a source");
   const mode = parseInt(effect.mode, 8);

@@ -38,6 +38,16 @@ export async function executePlan(
     host: options.hostName,
     redactor: context.redactors.of(ref),
     artifacts: stateFiles,
+    unpackFolder: (digest, path) => context.folders.unpack(ref.namespace, digest, path, signal),
+    withFolders: async (step, run) => {
+      const release = context.folders.hold(step);
+      try {
+        await context.folders.provide(ref.namespace, step, signal);
+        return await run();
+      } finally {
+        await release();
+      }
+    },
     runInBackground: (step, command, stop) => {
       const requester = hooks.requester?.(step) ?? { isRemoval: true };
       return context.backgroundCommands.run(step, command, { ...requester, ref }, stop);

@@ -25,6 +25,8 @@ export interface TypeRule {
   readonly isCheckedOnHost?: boolean;
   /** Artifact names that have a special meaning for the plugin. */
   readonly refusedArtifacts?: readonly string[];
+  /** Artifact names that are refused only for the type Folder. */
+  readonly refusedFolders?: readonly string[];
   /** The node types that a relationship may start at and lead to. By default, all allowed types. */
   readonly sources?: readonly string[];
   readonly targets?: readonly string[];

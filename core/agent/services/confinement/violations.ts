@@ -26,7 +26,7 @@ import {
   type Vertex,
 } from "../../../clout/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
-import { fileNameOf } from "../items/artifact_names.ts";
+import { fileNameOf, isFolder } from "../items/artifact_names.ts";
 import type { PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.ts";
 import { profileFile } from "../packages/profile_files.ts";
 import { substituteFile } from "../packages/substitutes.ts";
@@ -141,7 +141,8 @@ function* nodeViolations(vertex: Vertex, confined: Confined): Iterable<Violation
     yield* within(`capability "${name}"`, elementViolations("capability", capability, { grants }));
   }
   for (const [name, artifact] of vertex.artifacts) {
-    if (rule.refusedArtifacts?.includes(name)) {
+    const isRefusedFolder = isFolder(artifact) && rule.refusedFolders?.includes(name);
+    if (rule.refusedArtifacts?.includes(name) || isRefusedFolder) {
       yield [`the artifact "${name}"`, "Root would load or build the image. Use a registry"];
     } else yield* within(`artifact "${name}"`, artifactViolations(artifact, confined));
   }

@@ -21,7 +21,14 @@ import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { type TrustedPlace, trustedPlaceOf } from "../state/trusted_ends.ts";
 import { evaluateAll, type KnownValues } from "../state/values.ts";
 import { instanceKey, type Link, wire, type Wiring } from "../state/wiring.ts";
-import { fileNameOf, folderNameOf, isUnpacked } from "./artifact_names.ts";
+import {
+  fileNameOf,
+  folderNameOf,
+  folderPathOf,
+  indexKeyOf,
+  isFolder,
+  isUnpacked,
+} from "./artifact_names.ts";
 import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
 import { buildOperations, type OperationOwner } from "./operations.ts";
 
@@ -176,13 +183,14 @@ export class ItemValues {
     const { vertex, snapshot } = this.parts(instance);
     const result: Record<string, ItemArtifact> = {};
     for (const [name, artifact] of vertex?.artifacts ?? []) {
-      const stored = snapshot.artifact(artifact.file);
+      const stored = snapshot.artifact(indexKeyOf(name, artifact));
       if (stored === undefined) continue;
       result[name] = {
         types: artifact.types,
         ...stored,
+        ...(isFolder(artifact) && { path: folderPathOf(this.host.paths.data, stored.digest) }),
         fileName: fileNameOf(artifact),
-        hostPath: this.#hostPath(instance, artifact),
+        hostPath: this.#hostPath(instance, name, artifact),
         properties: this.evaluate(artifact.properties, instance).json,
       };
     }
@@ -204,7 +212,7 @@ export class ItemValues {
       elsewhere: snapshot.elsewhere,
       artifactPath: (owner, name) => {
         const artifact = this.parts(owner).vertex?.artifacts.get(name);
-        return artifact && this.#hostPath(owner, artifact);
+        return artifact && this.#hostPath(owner, name, artifact);
       },
       trustedPlace: (owner) => this.trustedPlace(owner),
       ...(snapshot.zone && {
@@ -222,9 +230,11 @@ export class ItemValues {
     return trustedPlaceOf(this.host.paths.data, named);
   }
 
-  #hostPath(instance: Instance, artifact: Artifact): string {
+  #hostPath(instance: Instance, name: string, artifact: Artifact): string {
     const folder = `${this.host.paths.data}/${this.snapshot.nameOf(instance.id)}`;
-    const stored = isUnpacked(artifact) ? this.snapshot.artifact(artifact.file) : undefined;
+    const stored = isUnpacked(artifact)
+      ? this.snapshot.artifact(indexKeyOf(name, artifact))
+      : undefined;
     if (stored === undefined) return `${folder}/${fileNameOf(artifact)}`;
     const { strip } = this.evaluate(artifact.properties, instance).json;
     return `${folder}/${folderNameOf(artifact, stored.digest, Number(strip ?? 0))}`;

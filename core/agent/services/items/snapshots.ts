@@ -5,6 +5,7 @@ import { type Instance, isOpenToServices, resourceName } from "../../../plan/mod
 import { digestOfFile, type PackageRef, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { Membership } from "../../runtime/members/membership.ts";
 import type { ConfinementCache } from "../confinement/confinement_cache.ts";
+import { folderIndexOf } from "../packages/folder_index.ts";
 import type { Language } from "../packages/language.ts";
 import { profilesWithFilesIn } from "../packages/profile_files.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
@@ -109,12 +110,17 @@ export class SnapshotBuilder {
   }
 
   indexOf(ref: PackageRef, files: PackageFiles): ArtifactIndex {
-    return new Map(
+    const index = new Map(
       [...files].map(([path, file]) => [path, {
         path: this.store.packages.path(ref, path),
         digest: digestOfFile(file),
       }]),
     );
+    // A folder has no path in shared storage.
+    for (const [key, digest] of Object.entries(folderIndexOf(files).folders)) {
+      index.set(key, { path: "", digest });
+    }
+    return index;
   }
 
   async #addressesOf(instances: readonly Instance[]): Promise<Map<string, string>> {

@@ -7,6 +7,7 @@ import {
   commonNamespace,
   coversNamespace,
   defaultNamespace,
+  folderLimits,
   namespaceOfName,
 } from "../../../base/mod.ts";
 import type { FilePart } from "../../../store/mod.ts";
@@ -41,6 +42,10 @@ export function packageHandlers(
       ...bindMethods(packages, "list", "register", "remove"),
       get: packages.show.bind(packages),
       takePart: (part: FilePart) => context.store.packages.takePart(part),
+      missingChunks: (namespace: string, digests: readonly string[]) =>
+        context.store.chunks.missing(namespace, digests),
+      putChunks: (namespace: string, chunks: readonly Uint8Array[]) =>
+        context.store.chunks.put(namespace, chunks),
       async checkSent({ files }: Upload, sender: string) {
         for (const file of Object.values(files)) {
           if ("digest" in file) {
@@ -127,6 +132,30 @@ export const packageOperations = {
         bytes: Uint8Array.fromBase64(base64),
       }),
     }),
+  }),
+  missingChunks: operation({
+    access: { role: "deployer", scope: "namespace" },
+    path: z.strictObject({ namespace: dnsLabel }),
+    body: z.strictObject({ digests: z.array(fileDigest).max(folderLimits.chunksMax) }),
+    response: z.strictObject({ missing: z.array(fileDigest) }),
+    example: { path: { namespace: "default" }, body: { digests: [] } },
+    handle: async (agent, { path, body }) => ({
+      missing: await agent.packages.missingChunks(path.namespace, body.digests),
+    }),
+  }),
+  sendChunks: operation({
+    access: { role: "deployer", scope: "namespace" },
+    path: z.strictObject({ namespace: dnsLabel }),
+    body: z.strictObject({
+      base64: z.array(z.base64().max(Math.ceil(folderLimits.chunkBytesMax / 3) * 4)),
+    }),
+    response: z.null(),
+    example: { path: { namespace: "default" }, body: { base64: [] } },
+    async handle(agent, { path, body }) {
+      const chunks = body.base64.map((each) => Uint8Array.fromBase64(each));
+      await agent.packages.putChunks(path.namespace, chunks);
+      return null;
+    },
   }),
   removePackage: operation({
     access: { role: "deployer", scope: "namespace" },

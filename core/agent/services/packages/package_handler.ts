@@ -19,6 +19,7 @@ import type { ServicesContext } from "../services_context.ts";
 import { refuseUnknownContract } from "./built_in.ts";
 import { isPackageMissing, manifestOf, moduleFile } from "./plugin_catalog.ts";
 import { mentions, substitutesIn } from "./substitutes.ts";
+import { requireFolders } from "./folder_index.ts";
 import { entryOf, type PackageFiles, readUpload } from "./upload.ts";
 import type {
   PackageDetail,
@@ -56,6 +57,7 @@ export class PackageHandler {
       ? await this.#gainedPermissions(files, name, before)
       : undefined;
     const ref = await packages.put(target, files, validated.facts);
+    await requireFolders(this.context.store, ref.namespace, files);
     const changed = before?.digest !== ref.digest;
     if (changed) {
       const data = { kind, name, digest: ref.digest };

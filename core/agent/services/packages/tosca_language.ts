@@ -1,4 +1,4 @@
-import { assert, fetchedPath, type Json } from "../../../base/mod.ts";
+import { assert, fetchedPath, isFolderKey, type Json } from "../../../base/mod.ts";
 import {
   type Edge,
   edgeKey,
@@ -15,6 +15,7 @@ import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { hasFiles, isTlsPathsAttribute, ownPaths, pathFor } from "../state/trusted_ends.ts";
 import { jsonToValue } from "../state/values.ts";
 import { instanceKey } from "../state/wiring.ts";
+import { folderIndexOf } from "./folder_index.ts";
 import type { Language, ProfileFiles } from "./language.ts";
 import type { PackageFiles } from "./upload.ts";
 
@@ -99,6 +100,10 @@ function findArtifact(
   for (const { prefix, files } of packages) {
     if (prefix === undefined || !path.startsWith(prefix)) continue;
     const inside = path.slice(prefix.length);
+    if (isFolderKey(inside)) {
+      const keys = Object.keys(folderIndexOf(files).folders);
+      if (keys.some((key) => key === inside || key.startsWith(`${inside}["`))) return {};
+    }
     const found = files.get(inside) ?? files.get(fetchedPath(inside));
     if (found) return { pieces: found.large?.pieces ?? (() => [found.bytes]) };
   }

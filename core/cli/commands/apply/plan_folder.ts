@@ -137,15 +137,16 @@ async function buildRequests(
     const { ref, template, isRegistered, compose, inputs: variables, scale } = each;
     if (compose) {
       const request = await composeRequest(env, ref, template, { ...compose, variables }, "key");
-      if (client) await sendPreUploads(env, client, request.source);
+      if (client) await sendPreUploads(env, client, request.source, ref.namespace);
       requests.set(each, { ...request, body: { ...request.body, scale } });
       continue;
     }
     if (!isRegistered && !sources.has(template)) {
       sources.set(template, await uploadTemplate(env, template));
-      if (client) await sendPreUploads(env, client, sources.get(template)!);
     }
-    requests.set(each, deployRequest(each, sources.get(template)));
+    const source = sources.get(template);
+    if (client && source) await sendPreUploads(env, client, source, ref.namespace);
+    requests.set(each, deployRequest(each, source));
   }
   return requests;
 }

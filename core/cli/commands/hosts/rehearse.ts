@@ -162,7 +162,7 @@ async function fetchRehearsal(
   const source = sourced?.source;
   const call = (client: Parameters<Parameters<typeof withAgent>[2]>[0]) =>
     client.call("rehearse", { body });
-  const view = await withSources(env, flags, source, call).catch(explainOldAgent("rehearse"));
+  const view = await withSources(env, flags, sourced, call).catch(explainOldAgent("rehearse"));
   await printProblems(env, view.problems.map((each) => source ? source.toLocalPaths(each) : each));
   return view;
 }

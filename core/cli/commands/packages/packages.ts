@@ -43,7 +43,7 @@ export function registerPackage(kind: PackageKind) {
     const answer = await withSources(
       env,
       flags,
-      source,
+      { source, ref: input.path },
       (client) => client.call("register", input),
     );
     await printProblems(env, answer.problems.map(source.toLocalPaths));

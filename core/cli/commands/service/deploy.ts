@@ -84,7 +84,7 @@ async function sendDeploy(
     withSources(
       env,
       flags,
-      source,
+      { source, ref },
       (client) => client.call("deploy", { path, body }).catch(explainRejectedSecrets(body)),
     ),
   );
@@ -143,7 +143,7 @@ export async function updateService(
     withSources(
       env,
       flags,
-      request.source,
+      request,
       (client) => client.call("deploy", { path, body: confirmed }),
     ),
   );

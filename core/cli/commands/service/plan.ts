@@ -64,7 +64,7 @@ export async function scriptService(
   const { script } = await withSources(
     env,
     flags,
-    source,
+    { source, ref },
     (client) => client.call("script", { path, body }).catch(explainRejectedSecrets(body)),
   );
   env.stdout.write(script);
@@ -94,7 +94,7 @@ export async function fetchPlan(
   return await withSources(
     env,
     flags,
-    source,
+    { source, ref },
     (client) => client.call("plan", { path, body }).catch(explainRejectedSecrets(body)),
   );
 }

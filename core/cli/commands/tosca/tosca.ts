@@ -240,6 +240,7 @@ async function compilerSources(env: CliEnvironment, entry: string): Promise<Comp
         if (isUrl(path)) return await remote.read(path);
         return await isFile(path) ? await env.files.read(at(path)) : undefined;
       },
+      isFolder: async (path) => (await env.files.stat(at(path) || "."))?.kind === "directory",
       label: (path: string) => isUrl(path) ? path : at(path),
       failure,
     },
@@ -251,6 +252,7 @@ async function compilerSources(env: CliEnvironment, entry: string): Promise<Comp
 /** Looks up an artifact for validation. Remote artifacts are assumed to exist; only a deploy downloads them. */
 async function findArtifact(files: SourceFiles, path: string): Promise<ArtifactFile | undefined> {
   if (isUrl(path)) return {};
+  if (path.endsWith("/")) return await files.isFolder?.(path) ? {} : undefined;
   const bytes = await files.read(path);
   return bytes && { pieces: () => [bytes] };
 }

@@ -1,0 +1,104 @@
+import { commonNamespace, parentOf, toProblem } from "../../../base/mod.ts";
+import type { Step } from "../../../plan/mod.ts";
+import { ifMissing, type Logger } from "../../../ports/mod.ts";
+import { removeTree, type Store } from "../../../store/mod.ts";
+import { Mutex } from "../../runtime/controllers/mutex.ts";
+import { folderCacheOf, foldersNamedIn } from "../../services/items/artifact_names.ts";
+import { unpackFolder, type UnpackPorts } from "./unpack_folder.ts";
+
+interface FolderPorts extends UnpackPorts {
+  readonly store: Pick<Store, "chunks">;
+  readonly logger: Logger;
+}
+
+/**
+ * Unpacks Folder artifacts on this host. Shared storage has only their chunks, so the `path` that plugins see is a local directory,
+ * which exists while a step's command names it.
+ */
+export class HostFolders {
+  readonly #ports: FolderPorts;
+  readonly #cache: string;
+  /** The digests that each running command needs. */
+  readonly #holds = new Set<readonly string[]>();
+  readonly #mutex = new Mutex();
+
+  constructor(ports: FolderPorts, data: string) {
+    this.#ports = ports;
+    this.#cache = folderCacheOf(data);
+  }
+
+  /** Keeps the folders of a step's command until the returned function is called, which removes all unneeded folders. */
+  hold(step: Step): () => Promise<void> {
+    const digests = foldersNamedIn(step.do);
+    if (digests.length === 0) return () => Promise.resolve();
+    this.#holds.add(digests);
+    return async () => {
+      this.#holds.delete(digests);
+      await this.#mutex.run(() => this.#removeUnheld()).catch((error) => {
+        const { what, why } = toProblem(error, "remove an unpacked folder");
+        this.#ports.logger.log("warning", what, { why: why ?? "" });
+      });
+    };
+  }
+
+  /** Unpacks the folders that a held step's command names. */
+  async provide(namespace: string, step: Step, signal?: AbortSignal): Promise<void> {
+    for (const digest of foldersNamedIn(step.do)) {
+      await this.#mutex.run(async () => {
+        // A private file in a build context must not become readable for the host's users.
+        await this.#ports.files.makeDirectory(this.#cache, { parents: true, mode: 0o700 });
+        await this.unpack(namespace, digest, `${this.#cache}/${hexOf(digest)}`, signal);
+      });
+    }
+  }
+
+  /** Creates a directory atomically. An existing directory is kept, because its name is derived from the digest. */
+  async unpack(
+    namespace: string,
+    digest: string,
+    path: string,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const { files } = this.#ports;
+    if (await files.stat(path)) return;
+    const temporary = path.replace(/[^/]+$/, ".$&.tmp");
+    await files.makeDirectory(parentOf(path), { parents: true });
+    await removeTree(this.#ports, temporary);
+    try {
+      await unpackFolder(this.#ports, this.#chunksOf(namespace, digest, signal), temporary);
+    } catch (error) {
+      await removeTree(this.#ports, temporary).catch(() => {}); // Report the original error.
+      throw error;
+    }
+    await files.rename(temporary, path);
+    await files.syncDirectory(parentOf(path));
+  }
+
+  /** A service's templates and profiles are in its own namespace or in `common`. */
+  async *#chunksOf(own: string, folder: string, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
+    const { chunks } = this.#ports.store;
+    const isCommon = (await chunks.missing(commonNamespace, [folder])).length === 0;
+    const isOwn = !isCommon || (await chunks.missing(own, [folder])).length === 0;
+    const namespace = isOwn ? own : commonNamespace;
+    for (const digest of (await chunks.listOf(namespace, folder)).data) {
+      signal?.throwIfAborted();
+      yield await chunks.read(namespace, digest);
+    }
+  }
+
+  async #removeUnheld(): Promise<void> {
+    const { files } = this.#ports;
+    const held = new Set([...this.#holds].flat().map(hexOf));
+    for (const name of await files.list(this.#cache).catch(ifMissing([]))) {
+      if (held.has(name)) continue;
+      // Rename first, so that a partly removed folder is never taken for a complete one.
+      const doomed = `${this.#cache}/${name.startsWith(".") ? name : `.${name}.old`}`;
+      if (!name.startsWith(".")) await files.rename(`${this.#cache}/${name}`, doomed);
+      await removeTree(this.#ports, doomed);
+    }
+  }
+}
+
+function hexOf(digest: string): string {
+  return digest.slice("sha256:".length);
+}

@@ -1,0 +1,85 @@
+/**
+ * The format of Folder artifacts, which the CLI writes and agents read.
+ *
+ * A folder is one byte stream: for each entry a line with a `FolderEntry` in JSON, followed by a file's content. The stream is cut
+ * into chunks, which are stored by digest, so that versions share their unchanged parts. A list chunk has one digest per line. The
+ * root chunk lists the list chunks, and its digest is the folder's digest.
+ */
+
+/** A directory comes before its entries. */
+export type FolderEntry =
+  | readonly [kind: "directory", path: string]
+  | readonly [kind: "file" | "executable", path: string, sizeBytes: number]
+  | readonly [kind: "link", path: string, target: string];
+
+export const folderType = "org.khutulun:1.0::Folder";
+
+export const folderLimits = {
+  /** Files, directories and links. */
+  entriesMax: 100_000,
+  bytesMax: 16 * 1024 * 1024 * 1024,
+  chunkBytesMax: 256 * 1024,
+  /** The chunks of one folder, including its lists. */
+  chunksMax: 500_000,
+} as const;
+
+/** The file of a package that holds its `FolderIndex` in JSON. */
+export const folderIndexName = ".khutulun-folders";
+
+export interface FolderIndex {
+  /** Digests by `folderKey`. */
+  readonly folders: Readonly<Record<string, string>>;
+  /** The images that came with the template, by node. */
+  readonly images?: Readonly<Record<string, PackedImage>>;
+}
+
+export interface PackedImage {
+  /** The key of the image's OCI layout in `folders`. */
+  readonly folder: string;
+  /** The `imageSource` of the node when the image was taken. */
+  readonly source: string;
+  /** As in the image's configuration, such as `amd64`. */
+  readonly architecture: string;
+}
+
+/** As in Docker, a build context includes these files even if they are ignored. */
+const buildFiles = ["Containerfile", "Dockerfile", ".containerignore", ".dockerignore"];
+
+/** Returns the patterns that follow those of the ignore file, for an artifact with this name and `exclude` property. */
+export function folderPatterns(artifact: string, exclude: readonly string[]): string[] {
+  return [...artifact === "context" ? buildFiles.map((name) => `!${name}`) : [], ...exclude];
+}
+
+/** Identifies a selection of a folder's files. `file` is the folder's path in the package, with a trailing slash. */
+export function folderKey(file: string, patterns: readonly string[]): string {
+  return patterns.length === 0 ? file : `${file}${JSON.stringify(patterns)}/`;
+}
+
+/** Distinguishes a `folderKey` from the path of a file. */
+export function isFolderKey(key: string): boolean {
+  return key.endsWith("/");
+}
+
+/** As many links as Linux follows for one path. */
+const followedLinksMax = 40;
+
+/** Returns a link that leads out of its folder or into a loop, even by way of other links. `links` has the targets by path. */
+export function findEscapingLink(links: ReadonlyMap<string, string>): string | undefined {
+  return links.keys().find((start) => {
+    const resolved: string[] = [];
+    const waiting = start.split("/");
+    let followed = 0;
+    for (let part = waiting.shift(); part !== undefined; part = waiting.shift()) {
+      if (part === "" || part === ".") continue;
+      if (part === "..") {
+        if (resolved.pop() === undefined) return true;
+        continue;
+      }
+      const target = links.get([...resolved, part].join("/"));
+      if (target === undefined) resolved.push(part);
+      else if (target.startsWith("/") || ++followed > followedLinksMax) return true;
+      else waiting.unshift(...target.split("/"));
+    }
+    return false;
+  });
+}

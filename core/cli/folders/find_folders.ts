@@ -1,0 +1,93 @@
+/** Finds the Folder artifacts of a template by scanning its YAML, and reads them for the upload. */
+import { folderPatterns, joinPath, normalPath, parentOf } from "../../base/mod.ts";
+import { parseYaml, stringOf, type YamlNode } from "../../yaml/mod.ts";
+import type { CliEnvironment } from "../environment.ts";
+import { displayPath } from "../files/import_access.ts";
+import { awaitRead } from "../files/user_files.ts";
+import { type ChunkedFolder, chunkFolder } from "./chunk_folder.ts";
+import { listFolder } from "./list_folder.ts";
+
+export interface LocalFolder {
+  /** The working directory is `""`. */
+  readonly path: string;
+  readonly patterns: readonly string[];
+  readonly content: ChunkedFolder;
+}
+
+/** `documents` has the YAML files by local path. A missing folder is skipped, and the compiler reports it. */
+export async function readFolders(
+  env: CliEnvironment,
+  documents: ReadonlyMap<string, Uint8Array>,
+): Promise<LocalFolder[]> {
+  const trees = [...documents].flatMap(([file, bytes]) => {
+    const tree = parseYaml(new TextDecoder().decode(bytes), file).value;
+    return at(tree, "tosca_definitions_version") ? [{ file, tree: tree! }] : [];
+  });
+  const parents = new Map(
+    trees.flatMap(({ tree }) => entriesOf(at(tree, "artifact_types")))
+      .map(([name, type]) => [name, shortName(at(type, "derived_from"))]),
+  );
+  const found = new Map<string, LocalFolder>();
+  for (const { file, tree } of trees) {
+    for (const [name, artifact] of artifactsIn(tree)) {
+      const given = textOf(at(artifact, "file"));
+      if (given === undefined || given.startsWith("/") || at(artifact, "repository")) continue;
+      if (!isFolderType(shortName(at(artifact, "type")), parents)) continue;
+      const path = normalPath(joinPath(parentOf(file), given));
+      const exclude = at(at(artifact, "properties"), "exclude");
+      const items = exclude?.kind === "list" ? exclude.items : [];
+      const patterns = folderPatterns(name, items.flatMap((each) => stringOf(each) ?? []));
+      const key = JSON.stringify([path, patterns]);
+      if (found.has(key) || (await env.files.stat(path || "."))?.kind !== "directory") continue;
+      // The template is not part of a folder around it, so that editing the template rebuilds nothing.
+      const prefix = path === "" ? "" : `${path}/`;
+      const omitted = new Set(
+        trees.flatMap(({ file }) => file.startsWith(prefix) ? [file.slice(prefix.length)] : []),
+      );
+      const folder = path === env.directory() ? "." : displayPath(env, path) || ".";
+      const entries = await listFolder(env, folder, { patterns, omitted });
+      const content = await chunkFolder(folder, entries, (inside, offset, length) => {
+        const local = joinPath(folder, inside);
+        return awaitRead(local, env.files.readPart(local, offset, length), {
+          fix: "Make the file readable, or add it to .dockerignore",
+        });
+      });
+      found.set(key, { path, patterns, content });
+    }
+  }
+  return [...found.values()];
+}
+
+/** A template's own type named `Folder` takes precedence over the built-in type. */
+function isFolderType(name: string, parents: ReadonlyMap<string, string>): boolean {
+  const seen = new Set<string>();
+  while (parents.has(name) && !seen.has(name)) {
+    seen.add(name);
+    name = parents.get(name)!;
+  }
+  return name === "Folder";
+}
+
+function* artifactsIn(node: YamlNode): Generator<[string, YamlNode]> {
+  for (const [key, value] of entriesOf(node)) {
+    yield* key === "artifacts" ? entriesOf(value) : artifactsIn(value);
+  }
+}
+
+function entriesOf(node: YamlNode | undefined): [string, YamlNode][] {
+  if (node?.kind !== "map") return [];
+  return node.entries.map(({ key, value }) => [stringOf(key) ?? "", value]);
+}
+
+function at(node: YamlNode | undefined, key: string): YamlNode | undefined {
+  return node?.kind === "map" ? node.get(key) : undefined;
+}
+
+function textOf(node: YamlNode | undefined): string | undefined {
+  return node && stringOf(node);
+}
+
+/** Returns a type's name without its namespace. */
+function shortName(node: YamlNode | undefined): string {
+  return (textOf(node) ?? "").split(":").at(-1)!;
+}
