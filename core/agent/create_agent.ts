@@ -140,6 +140,7 @@ async function runAgent(
       bus.requestReconcile("all", "peer-addresses");
     }),
     kernel.summaries.controller(),
+    kernel.siteWatcher.controller(),
     builtInController(kernel),
     listenersController(kernel),
     claimReviewController(kernel, kernel.deployer),

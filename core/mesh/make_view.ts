@@ -5,6 +5,7 @@ import {
   type Instance,
   isCertificate,
   partsOfInstanceId,
+  servesSites,
 } from "../plan/mod.ts";
 import { type ExternalReplicas, externalTargets } from "./external_replicas.ts";
 import {
@@ -44,6 +45,8 @@ export interface KnownService extends ObservedService {
   readonly propertiesOf: (instance: Instance) => JsonObject;
   /** The replicas of nodes in other services, by the id of the vertex that represents the node. */
   readonly elsewhere?: ReadonlyMap<string, ExternalReplicas>;
+  /** The cluster's sites, if the service has a front. */
+  readonly sites?: View["sites"];
 }
 
 /**
@@ -89,6 +92,7 @@ export function viewFrom(service: KnownService, instance: Instance): View {
       attributes: attributes.get(instance.id) ?? {},
     },
     ...{ to, all },
+    ...(servesSites(clout.vertexes.get(instance.vertex)) && { sites: service.sites }),
   };
 }
 

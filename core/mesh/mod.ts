@@ -69,4 +69,4 @@ export {
   nameService,
 } from "./dns_names.ts";
 export { type KnownNames, type NameSubject, Zone } from "./dns_zone.ts";
-export type { Replica, ReplicasByNode, ServiceView, View, ViewedSelf } from "./view.ts";
+export type { Replica, ReplicasByNode, ServedSite, ServiceView, View, ViewedSelf } from "./view.ts";

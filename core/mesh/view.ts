@@ -1,4 +1,4 @@
-import type { JsonObject } from "../base/mod.ts";
+import type { JsonObject, ServiceRef, Site } from "../base/mod.ts";
 import type { Phase } from "../plugin/mod.ts";
 
 /**
@@ -20,6 +20,16 @@ export interface View {
   readonly to: ReplicasByNode;
   /** All desired replicas, in any phase, for programs such as autoscalers. */
   readonly all: ReplicasByNode;
+  /** Only for a node with `serves_sites`: the sites of all namespaces, sorted by name and then longest path first. */
+  readonly sites?: readonly ServedSite[];
+}
+
+/** A site, as it appears in the view of a front. */
+export interface ServedSite extends Site, ServiceRef {
+  /** A stable name that is unique for the site's Port, and has only the characters `a-z0-9_.-`. */
+  readonly backend: string;
+  /** The replicas that should get the site's requests, without attributes. `port` is the site's port. */
+  readonly to: readonly Replica[];
 }
 
 /** The viewing instance's own details. */

@@ -77,6 +77,7 @@ export {
   servesSites,
   type ServiceSite,
   sitesIn,
+  siteUrlsIn,
 } from "./graph/sites.ts";
 export { requestsOf } from "./graph/resources.ts";
 export {

@@ -119,3 +119,4 @@ export type * from "./schemas/maintenance.ts";
 export type { ContextsSpec, IssuedContextSpec } from "./schemas/contexts.ts";
 export type * from "./schemas/service_users.ts";
 export { removeTree } from "./files/directories.ts";
+export type * from "./schemas/sites.ts";

@@ -226,3 +226,18 @@ Deno.test("the rules bind the proposals and the child services of programs", asy
   );
   equal((await it.run(it.handlers.services.list())).length, 1);
 });
+
+Deno.test("a confined namespace can have only sites with granted names, and no front", async () => {
+  await using it = await started();
+  const grants = { certificateNames: ["*.shop.example.org"] };
+  await it.run(it.handlers.confinement.confine("shop", grants));
+  const withSite = (site: string) =>
+    template("", `    http: { type: Port, properties: { sites: [ ${site} ] } }\n`)
+      .replace("type: Process,", "type: Process, requirements: [ { port: http } ],");
+  deepEqual(codesOf(await it.deploy(template("serves_sites: true"))), ["PLAN_CONFINED"]);
+  deepEqual(codesOf(await it.deploy(withSite("example.org/a.shop.example.org"))), [
+    "PLAN_CONFINED",
+  ]);
+  deepEqual(codesOf(await it.deploy(withSite("www.shop.example.org/api"))), []);
+  equal(it.pids().length, 1);
+});

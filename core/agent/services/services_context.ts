@@ -7,6 +7,8 @@ import { PluginCatalog } from "./packages/plugin_catalog.ts";
 import { PluginServers } from "./packages/plugin_servers.ts";
 import { ProfileCatalog } from "./packages/profiles.ts";
 import { SubstituteCatalog } from "./packages/substitutes.ts";
+import { SiteCache } from "./sites/site_cache.ts";
+import { SiteWatcher } from "./sites/site_watcher.ts";
 import { SummaryCache } from "./state/summary_cache.ts";
 import { ServiceSummaries } from "./state/summaries.ts";
 import { UserIds } from "./users/user_ids.ts";
@@ -19,6 +21,8 @@ export interface ServicesContext extends AgentContext {
   readonly confinements: ConfinementCache;
   readonly language: Language;
   readonly snapshots: SnapshotBuilder;
+  readonly sites: SiteCache;
+  readonly siteWatcher: SiteWatcher;
   readonly summaries: ServiceSummaries;
   readonly listeners: Listeners;
   /** Absent if this agent creates no accounts. */
@@ -30,6 +34,17 @@ export function createServicesContext(context: AgentContext, language: Language)
   const { isRelocated, mode } = context.options;
   const userIds = mode === "system" && !isRelocated ? new UserIds(store, processes) : undefined;
   const confinements = new ConfinementCache(store, context.clock);
+  const sites = new SiteCache(context, (instances) => snapshots.addressesOf(instances));
+  const siteWatcher = new SiteWatcher(context, sites);
+  const snapshots: SnapshotBuilder = new SnapshotBuilder(
+    store,
+    language,
+    membership,
+    cluster.name,
+    confinements,
+    { read: () => sites.read(), frontHostsFor: (clout) => siteWatcher.frontHostsFor(clout) },
+    userIds,
+  );
   return {
     ...context,
     userIds,
@@ -38,14 +53,9 @@ export function createServicesContext(context: AgentContext, language: Language)
     profiles: new ProfileCatalog(store),
     substitutes: new SubstituteCatalog(store),
     language,
-    snapshots: new SnapshotBuilder(
-      store,
-      language,
-      membership,
-      cluster.name,
-      confinements,
-      userIds,
-    ),
+    snapshots,
+    sites,
+    siteWatcher,
     summaries: new ServiceSummaries(
       store,
       membership,

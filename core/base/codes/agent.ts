@@ -79,6 +79,8 @@ export const agentCodes = {
   AGENT_HOST_OLDER: "A host's agent is too old for this request",
   AGENT_HOST_USED: "The host cannot be removed while it has instances",
   AGENT_CONFINEMENT: "A namespace cannot be confined, or its confinement refuses a command",
+  AGENT_SITE_HELD: "Another service has the site, or another namespace has its name",
+  AGENT_NO_FRONT: "A service has sites, but no front runs",
   AGENT_CLAIM_HELD: "A port or path of the plan is in use",
   AGENT_NAME_INVALID: "A name is invalid",
   AGENT_NAME_AMBIGUOUS: "The name is ambiguous",

@@ -7,6 +7,7 @@ import {
   type Problem,
   problem,
   type Site,
+  siteUrl,
 } from "../../base/mod.ts";
 import { type Clout, hasType, type Vertex } from "../../clout/mod.ts";
 
@@ -56,6 +57,10 @@ export function sitesIn(clout: Clout | undefined): ServiceSite[] {
     }
   }
   return [...found.values()].sort(compareSites);
+}
+
+export function siteUrlsIn(clout: Clout | undefined): string[] {
+  return sitesIn(clout).map(siteUrl).sort();
 }
 
 /** Validates the sites of a graph. Conflicts with other services are found when the sites are claimed. */

@@ -27,6 +27,7 @@ import type {
   StateBackupsSpec,
 } from "../schemas/maintenance.ts";
 import type { UserIdSpec } from "../schemas/service_users.ts";
+import type { SiteClaimsSpec } from "../schemas/sites.ts";
 
 /** Access to the maintenance documents. Agents of earlier versions do not read these documents. */
 export class MaintenanceFiles {
@@ -59,6 +60,10 @@ export class MaintenanceFiles {
 
   userId(id: number): Generations<UserIdSpec> {
     return this.#generations(this.#layout.upkeep("users"), String(id), "user-id");
+  }
+
+  sites(): Generations<SiteClaimsSpec> {
+    return this.#generations(this.#layout.upkeep("sites"), "claims", "site-claims");
   }
 
   receivers(): Generations<ReceiversSpec> {

@@ -27,6 +27,7 @@ import { Graph } from "./graph.tsx";
 import { LogPage } from "./log_page.tsx";
 import { InstanceDetails } from "./instance_details.tsx";
 import { Outputs } from "./outputs.tsx";
+import { Sites } from "./sites.tsx";
 
 /** The service page: the dependency graph, the details of the selected instance, and the service's events. */
 export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
@@ -131,6 +132,7 @@ function Header(
             <StatusIcon state={worstOf(programs.map(({ state }) => state))} isNamed={false} />
             {isStopped ? "stopped" : formatProcessCount(ready, wanted.length)}
           </span>
+          <Sites urls={service.urls} />
           <Outputs service={service} />
           {service.changed && (
             <span>

@@ -1,14 +1,14 @@
 /** A simulated cluster with the real language and profile, for tests of web applications behind a proxy. */
 import { deepEqual } from "node:assert/strict";
 import { type Progress, toscaLanguage } from "../../../core/agent/mod.ts";
-import type { JsonObject } from "../../../core/base/mod.ts";
-import type { Replica } from "../../../core/mesh/mod.ts";
+import { formatSite, type JsonObject } from "../../../core/base/mod.ts";
+import type { View } from "../../../core/mesh/mod.ts";
 import type { FakeProcess } from "../../../core/sim/mod.ts";
 import { readTree } from "../../tosca/files.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 import { uploadOf } from "./simulated_host.ts";
 
-const profilePath = new URL("../../../profiles/org.khutulun/1.0", import.meta.url).pathname;
+const profilePath = new URL("../../../profiles/org.khutulun", import.meta.url).pathname;
 
 const head = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
@@ -89,6 +89,8 @@ export class WebCluster {
   startMs = 0;
   /** How long a health check takes. */
   checkMs = 0;
+  /** How long a proxy's file takes to render, which delays the proxy's reaction to a change. */
+  renderMs = 0;
   readonly cluster = new SimulatedCluster();
   /** The time at which each web server becomes healthy, by host and pid. */
   readonly #readyAtMs = new Map<string, number>();
@@ -97,7 +99,10 @@ export class WebCluster {
     const web = new WebCluster();
     const { cluster } = web;
     cluster.language = toscaLanguage();
-    cluster.profiles = new Map([["org.khutulun:1.0", await readTree(profilePath)]]);
+    cluster.profiles = new Map([["org.khutulun:1.0", await readTree(`${profilePath}/1.0`)], [
+      "org.khutulun:1.1",
+      await readTree(`${profilePath}/1.1`),
+    ]]);
     const probe = async (endpoint: string, signal?: AbortSignal) => {
       if (web.checkMs > 0) await cluster.clock.sleep(web.checkMs, signal).catch(() => {});
       if (signal?.aborted) return { ok: false, detail: "interrupted" };
@@ -110,7 +115,10 @@ export class WebCluster {
         http: (url, _timeoutMs, signal) => probe(new URL(url).host, signal),
       },
       renderer: {
-        render: (_file, { to }) => Promise.resolve(formatBackends(to)),
+        render: async (_file, view) => {
+          if (web.renderMs > 0) await cluster.clock.sleep(web.renderMs);
+          return formatBackends(view as unknown as View);
+        },
         close: () => Promise.resolve(),
       },
     });
@@ -195,8 +203,10 @@ export class WebCluster {
   }
 }
 
-function formatBackends(to: unknown): string {
-  const nodes = Object.entries(to as Record<string, readonly Replica[]>).map(([node, replicas]) => [
+/** Formats the endpoints by node and by site. */
+function formatBackends({ to, sites = [] }: View): string {
+  const bySite = sites.map((site) => [formatSite(site), site.to] as const);
+  const nodes = [...Object.entries(to), ...bySite].map(([node, replicas]) => [
     node,
     replicas.map(({ address, port }) => `${address}:${port}`),
   ]);

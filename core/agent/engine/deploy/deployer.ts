@@ -14,7 +14,7 @@ import {
   toProblem,
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { isPlacementFailure, type RestoredData } from "../../../plan/mod.ts";
+import { isPlacementFailure, type RestoredData, siteUrlsIn } from "../../../plan/mod.ts";
 import type { GenerationCause } from "../../runtime/context/events.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
@@ -243,7 +243,11 @@ export class Deployer {
     const problems = unlessConfirmed(plan.problems, confirm || dryRun);
     if (hasErrors(problems)) return { generation, changed: false, plan, problems };
     if (saved) checkSavedPlan(saved, plan);
-    if (isUpToDate(draft) || dryRun) return { generation, changed: false, plan, problems };
+    const urls = draft.redactor.view(siteUrlsIn(draft.clout));
+    const sites = urls.length > 0 && { urls };
+    if (isUpToDate(draft) || dryRun) {
+      return { generation, changed: false, plan, problems, ...sites };
+    }
     // A deploy during a deletion creates a new service, so the old service's children must still be deleted.
     if (await isBeingDeleted(this.#context.store, draft.state)) {
       await this.deleteChildren(draft.state);
@@ -251,7 +255,7 @@ export class Deployer {
 
     const { by, why, isProposed } = origin;
     const cause = { action: "deploy", ...(isProposed && { by, why }) } as const;
-    return await this.#commit(draft, plan, cause, origin);
+    return { ...await this.#commit(draft, plan, cause, origin), ...sites };
   }
 
   async #commit(

@@ -25,6 +25,8 @@ import { earlierDataWarnings } from "../../services/data/set_aside.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
+import { missingFrontWarnings } from "../../services/sites/fronts.ts";
+import { hasOtherSiteClaims, siteConflicts } from "../../services/sites/site_claims.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { missingSecrets } from "../../services/state/secrets_read.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
@@ -107,7 +109,7 @@ export class Drafter {
   }
 
   async draft(request: DeployRequest, known: DraftBasis = {}): Promise<Draft> {
-    return await this.#finish(await this.prepare(request, known));
+    return await this.#finish(await this.prepare(request, known), { isRequested: true });
   }
 
   /** Resolves and compiles the requested template. Does not place instances. */
@@ -207,8 +209,11 @@ export class Drafter {
   }
 
   /** Places the graph, and asks the hosts for their steps. */
-  async #finish({ parts, problems: before, graph }: PreparedDraft): Promise<Draft> {
-    const { clock, snapshots, store } = this.#context;
+  async #finish(
+    { parts, problems: before, graph }: PreparedDraft,
+    { isRequested = false } = {},
+  ): Promise<Draft> {
+    const { clock, membership, snapshots, store } = this.#context;
     const { state, secrets } = parts;
     const redactor = await inputRedactor(store, state, graph?.clout);
     if (graph === undefined) {
@@ -222,9 +227,15 @@ export class Drafter {
     const earlier = state.graph === undefined ? await earlierDataWarnings(state.ref, store) : [];
     const remote = await snapshots.elsewhere({ ref: state.ref, clout });
     const sources = changedSources(state, clout, service.instances);
+    // A failover or a restart must not depend on the claims.
+    const checksSites = isRequested || await hasOtherSiteClaims(store, state, clout);
+    const sites = !checksSites ? [] : [
+      ...await siteConflicts(store, state, clout),
+      ...await missingFrontWarnings(state.ref, clout, { store, presence: membership }),
+    ];
     const problems = [
       ...[...before, ...missing, ...secrets?.problems ?? [], ...remote.problems],
-      ...[...earlier, ...sources, ...service.problems],
+      ...[...earlier, ...sources, ...service.problems, ...sites],
       ...emptiedData(state, clout, service.instances),
       ...clockChangeProblems(clout, clock.nowMs(), hostZone()),
     ];

@@ -201,8 +201,13 @@ const answerFields = {
   request: z.number().optional(),
 };
 
-export const deployAnswer = z.strictObject({ ...answerFields, plan: planView.optional(), problems })
-  .meta({ id: "DeployAnswer" });
+export const deployAnswer = z.strictObject({
+  ...answerFields,
+  plan: planView.optional(),
+  /** For a deploy: the URLs of the service's sites. */
+  urls: texts.optional(),
+  problems,
+}).meta({ id: "DeployAnswer" });
 export type DeployAnswer = Infer<typeof deployAnswer>;
 
 export const ejectAnswer = z.strictObject({

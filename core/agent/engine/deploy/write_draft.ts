@@ -15,6 +15,7 @@ import { takeClaims } from "../../services/claims/take_claims.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { recordRelocation } from "../../services/data/relocation_guard.ts";
 import { requireFolders } from "../../services/packages/folder_index.ts";
+import { hasOtherSiteClaims, takeSites, trySettleSites } from "../../services/sites/site_claims.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { rollbackTargetOf } from "../../services/state/rolled_back.ts";
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
@@ -54,8 +55,10 @@ export async function writeDraft(
     ? state.asked!
     : await writeRequest(context, state, spec);
   const { instances } = service;
+  const changesSites = await hasOtherSiteClaims(store, state, draft.clout!);
   const taken = await takeClaims(context, state.ref, { instances, before: state.instances });
   try {
+    if (changesSites) await takeSites(store, state, draft.clout!);
     await recordRelocation(store, state, instances);
     if (state.graph) await checkNoNewData(context, state);
     if (draft.secrets) await storeSecrets(context, state.ref, draft.secrets, spec.asked.by);
@@ -72,8 +75,10 @@ export async function writeDraft(
       { isPart: true, read: state.graph },
     );
     if (service.baseGeneration === 0) await checkRequestIsCurrent(context, state.ref, asked);
+    if (changesSites) await trySettleSites(context, state.ref);
     return written.generation;
   } catch (error) {
+    if (changesSites) await trySettleSites(context, state.ref, { hasFailed: true });
     await freeTakenClaims(context, state.ref, taken);
     throw error;
   }

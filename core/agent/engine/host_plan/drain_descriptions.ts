@@ -9,11 +9,12 @@ import {
   qualifiedName,
   stopsProgram,
 } from "../../services/items/replica_clients.ts";
+import { frontName, frontsOfReplica } from "../../services/sites/fronts.ts";
 
 /** Extends the description of each step that stops or restarts a replica with the clients that the step waits for. */
 export async function describeDrainWaits(
   steps: readonly Step[],
-  snapshot: Pick<ServiceSnapshot, "ref" | "clout" | "instances" | "consumers">,
+  snapshot: Pick<ServiceSnapshot, "ref" | "clout" | "instances" | "consumers" | "drainingFronts">,
   host: HostFacts,
 ): Promise<readonly Step[]> {
   if (!steps.some(stopsProgram)) return steps;
@@ -21,7 +22,8 @@ export async function describeDrainWaits(
     ...hasReplicaClients(snapshot.clout) ? [snapshot] : [],
     ...(await snapshot.consumers?.() ?? []).map(placedServiceOf),
   ];
-  if (consumers.length === 0) return steps;
+  const fronts = await snapshot.drainingFronts?.();
+  if (consumers.length === 0 && !fronts?.fronts.length) return steps;
   return steps.map((step) => {
     if (!stopsProgram(step)) return step;
     const replica = snapshot.instances.find((each) =>
@@ -32,6 +34,12 @@ export async function describeDrainWaits(
       clientsOfReplica(replica, snapshot, consumer, host)
         .map(({ id }) => qualifiedName(id, consumer.ref, snapshot.ref))
     );
+    const hasOthers = snapshot.instances.some((each) =>
+      each !== replica && each.want === "running" && each.vertex === replica.vertex
+    );
+    for (const front of fronts ? frontsOfReplica(replica, snapshot, fronts, hasOthers) : []) {
+      users.push(frontName(front, snapshot.ref));
+    }
     if (users.length === 0) return step;
     const use = users.length === 1 ? "uses" : "use";
     const why = `${step.why} once ${awaitedNames(users).join(", ")} no longer ${use} it`;

@@ -2,12 +2,13 @@ import {
   assert,
   formatPosition,
   type JsonObject,
+  lowerFirst,
   LruCache,
   ProblemError,
   stableJson,
 } from "../../../base/mod.ts";
 import { type KnownService, type View, viewFrom } from "../../../mesh/mod.ts";
-import type { Instance, Step } from "../../../plan/mod.ts";
+import { type Instance, servesSites, type Step } from "../../../plan/mod.ts";
 import type { HostFacts, ItemArtifact } from "../../../plugin/mod.ts";
 import type { Files, Renderer } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
@@ -99,6 +100,14 @@ export class RenderedFiles {
       return {
         ...built,
         ...heldBack(`its files cannot be rendered until "${unknown}" can be read`),
+      };
+    }
+    const isFront = servesSites(snapshot.clout.vertexes.get(instance.vertex));
+    if (isFront && snapshot.front?.problem) {
+      const { what } = snapshot.front.problem;
+      return {
+        ...built,
+        ...heldBack(`its files cannot be rendered without the sites: ${lowerFirst(what)}`),
       };
     }
     const values = valuesOf(viewFrom(service, instance), built.trusted?.shown);

@@ -154,6 +154,7 @@ export class ServiceReconciler {
     const state = await readServiceState(store, this.#ref, membership);
     await hooks.run("verifyState", state);
     await loadRedactor(this.#context, state);
+    await this.#context.siteWatcher.track(state);
     const parentMs = await this.#parent.check(state);
     // Cancel obsolete background commands before planning, so that the plan sees any resources they leave behind.
     const isRemoved = (item: string): boolean => !isWantedOn(host, item, state.instances);

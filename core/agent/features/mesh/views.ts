@@ -7,6 +7,7 @@ import {
   stableJson,
 } from "../../../base/mod.ts";
 import { type View, viewFrom } from "../../../mesh/mod.ts";
+import { servesSites } from "../../../plan/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { knownService } from "../../services/items/known_service.ts";
@@ -87,6 +88,8 @@ export class Views {
       });
     }
     const snapshot = await currentSnapshot(this.#context, state);
+    const isFront = servesSites(snapshot.clout.vertexes.get(found.vertex));
+    if (isFront && snapshot.front?.problem) throw new ProblemError(snapshot.front.problem);
     const known = knownService(snapshot, state, { asOf, host: planner.host });
     const attributes = new Map(known.attributes);
     for (const [id, reported] of await this.#reports.of(state)) {

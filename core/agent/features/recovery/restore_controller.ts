@@ -24,6 +24,7 @@ import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { notifyMaintenanceChange } from "../../runtime/members/peer_requests.ts";
+import { trySettleSites } from "../../services/sites/site_claims.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { Mirror } from "./mirror.ts";
 import { outlineOf, replayMirror, retakeClaims } from "./replay_mirror.ts";
@@ -111,6 +112,7 @@ export class RestoreController {
       await store.mirror.acknowledge(restore.id, host);
       await this.#awaitCompletion(restore.id, signal);
       await retakeClaims(this.context);
+      for (const ref of await store.services()) await trySettleSites(this.context, ref);
       await recorder.record({ type: "state-restored", data: { host: options.hostName, services } });
     }
     await mirror.completeRestore(restore.id);

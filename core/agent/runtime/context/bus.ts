@@ -11,7 +11,8 @@ type ReconcileReason =
   | "peer-addresses"
   | "plugins"
   | "run-output"
-  | "secret";
+  | "secret"
+  | "sites";
 
 /** An event inside this agent. */
 export type Signal =
@@ -29,6 +30,8 @@ export type Signal =
   | { readonly kind: "unit"; readonly unit: string | undefined }
   /** A run of an operation or workflow was created or has advanced, on any host. */
   | { readonly kind: "run"; readonly ref: ServiceRef; readonly id: string }
+  /** The cluster's sites or their replicas have changed. Only a host that runs a front watches for such changes. */
+  | { readonly kind: "sites" }
   /** See `requestReconcile`. */
   | { readonly kind: "reconcile"; readonly ref: ServiceRef; readonly reason: ReconcileReason }
   | { readonly kind: "reconcile-all"; readonly reason: ReconcileReason }

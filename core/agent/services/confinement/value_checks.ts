@@ -3,6 +3,7 @@
  * attributes nor to a template's own definition of a built-in name. Messages quote no values, because an input may be secret.
  */
 
+import { parseSite } from "../../../base/mod.ts";
 import { Call, hasType, type Value, type ValueMap, type Vertex } from "../../../clout/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
@@ -131,6 +132,12 @@ function certificateName(value: Value, { grants }: CheckContext): string | undef
   return isGranted ? undefined : describeGrant("certificate names", grants.certificateNames);
 }
 
+/** The front gets a certificate for a site's name, so a site needs the same grant as a certificate. */
+function site(value: Value, context: CheckContext): string | undefined {
+  const parsed = parseSite(String(value));
+  return "why" in parsed ? parsed.why : certificateName(parsed.name, context);
+}
+
 function backupPlace(value: Value, { grants }: CheckContext): string | undefined {
   return grants.backupPlaces.some((each) => each === value)
     ? undefined
@@ -201,6 +208,7 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   processVariables: map(processVariable),
   pull: text(/^(missing|always)$/, '"missing" or "always"'),
   secretName: word,
+  sites: list(site),
   true: (value) => value === true ? undefined : "The value must be true",
   urlPath: text(/^\/\S*$/, 'a path that starts with "/"'),
   word,

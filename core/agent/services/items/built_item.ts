@@ -1,12 +1,19 @@
 import type { JsonObject, Problem, ServiceRef } from "../../../base/mod.ts";
 import type { Clout, Edge, Value } from "../../../clout/mod.ts";
-import type { ExternalReplicas, FlapDamper, ObservedService, Zone } from "../../../mesh/mod.ts";
+import type {
+  ExternalReplicas,
+  FlapDamper,
+  ObservedService,
+  ServedSite,
+  Zone,
+} from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { Item, SeenInstance } from "../../../plugin/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
 import type { PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.ts";
+import type { DrainingFronts } from "../sites/fronts.ts";
 import type { Evaluate } from "../state/evaluation.ts";
-import type { Callers, ExternalCaller } from "../state/open_ports.ts";
+import type { Callers, ExternalCaller, FrontHosts } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { TrustedNeeds } from "../state/trusted_ends.ts";
 import type { KnownValues } from "../state/values.ts";
@@ -71,6 +78,12 @@ export interface ServiceSnapshot {
   readonly remote?: RemoteServices;
   /** Reads the other services that connect to this one, on the first call. Absent if the template allows no such connection. */
   readonly consumers?: () => Promise<readonly ServiceState[]>;
+  /** Reads the fronts that may send requests to this service, on the first call. */
+  readonly drainingFronts?: () => Promise<DrainingFronts>;
+  /** Set if a port with sites is open to connections. */
+  readonly frontHosts?: FrontHosts;
+  /** Set if the service has a front: the cluster's sites, or the reason why they cannot be read. */
+  readonly front?: { readonly found?: ClusterSites; readonly problem?: Problem };
   /** See `ExternalNodes.openedBy`. */
   readonly openedBy?: ReadonlyMap<Edge, readonly string[]>;
   /** Programs of other services that connect to nodes of this one. */
@@ -96,6 +109,12 @@ export interface ServiceSnapshot {
   readonly evaluate: Evaluate;
   /** Returns the name for an item's resources (see `Item.name`). */
   readonly nameOf: (item: string) => string;
+}
+
+export interface ClusterSites {
+  readonly sites: readonly ServedSite[];
+  /** The drain acknowledgements that a front owes once it has loaded `sites`, which omits the draining replicas. */
+  readonly draining: readonly string[];
 }
 
 /** The other services that a graph refers to. */

@@ -38,6 +38,7 @@ export function knownService(
   return {
     ...observedService(snapshot, state),
     ...{ ref, asOf, elsewhere },
+    sites: snapshot.front?.found?.sites,
     generation: state.graph?.generation ?? 0,
     inputs: Object.fromEntries(inputs),
     propertiesOf: (instance) => new ItemValues(snapshot, host).see(instance).properties,

@@ -1,7 +1,7 @@
-import { fetchedPath, formatEndpoint, LruCache } from "../../../base/mod.ts";
+import { fetchedPath, formatEndpoint, LruCache, ProblemError } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { type ServiceView, Zone } from "../../../mesh/mod.ts";
-import { type Instance, isOpenToServices, resourceName } from "../../../plan/mod.ts";
+import { hasFronts, type Instance, isOpenToServices, resourceName } from "../../../plan/mod.ts";
 import { digestOfFile, type PackageRef, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { Membership } from "../../runtime/members/membership.ts";
 import type { ConfinementCache } from "../confinement/confinement_cache.ts";
@@ -10,6 +10,9 @@ import type { Language } from "../packages/language.ts";
 import { profilesWithFilesIn } from "../packages/profile_files.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
 import type { PackageFiles } from "../packages/upload.ts";
+import { type DrainingFronts, readDrainingFronts } from "../sites/fronts.ts";
+import type { SiteCache } from "../sites/site_cache.ts";
+import type { SiteWatcher } from "../sites/site_watcher.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { needsServiceUser } from "../users/run_as.ts";
 import type { UserIds } from "../users/user_ids.ts";
@@ -38,10 +41,11 @@ export class SnapshotBuilder {
     private readonly membership: Pick<Membership, "api" | "liveness">,
     cluster: string,
     private readonly confinements: Pick<ConfinementCache, "of">,
+    private readonly sites: Pick<SiteCache, "read"> & Pick<SiteWatcher, "frontHostsFor">,
     private readonly userIds?: UserIds,
   ) {
     this.#zone = new Zone(cluster);
-    this.#sources = { store, presence: membership, addressesOf: (all) => this.#addressesOf(all) };
+    this.#sources = { store, presence: membership, addressesOf: (all) => this.addressesOf(all) };
   }
 
   /** @param userId A plan only predicts the id of a new service user, because a plan writes nothing. */
@@ -59,10 +63,13 @@ export class SnapshotBuilder {
         ? await this.userIds?.of(parts.ref, userId)
         : undefined,
       confinement: await this.confinements.of(parts.ref.namespace, parts.clout),
-      addresses: await this.#addressesOf(parts.instances),
+      addresses: await this.addressesOf(parts.instances),
       elsewhere: copies,
       remote,
       consumers: this.#consumersOf(parts),
+      drainingFronts: this.#drainingFrontsOf(parts),
+      frontHosts: await this.sites.frontHostsFor(parts.clout),
+      front: hasFronts(parts.clout) ? await this.#readSites() : undefined,
       openedBy,
       callers: await findCallers(parts.ref, parts.clout, this.#sources),
       artifact: (file) => artifacts.get(file) ?? artifacts.get(fetchedPath(file)),
@@ -77,6 +84,21 @@ export class SnapshotBuilder {
     const sources = { ...this.#sources, onError: skipDamaged };
     let consumers: Promise<readonly ServiceState[]> | undefined;
     return () => consumers ??= readConsumerServices(ref, sources);
+  }
+
+  #drainingFrontsOf({ state, clout }: SnapshotParts): ServiceSnapshot["drainingFronts"] {
+    let fronts: Promise<DrainingFronts> | undefined;
+    return state && (() => fronts ??= readDrainingFronts(state, clout, this.#sources));
+  }
+
+  /** An error only holds back the front's files, so that the rest of its service can still be changed. */
+  async #readSites(): Promise<ServiceSnapshot["front"]> {
+    try {
+      return { found: await this.sites.read() };
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error;
+      return { problem: error.problem };
+    }
   }
 
   elsewhere(
@@ -123,7 +145,7 @@ export class SnapshotBuilder {
     return index;
   }
 
-  async #addressesOf(instances: readonly Instance[]): Promise<Map<string, string>> {
+  async addressesOf(instances: readonly Instance[]): Promise<Map<string, string>> {
     const addresses = new Map<string, string>();
     for (const host of new Set(instances.map((each) => each.host))) {
       const address = await this.#addressOf(host);

@@ -18,7 +18,18 @@ Deno.test("make() caches a host's address until the host's endpoint changes", as
   } as unknown as Store;
   const membership = { api: () => api, liveness: () => "alive" as const };
   const confinements = { of: () => Promise.resolve(undefined) };
-  const snapshots = new SnapshotBuilder(store, modelLanguage, membership, "home", confinements);
+  const sites = {
+    read: () => Promise.resolve({ sites: [], draining: [] }),
+    frontHostsFor: () => Promise.resolve(undefined),
+  };
+  const snapshots = new SnapshotBuilder(
+    store,
+    modelLanguage,
+    membership,
+    "home",
+    confinements,
+    sites,
+  );
   const parts = {
     ref: { namespace: "default", service: "shop" },
     clout: { vertexes: new Map() },

@@ -3,6 +3,7 @@ import {
   type Instance,
   isProgram,
   nodesOnEachHost,
+  siteUrlsIn,
   type Stopped,
   stoppedBy,
 } from "../../../plan/mod.ts";
@@ -28,6 +29,7 @@ export function viewService(state: ServiceState): ServiceView {
   const wanted = state.instances.filter((each) => each.want !== "absent");
   const eachHost = viewEachHost(state);
   const why = whyServiceWaits(state);
+  const urls = asked?.deleting ? [] : siteUrlsIn(state.graph?.spec.clout);
   const { parent } = asked?.asked ?? {};
   return {
     ref: state.ref,
@@ -40,6 +42,7 @@ export function viewService(state: ServiceState): ServiceView {
     ...(parent && { parent: { service: parent.service, by: parent.by } }),
     ...(stopped.length > 0 && { stopped }),
     ...(eachHost.length > 0 && { eachHost }),
+    ...(urls.length > 0 && { urls }),
     ...(why !== undefined && { why }),
   };
 }

@@ -1,7 +1,7 @@
 import { lowerFirst } from "../../../base/mod.ts";
 import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
 import { exposesReplicas, portOfRelationship } from "../../../mesh/mod.ts";
-import { type Instance, targetsAllReplicas } from "../../../plan/mod.ts";
+import { type Instance, isSitePort, targetsAllReplicas } from "../../../plan/mod.ts";
 import { isRemoved, observedHere, type ServiceState } from "./service_state.ts";
 import { instanceKey, type Link, type Wiring } from "./wiring.ts";
 
@@ -20,6 +20,13 @@ export interface ExternalCaller {
   readonly edge: Edge;
   /** The program is being stopped, but may still be running. */
   readonly isLeaving: boolean;
+}
+
+/** The hosts on which fronts run. */
+export interface FrontHosts {
+  readonly hosts: readonly string[];
+  /** False if a damaged document may hide a front. */
+  readonly isComplete: boolean;
 }
 
 export interface Callers {
@@ -72,6 +79,7 @@ export function callersOf(
     readonly instances: readonly Instance[];
     readonly state?: ServiceState;
     readonly elsewhere?: readonly ExternalCaller[];
+    readonly frontHosts?: FrontHosts;
   },
   port: Instance,
   before: unknown,
@@ -87,7 +95,10 @@ export function callersOf(
   const others = elsewhere.filter(({ node, edge }) =>
     targetedReplicas(service, node, edge).some((target) => isOpened({ edge, target }))
   );
+  const fronts = isSitePort(clout.vertexes.get(port.vertex)) ? service.frontHosts : undefined;
   const connected = new Set([
+    ...fronts?.hosts ?? [],
+    ...(fronts?.isComplete === false ? knownCallers(before) : []),
     ...links.filter((link) => link.source.want === "running" && isOpened(link))
       .map(({ source }) => source.host),
     ...others.filter(({ isLeaving }) => !isLeaving).map(({ host }) => host),

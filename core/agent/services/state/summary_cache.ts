@@ -16,7 +16,7 @@ export interface CachedSummary {
 }
 
 /** Increment this when the summary format changes, because two builds may have the same version. */
-const formatVersion = 3;
+const formatVersion = 4;
 
 /**
  * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that

@@ -15,6 +15,8 @@ export const serviceFields = {
     .optional(),
   eachHost: z.array(z.strictObject({ node: z.string(), ready: z.number(), wanted: z.number() }))
     .optional(),
+  /** The URLs of the service's sites. */
+  urls: texts.optional(),
   /** The reason that the service is not ready. */
   why: z.string().optional(),
 };

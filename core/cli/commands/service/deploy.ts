@@ -303,18 +303,19 @@ export async function awaitChange(
     if (messages.undo) log(`To undo it: ${messages.undo}`);
     return exitCodes.interrupted;
   }
+  const urls = (answer.urls ?? []).map((url) => `  ${url}\n`).join("");
   if (flags.output === "json" || flags.output === "yaml") {
     const { plan: _, request: _request, ...shown } = answer;
     await printData(env, flags.output, { ...shown, problems });
   } else if (flags.output === "name") {
     env.stdout.write(`${formatServiceRef(ref)}\n`);
-  } else if (!answer.changed) env.stdout.write(`${messages.unchanged}\n`);
-  else if (ended === "not waited") env.stdout.write(`${messages.continues}\n`);
+  } else if (!answer.changed) env.stdout.write(`${messages.unchanged}\n${urls}`);
+  else if (ended === "not waited") env.stdout.write(`${messages.continues}\n${urls}`);
   else {
     const took = formatDurationMs(env.monotonicMs() - startMs);
     const done = messages.done ??
       `"${formatServiceRef(ref)}" is ${ended === "waiting" ? "not fully ready" : "ready"}`;
-    env.stdout.write(`${done} (generation ${answer.generation}, ${took})\n`);
+    env.stdout.write(`${done} (generation ${answer.generation}, ${took})\n${urls}`);
     if (messages.undo) env.stdout.write(await fetchOutputs(env, flags, ref));
   }
   return exitCodes.ok;

@@ -140,6 +140,9 @@ function formatDetail(env: CliEnvironment, detail: ServiceDetail, isWide: boolea
     ...(detail.eachHost ?? []).map(({ node, ready, wanted }) =>
       `${node}, one on each host: ${ready} of ${wanted} ready\n`
     ),
+    ...(detail.urls
+      ? [`\n${paint("bold", "Sites")}\n`, ...detail.urls.map((url) => `  ${url}\n`)]
+      : []),
     pairs("Outputs", detail.outputs),
     pairs("Inputs", detail.inputs),
     shown("Instances", detail.instances, instanceListing(env)),

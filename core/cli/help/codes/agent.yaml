@@ -678,6 +678,22 @@ AGENT_CONFINEMENT:
     Follow the fix in the message. `khutulun namespace show NAME` lists the services that break the
     rules. See operate/share-cluster.md in the manual.
 
+AGENT_SITE_HELD:
+  cause: >-
+    Only one service can have a site, and only services of one namespace can share a name. A service
+    whose deploy was interrupted keeps its new sites until it is deployed again or deleted. As a
+    warning, the code means that the service already lists the site, but no front serves it.
+  fix: >-
+    Choose another name or path, or remove the site from the other service first. `khutulun service
+    show` lists a service's sites.
+
+AGENT_NO_FRONT:
+  cause: >-
+    The service has a port with `sites`, but no workload with `serves_sites` runs in the cluster.
+    The service runs, and is served as soon as a front starts.
+  fix: >-
+    Run `khutulun service deploy front library/front`. One front serves all namespaces.
+
 AGENT_CLAIM_HELD:
   cause: >-
     Another instance reserved the same port or path on the host, usually because two deploys ran at

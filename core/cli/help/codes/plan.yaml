@@ -204,6 +204,7 @@ PLAN_SITE:
   fix: >-
     Write each site as `shop.example.org` or `example.org/api`, without a scheme, a port number or a
     wildcard. Write international names in punycode. See `khutulun type show Port`.
+
 PLAN_CERTIFICATE:
   cause: >-
     A Certificate node has invalid or conflicting properties, or properties that are unknown at

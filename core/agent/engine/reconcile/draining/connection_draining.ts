@@ -29,10 +29,20 @@ import {
   rereadsFiles,
   stopsProgram,
 } from "../../../services/items/replica_clients.ts";
+import {
+  type DrainingFronts,
+  frontAcknowledgement,
+  frontName,
+  frontsOfReplica,
+} from "../../../services/sites/fronts.ts";
 import { isDraining, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execute.ts";
-import { drainAcknowledgements, type LocalClients } from "./drain_acknowledgements.ts";
+import {
+  drainAcknowledgements,
+  frontAcknowledgements,
+  type LocalClients,
+} from "./drain_acknowledgements.ts";
 
 const defaultDrainTimeoutMs = 10_000;
 
@@ -61,7 +71,11 @@ export interface DrainMemory {
 interface Client {
   readonly instance: Instance;
   readonly service: ServiceState;
+  /** The client is a front, and knows the replica from a site. */
+  readonly isFront?: boolean;
 }
+
+type Related = Pick<ServiceSnapshot, "consumers" | "remote" | "drainingFronts" | "front">;
 
 export class ConnectionDrainer {
   readonly #context: EngineContext;
@@ -72,16 +86,17 @@ export class ConnectionDrainer {
   /** Replicas whose drain all clients have acknowledged. This pass stops them after their connections close. */
   readonly #acknowledged = new Set<string>();
   readonly #idleWaits = new Map<string, Promise<boolean>>();
-  readonly #related: Pick<ServiceSnapshot, "consumers" | "remote">;
+  readonly #related: Related;
   /** The other services that connect to this service. They are read only if a replica is about to stop. */
   #consumers: readonly ServiceState[] = [];
+  #fronts: DrainingFronts = { fronts: [], former: new Set() };
   #hasNewDrains = false;
 
   constructor(
     context: EngineContext,
     state: ServiceState,
     memory: DrainMemory,
-    related: Pick<ServiceSnapshot, "consumers" | "remote"> = {},
+    related: Related = {},
   ) {
     this.#related = related;
     this.#context = context;
@@ -120,9 +135,9 @@ export class ConnectionDrainer {
     const stopping = new Set(steps.filter(stopsProgram).map(({ item }) => item));
     if (stopping.size === 0) return found;
     this.#consumers = await this.#related.consumers?.() ?? [];
-    if (this.#consumers.length === 0 && !hasReplicaClients(this.#state.graph!.spec.clout)) {
-      return found;
-    }
+    this.#fronts = await this.#related.drainingFronts?.() ?? this.#fronts;
+    const hasOtherClients = this.#consumers.length > 0 || this.#fronts.fronts.length > 0;
+    if (!hasOtherClients && !hasReplicaClients(this.#state.graph!.spec.clout)) return found;
     for (const id of stopping) {
       const replica = this.#localInstance(id);
       if (replica === undefined || replica.want === "running" && !isReady(id)) continue;
@@ -179,7 +194,10 @@ export class ConnectionDrainer {
     const { currentState } = this;
     const remote = this.#related.remote?.services.map(({ state }) => state) ?? [];
     const { host } = this.#context.planner;
-    memory.acknowledgements = drainAcknowledgements(currentState, remote, host, clients);
+    memory.acknowledgements = [
+      ...drainAcknowledgements(currentState, remote, host, clients),
+      ...frontAcknowledgements(currentState, this.#related.front?.found, host, clients),
+    ];
     const { entries } = this;
     const acknowledged = [...memory.draining.keys()].map((id) => this.#localInstance(id)!)
       .filter((replica) => this.#unacknowledgedClients(replica).length === 0);
@@ -196,7 +214,8 @@ export class ConnectionDrainer {
     const { draining } = this.#memory;
     const users = this.#clientsOf(replica);
     const drainMs = this.#drainMs(replica);
-    if (users.length === 0 || drainMs === 0 || !this.#hasOthersServing(replica)) return undefined;
+    const isReplaceable = this.#hasOthersServing(replica) || users.some(({ isFront }) => isFront);
+    if (users.length === 0 || drainMs === 0 || !isReplaceable) return undefined;
     if (!draining.has(replica.id)) {
       const sinceMs = clock.monotonicMs();
       draining.set(replica.id, { entry: `${replica.id}@${Math.floor(sinceMs)}`, sinceMs });
@@ -208,7 +227,9 @@ export class ConnectionDrainer {
       return undefined;
     }
     const { ref } = this.#state;
-    const ids = using.map(({ instance, service }) => qualifiedName(instance.id, service.ref, ref));
+    const ids = using.map((each) =>
+      each.isFront ? frontName(each, ref) : qualifiedName(each.instance.id, each.service.ref, ref)
+    );
     const names = awaitedNames(ids).join(", ");
     if (this.#leftMs(replica) <= 0) {
       const hosts = [...new Set(using.map(({ instance }) => instance.host))].join(", ");
@@ -235,7 +256,12 @@ export class ConnectionDrainer {
   /** Returns the clients of a draining replica whose hosts have not acknowledged the drain. */
   #unacknowledgedClients(replica: Instance): Client[] {
     const { entry } = this.#memory.draining.get(replica.id)!;
-    return this.#clientsOf(replica).filter(({ instance: { host }, service }) => {
+    return this.#clientsOf(replica).filter(({ instance: { host }, service, isFront }) => {
+      if (isFront) {
+        return !service.observed.get(host)?.letGo?.includes(
+          frontAcknowledgement(this.#state.ref, entry),
+        );
+      }
       const letGo = service === this.#state && host === this.#context.host
         ? this.#memory.acknowledgements
         : service.observed.get(host)?.letGo;
@@ -245,11 +271,13 @@ export class ConnectionDrainer {
 
   #clientsOf(replica: Instance): Client[] {
     const owner = placedServiceOf(this.#state);
-    return [this.#state, ...this.#consumers].flatMap((service) =>
+    const fronts = frontsOfReplica(replica, owner, this.#fronts, this.#hasOthersServing(replica));
+    const connected = [this.#state, ...this.#consumers].flatMap((service) =>
       clientsOfReplica(replica, owner, placedServiceOf(service), this.#context.planner.host)
         .filter(({ host }) => !service.away.has(host))
         .map((instance) => ({ instance, service }))
     );
+    return [...connected, ...fronts.map((front) => ({ ...front, isFront: true }))];
   }
 
   /** Whether another ready replica can take over the traffic. */

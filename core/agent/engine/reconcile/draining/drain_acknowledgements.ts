@@ -1,5 +1,6 @@
-import { partsOfInstanceId } from "../../../../plan/mod.ts";
+import { partsOfInstanceId, servesSites } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
+import type { ClusterSites } from "../../../services/items/built_item.ts";
 import {
   clientsOfReplica,
   placedServiceOf,
@@ -46,4 +47,18 @@ export function drainAcknowledgements(
         .map((entry) => qualifiedName(entry, owner.ref, consumer.ref))
     )
   );
+}
+
+/** Returns the acknowledgements of this host's fronts. `sites` must be the value from which this pass has rendered their files. */
+export function frontAcknowledgements(
+  { graph, instances }: ServiceState,
+  sites: ClusterSites | undefined,
+  host: HostFacts,
+  { isUpToDate }: LocalClients,
+): readonly string[] {
+  const fronts = instances.filter((each) =>
+    each.host === host.id && each.want === "running" &&
+    servesSites(graph!.spec.clout.vertexes.get(each.vertex))
+  );
+  return fronts.length > 0 && fronts.every(({ id }) => isUpToDate(id)) ? sites?.draining ?? [] : [];
 }

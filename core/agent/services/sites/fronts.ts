@@ -1,0 +1,154 @@
+/** Finds the fronts, which are clients of every replica that has sites: for connection draining, `open_to` and a deploy's warning. */
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { hasFronts, hasSites, type Instance, servesSites, sitesIn } from "../../../plan/mod.ts";
+import { isDamaged, skipDamaged, type Store } from "../../../store/mod.ts";
+import {
+  isAsWanted,
+  type Presence,
+  readServiceState,
+  type ServiceState,
+} from "../state/service_state.ts";
+import { isSameService, readSiteHolders } from "./site_claims.ts";
+
+/** An instance of a node with `serves_sites`. */
+export interface Front {
+  readonly instance: Instance;
+  readonly service: ServiceState;
+}
+
+export interface Fronts {
+  readonly all: readonly Front[];
+  /** False if a damaged document may hide a front. */
+  readonly isComplete: boolean;
+}
+
+/** The fronts that must acknowledge the drains of a service's replicas. */
+export interface DrainingFronts {
+  readonly fronts: readonly Front[];
+  /** The vertexes that had sites in the previous graph, and have none now. */
+  readonly former: ReadonlySet<string>;
+}
+
+interface Sources {
+  readonly store: Store;
+  readonly presence: Presence;
+}
+
+export async function readFronts({ store, presence }: Sources): Promise<Fronts> {
+  const holders = await readSiteHolders(store).catch(skipDamaged);
+  const all: Front[] = [];
+  let isComplete = holders !== undefined;
+  for (const { namespace, service: name } of holders?.filter(({ isFront }) => isFront) ?? []) {
+    try {
+      const service = await readServiceState(
+        store,
+        { namespace, service: name },
+        presence,
+        "newest",
+      );
+      const instances = service.instances.filter(({ vertex }) =>
+        servesSites(service.graph?.spec.clout.vertexes.get(vertex))
+      );
+      all.push(...instances.map((instance) => ({ instance, service })));
+    } catch (error) {
+      if (!isDamaged(error)) throw error;
+      isComplete = false;
+    }
+  }
+  return { all, isComplete };
+}
+
+/** Returns the hosts on which a front runs. A front that is being stopped or removed counts until its host has done so. */
+export function hostsOfFronts({ all }: Fronts): string[] {
+  const active = all.filter(({ instance, service }) =>
+    instance.want === "running" ||
+    !service.away.has(instance.host) && !isAsWanted(service, instance)
+  );
+  return [...new Set(active.map(({ instance }) => instance.host))].sort();
+}
+
+/** Reads the fronts that may send requests to a service. `clout` is the current or a planned graph of the service. */
+export async function readDrainingFronts(
+  state: ServiceState,
+  clout: Clout,
+  sources: Sources,
+): Promise<DrainingFronts> {
+  const { store } = sources;
+  const holders = await readSiteHolders(store).catch(skipDamaged);
+  if (!holders?.some((each) => each.sites && isSameService(each, state.ref))) {
+    return { fronts: [], former: new Set() };
+  }
+  const previous = state.graph?.spec.clout === clout
+    ? await store.graph(state.ref).at(state.graph.generation - 1).catch(skipDamaged)
+    : state.graph;
+  const now = vertexesWithSites(clout);
+  const former = previous
+    ? vertexesWithSites(previous.spec.clout).difference(now)
+    : new Set<string>();
+  const { all } = await readFronts(sources);
+  const fronts = all.filter(({ instance, service }) =>
+    instance.want === "running" && !service.away.has(instance.host)
+  );
+  return { fronts, former };
+}
+
+/**
+ * Returns the fronts that must drop a replica before the replica stops. No front has to if the site would then have no replica, which
+ * `hasOthers` rules out.
+ */
+export function frontsOfReplica(
+  replica: Instance,
+  { ref, clout }: { readonly ref: ServiceRef; readonly clout: Clout },
+  { fronts, former }: DrainingFronts,
+  hasOthers: boolean,
+): readonly Front[] {
+  const vertex = clout.vertexes.get(replica.vertex);
+  const isUsed = former.has(replica.vertex) || hasOthers && vertex && hasSites(clout, vertex);
+  // The replicas of a front that has sites itself would wait for each other.
+  return isUsed
+    ? fronts.filter(({ instance, service }) =>
+      !isSameService(service.ref, ref) || instance.vertex !== replica.vertex
+    )
+    : [];
+}
+
+/** Returns the entry of `ObservedSpec.letGo` by which fronts acknowledge an entry of another status's `ending`. */
+export function frontAcknowledgement({ namespace, service }: ServiceRef, entry: string): string {
+  return `sites:${namespace}/${service}/${entry}`;
+}
+
+/** Names a front in a message about the service `viewer`. A front of another namespace stays anonymous. */
+export function frontName({ instance, service: { ref } }: Front, viewer: ServiceRef): string {
+  if (ref.namespace !== viewer.namespace) return `the front on ${instance.host}`;
+  return ref.service === viewer.service ? instance.id : `${ref.service}/${instance.id}`;
+}
+
+/** Warns if a graph has sites that no front would serve. */
+export async function missingFrontWarnings(
+  ref: ServiceRef,
+  clout: Clout,
+  sources: Sources,
+): Promise<Problem[]> {
+  if (sitesIn(clout).length === 0 || hasFronts(clout)) return [];
+  const { all, isComplete } = await readFronts(sources);
+  const others = all.filter(({ service }) => !isSameService(service.ref, ref));
+  if (!isComplete || others.some(({ instance }) => instance.want === "running")) return [];
+  const stopped = others.find(({ instance, service }) =>
+    instance.want === "stopped" && service.ref.namespace === ref.namespace
+  )?.service.ref;
+  return [problem("AGENT_NO_FRONT", {
+    severity: "warning",
+    what: "The service's sites are not served yet",
+    why: "No front runs in this cluster",
+    fix: stopped
+      ? `Start the front: khutulun service start ${formatServiceRef(stopped)}`
+      : "Deploy a front: khutulun service deploy front library/front",
+  })];
+}
+
+function vertexesWithSites(clout: Clout): Set<string> {
+  return new Set(
+    clout.vertexes.values().filter((each) => hasSites(clout, each)).map(({ id }) => id),
+  );
+}

@@ -1,0 +1,92 @@
+/** Computes the `sites` entries of one service for the views of fronts. */
+import type { ServiceRef } from "../../../base/mod.ts";
+import { hasType } from "../../../clout/mod.ts";
+import {
+  type ObservedService,
+  type Replica,
+  replicasOfService,
+  type ServedSite,
+} from "../../../mesh/mod.ts";
+import { type ServiceSite, sitesIn } from "../../../plan/mod.ts";
+import { isOpenToConnections, reservesType } from "../state/open_ports.ts";
+import type { ServiceState } from "../state/service_state.ts";
+
+/**
+ * Returns a service's sites with their replicas, as a front on `frontHost` sees them. `to` is the first of these lists that is not empty:
+ *
+ * 1. the replicas that are ready after flap damping
+ * 2. the replicas that are ready, because damping must not prolong an outage
+ * 3. the replicas that were ready when their host became unreachable, because only the host's agent may have stopped
+ */
+export function servedSitesOf(
+  state: ServiceState,
+  service: ObservedService,
+  frontHost: string,
+): ServedSite[] {
+  const sites = sitesIn(service.clout);
+  if (sites.length === 0) return [];
+  const listed = (each: ObservedService): Replica[] =>
+    Object.values(replicasOfService(each).to).flat();
+  const [damped, undamped] = [listed(service), listed({ ...service, steadiness: undefined })];
+  const candidates = [
+    damped.filter(({ doubtful }) => !doubtful),
+    undamped.filter(({ doubtful }) => !doubtful),
+    undamped.filter((each) => each.phase === "lost" && wasServing(state, service, each)),
+  ];
+  const routes = new Map<string, Pick<ServedSite, "backend" | "to">>();
+  const routeOf = (site: ServiceSite): Pick<ServedSite, "backend" | "to"> => {
+    const { name, count } = service.clout.vertexes.get(site.ports[0])!;
+    const lists = candidates.map((replicas) =>
+      replicas.flatMap((each) => atPort(state, service, each, site, frontHost) ?? [])
+    );
+    return {
+      backend: backendName(state.ref, site.ports.length === count ? name : site.ports.join()),
+      to: lists.find((each) => each.length > 0) ?? [],
+    };
+  };
+  return sites.map((site) => {
+    const key = site.ports.join();
+    if (!routes.has(key)) routes.set(key, routeOf(site));
+    return { name: site.name, path: site.path, ...state.ref, ...routes.get(key)! };
+  });
+}
+
+/** Returns a name that is unique for a Port. Any other character than `a-z`, `0-9` and `-` is written as its code point: `_5f_`. */
+export function backendName({ namespace, service }: ServiceRef, port: string): string {
+  const escaped = port.replace(/[^a-z0-9-]/gu, (each) => `_${each.codePointAt(0)!.toString(16)}_`);
+  return `${namespace}.${service}.${escaped}`;
+}
+
+function wasServing(state: ServiceState, service: ObservedService, replica: Replica): boolean {
+  const instance = state.instances.find(({ id, host }) =>
+    id === replica.instance && host === replica.host
+  )!;
+  const seen = state.observed.get(replica.host)?.items.find(({ id }) => id === replica.instance);
+  return seen?.phase === "ready" && seen.epoch >= instance.epoch && !service.isEnding?.(instance);
+}
+
+/** Returns a replica with the site's port, or `undefined` if the replica lacks that port or its firewall does not admit the front yet. */
+function atPort(
+  state: ServiceState,
+  service: ObservedService,
+  replica: Replica,
+  site: ServiceSite,
+  frontHost: string,
+): Replica | undefined {
+  const instance = state.instances.find(({ id, want }) =>
+    id === replica.instance && want !== "absent"
+  );
+  const reserved = instance &&
+    service.relatedTo(instance).find(({ edge, target }) =>
+      hasType(edge, reservesType) && site.ports.includes(target.vertex)
+    )?.target;
+  if (reserved === undefined) return undefined;
+  const vertex = service.clout.vertexes.get(reserved.vertex)!;
+  const port = replica.ports[vertex.name];
+  const { callers } = service.attributesOn?.(replica.host).get(reserved.id) ?? {};
+  const isClosed = isOpenToConnections(vertex) && replica.host !== frontHost &&
+    Array.isArray(callers) && !callers.includes(frontHost);
+  if (port === undefined || replica.address === "" || isClosed) return undefined;
+  // A front may belong to another namespace, and needs no attributes.
+  return { ...replica, service: state.ref.service, port, attributes: {} };
+}

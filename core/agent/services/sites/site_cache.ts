@@ -1,0 +1,215 @@
+/**
+ * Caches the cluster's sites for the fronts on this host. The claims name the services that have sites, and a service is read again only
+ * after a notification, after a host's liveness has changed, or if its change stamp differs.
+ *
+ * A service that cannot be read keeps its cached sites, and never delays the sites of other services.
+ */
+import {
+  compareSites,
+  formatServiceRef,
+  formatSite,
+  mapConcurrently,
+  parseSite,
+  ProblemError,
+  type ServiceRef,
+  stableJson,
+  toProblem,
+} from "../../../base/mod.ts";
+import { FlapDamper, type ServedSite } from "../../../mesh/mod.ts";
+import type { Instance } from "../../../plan/mod.ts";
+import { isDamaged, sha256, type SiteHolderSpec } from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { Mutex } from "../../runtime/controllers/mutex.ts";
+import type { ClusterSites } from "../items/built_item.ts";
+import { observedService } from "../items/known_service.ts";
+import { observedAttributes } from "../items/observed_attributes.ts";
+import { isDraining, phaseOf, readServiceState } from "../state/service_state.ts";
+import { frontAcknowledgement } from "./fronts.ts";
+import { backendName, servedSitesOf } from "./served_sites.ts";
+import { liveGraphOf, readSiteHolders } from "./site_claims.ts";
+
+const readsMax = 16;
+
+/** The minimum interval between comparisons of the change stamps, which find the changes whose notification was lost. */
+const stampIntervalMs = 20_000;
+
+/** The delay before a service is read again after an error. A damaged service is read again when its stamp changes. */
+const retryMs = 2_000;
+
+/**
+ * After the agent starts, a service that cannot be read has no cached sites. A front then keeps its files for at most this long, because
+ * the error may be temporary, and the files still list the service's replicas.
+ */
+const firstReadGraceMs = 10_000;
+
+interface CachedService {
+  readonly ref: ServiceRef;
+  readonly damper: FlapDamper;
+  /** The monotonic time from which the service must be read again. */
+  dueMs: number;
+  stamp?: string;
+  hosts: ReadonlySet<string>;
+  /** Absent until the service has been read. */
+  found?: ClusterSites;
+  /** The error of the last read. */
+  error?: ProblemError;
+}
+
+type Context = Pick<AgentContext, "bus" | "clock" | "host" | "logger" | "membership" | "store">;
+
+export class SiteCache {
+  readonly #services = new Map<string, CachedService>();
+  readonly #mutex = new Mutex();
+  #holders: readonly SiteHolderSpec[] | undefined;
+  #stampedMs = -Infinity;
+  #firstReadMs: number | undefined;
+  /** The digest of the last result. */
+  #digest: string | undefined;
+  /** Whether the last read has thrown, so that a front may be waiting for the sites. */
+  #hasFailed = false;
+
+  constructor(
+    private readonly context: Context,
+    private readonly addressesOf: (all: readonly Instance[]) => Promise<Map<string, string>>,
+  ) {}
+
+  /** Returns the current sites, and publishes the signal `sites` if they have changed. Throws if the sites are not known yet. */
+  read(): Promise<ClusterSites> {
+    return this.#mutex.run(async () => {
+      const hasFailed = this.#hasFailed;
+      this.#hasFailed = true;
+      const holders = (await this.#readHolders()).filter(({ sites }) => sites !== undefined);
+      await this.#refresh(holders);
+      const parts = holders.map((each) => this.#claimedPartOf(each));
+      const result = {
+        sites: parts.flatMap(({ sites }) => sites).sort(compareSites),
+        draining: parts.flatMap(({ draining }) => draining).sort(),
+      };
+      const [before, digest] = [this.#digest, sha256(stableJson(result))];
+      this.#digest = digest;
+      this.#hasFailed = false;
+      if (hasFailed || before !== undefined && before !== digest) {
+        this.context.bus.publish({ kind: "sites" });
+      }
+      return result;
+    });
+  }
+
+  /** Marks a service as changed. Returns whether the service has sites. */
+  invalidate(ref: ServiceRef): boolean {
+    const cached = this.#services.get(formatServiceRef(ref));
+    if (cached) cached.dueMs = -Infinity;
+    return cached !== undefined;
+  }
+
+  /** Marks the services on the given hosts as changed, or all services. */
+  invalidateHosts(hosts?: readonly string[]): void {
+    for (const cached of this.#services.values()) {
+      if (hosts?.some((host) => cached.hosts.has(host)) ?? true) cached.dueMs = -Infinity;
+    }
+  }
+
+  /** The delay until flap damping or a retry needs another `read`, or `Infinity`. */
+  get dueInMs(): number {
+    const dueMs = this.#services.values().reduce(
+      (min, each) => Math.min(min, each.dueMs),
+      Infinity,
+    );
+    return Math.max(0, dueMs - this.context.clock.monotonicMs());
+  }
+
+  async #readHolders(): Promise<readonly SiteHolderSpec[]> {
+    try {
+      return this.#holders = await readSiteHolders(this.context.store);
+    } catch (error) {
+      if (!isDamaged(error) || this.#holders === undefined) throw error;
+      return this.#holders;
+    }
+  }
+
+  async #refresh(holders: readonly SiteHolderSpec[]): Promise<void> {
+    const { clock, store } = this.context;
+    const keys = new Set(holders.map(formatServiceRef));
+    for (const key of this.#services.keys()) if (!keys.has(key)) this.#services.delete(key);
+    for (const { namespace, service } of holders) {
+      const ref = { namespace, service };
+      if (this.#services.has(formatServiceRef(ref))) continue;
+      const cached = { ref, damper: new FlapDamper(), dueMs: -Infinity, hosts: new Set<string>() };
+      this.#services.set(formatServiceRef(ref), cached);
+    }
+    const all = [...this.#services.values()];
+    const nowMs = clock.monotonicMs();
+    if (nowMs - this.#stampedMs >= stampIntervalMs) {
+      // Take the stamps before reading, so that a concurrent write changes the next stamp.
+      const stamps = await store.stamps(all.map(({ ref }) => ref));
+      this.#stampedMs = nowMs;
+      for (const [index, cached] of all.entries()) {
+        if (stamps[index] === undefined || stamps[index] !== cached.stamp) cached.dueMs = -Infinity;
+        cached.stamp = stamps[index];
+      }
+    }
+    const due = all.filter(({ dueMs }) => dueMs <= nowMs);
+    await mapConcurrently(due, readsMax, (cached) => this.#tryRead(cached));
+    if (this.#digest !== undefined || nowMs - (this.#firstReadMs ??= nowMs) >= firstReadGraceMs) {
+      return;
+    }
+    const unread = all.find(({ found, error }) => !found && !isDamaged(error));
+    if (unread) throw unread.error;
+  }
+
+  async #tryRead(cached: CachedService): Promise<void> {
+    const { clock, logger } = this.context;
+    // A notification during the read makes the service due again.
+    cached.dueMs = Infinity;
+    let afterMs: number | undefined;
+    try {
+      afterMs = await this.#read(cached);
+      cached.error = undefined;
+    } catch (error) {
+      const problem = toProblem(error, "read the sites of a service");
+      const { what, why } = problem;
+      if (!cached.error) logger.log("warning", what, { ...cached.ref, why });
+      cached.error = new ProblemError(problem);
+      afterMs = isDamaged(error) ? undefined : retryMs;
+    }
+    cached.dueMs = Math.min(cached.dueMs, clock.monotonicMs() + (afterMs ?? Infinity));
+  }
+
+  /** Reads a service. Returns the delay until flap damping changes its replicas. */
+  async #read(cached: CachedService): Promise<number | undefined> {
+    const { clock, host, membership, store } = this.context;
+    const { ref, damper } = cached;
+    const state = await readServiceState(store, ref, membership, "newest");
+    const { instances, observed } = state;
+    const clout = await liveGraphOf(store, state);
+    const addresses = await this.addressesOf(instances);
+    const afterMs = damper.record(
+      instances.filter((each) => !isDraining(state, each)),
+      (each) => phaseOf(state, each) === "ready",
+      clock.monotonicMs(),
+    );
+    const attributes = observedAttributes(state);
+    const service = clout && observedService({ clout, instances, addresses, attributes }, state);
+    cached.hosts = new Set(instances.map((each) => each.host));
+    cached.found = {
+      sites: service ? servedSitesOf(state, { ...service, steadiness: damper }, host) : [],
+      draining: [...observed.values()].flatMap(({ ending = [] }) =>
+        ending.map((entry) => frontAcknowledgement(ref, entry))
+      ),
+    };
+    return afterMs;
+  }
+
+  /** Returns the sites that a service has claimed. If the service has never been readable, its sites have no replicas. */
+  #claimedPartOf(holder: SiteHolderSpec): ClusterSites {
+    const { ref, found } = this.#services.get(formatServiceRef(holder))!;
+    const claimed = new Set(holder.sites);
+    if (found) {
+      return { ...found, sites: found.sites.filter((each) => claimed.has(formatSite(each))) };
+    }
+    const sites = [...claimed].map(parseSite).flatMap((site): ServedSite[] =>
+      "why" in site ? [] : [{ ...site, ...ref, backend: backendName(ref, ""), to: [] }]
+    );
+    return { sites, draining: [] };
+  }
+}

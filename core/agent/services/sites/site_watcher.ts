@@ -1,0 +1,114 @@
+/**
+ * Requests reconcile passes for the local services that depend on other services' sites or fronts: for a front if a site has changed, and
+ * for a service with `open_to: [connections]` if the fronts' hosts have changed. Reads nothing if this host runs no such service.
+ */
+import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { isSitePort, servesSites } from "../../../plan/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import type { Signal } from "../../runtime/context/bus.ts";
+import {
+  afterMs,
+  type Controller,
+  type ControllerTrigger,
+  onHeartbeat,
+} from "../../runtime/controllers/controller.ts";
+import { type FrontHosts, isOpenToConnections } from "../state/open_ports.ts";
+import type { ServiceState } from "../state/service_state.ts";
+import { hostsOfFronts, readFronts } from "./fronts.ts";
+import type { SiteCache } from "./site_cache.ts";
+import { hasUnsettledSites, trySettleSites } from "./site_claims.ts";
+
+/** Gossip can lose a notification, so the watcher also runs every 15 heartbeats, which is 30 seconds. */
+const beatsPerPoll = 15;
+
+export class SiteWatcher {
+  /** The services that run a front on this host, by name. */
+  readonly #fronts = new Map<string, ServiceRef>();
+  /** The services that have a port on this host that is open to the fronts' hosts, by name. */
+  readonly #opened = new Map<string, ServiceRef>();
+  /** The result of the last `frontHosts`. */
+  #known: { readonly hosts: string; readonly services: ReadonlySet<string> } | undefined;
+
+  constructor(private readonly context: AgentContext, private readonly cache: SiteCache) {}
+
+  /** Called at the start of each reconcile pass. Also takes the service's missing claims, as after the loss of the claims' document. */
+  async track({ ref, graph, instances }: ServiceState): Promise<void> {
+    const { bus, host, membership, store } = this.context;
+    const clout = graph?.spec.clout;
+    const here = instances.filter((each) => each.host === host && each.want === "running")
+      .map(({ vertex }) => clout?.vertexes.get(vertex));
+    const record = (services: Map<string, ServiceRef>, isMember: boolean) =>
+      isMember ? services.set(formatServiceRef(ref), ref) : services.delete(formatServiceRef(ref));
+    record(this.#fronts, here.some(servesSites));
+    record(this.#opened, here.some((each) => isSitePort(each) && isOpenToConnections(each)));
+    if (here.length === 0 || !await hasUnsettledSites(store, ref, clout!)) return;
+    if (!await trySettleSites(this.context, ref)) return;
+    bus.publish({ kind: "observed", ref, host: "" });
+    membership.hint({ ref, generation: graph!.generation });
+  }
+
+  /** Returns the hosts to which a graph's site ports must be open. Reads nothing if no such port restricts its clients. */
+  async frontHostsFor({ vertexes }: Clout): Promise<FrontHosts | undefined> {
+    const isNeeded = vertexes.values().some((each) =>
+      isSitePort(each) && isOpenToConnections(each)
+    );
+    return isNeeded ? await this.#frontHosts() : undefined;
+  }
+
+  controller(): Controller {
+    const { bus, heartbeat, isolation, membership } = this.context;
+    const onHosts = (enqueue: () => void) => (hosts?: readonly string[]) => {
+      this.cache.invalidateHosts(hosts);
+      enqueue();
+    };
+    const triggers: ControllerTrigger[] = [
+      (enqueue) => bus.listen((signal) => this.#onSignal(signal) && enqueue()),
+      (enqueue) => membership.onChange(onHosts(enqueue)),
+      (enqueue) => membership.onMoved((host) => onHosts(enqueue)([host])),
+      (enqueue) => isolation.onLifted(() => onHosts(enqueue)()),
+      onHeartbeat(heartbeat, beatsPerPoll),
+    ];
+    return {
+      name: "sites",
+      action: "read the cluster's sites",
+      triggers: triggers.map((trigger) => (enqueue) =>
+        trigger(() => this.#fronts.size + this.#opened.size > 0 && enqueue())
+      ),
+      reconcile: async () => {
+        if (this.#opened.size > 0) await this.#frontHosts();
+        if (this.#fronts.size === 0) return;
+        await this.cache.read();
+        return afterMs(this.cache.dueInMs);
+      },
+    };
+  }
+
+  /** Returns whether the signal may affect the sites or the fronts' hosts. */
+  #onSignal(signal: Signal): boolean {
+    if (signal.kind === "sites") {
+      for (const ref of this.#fronts.values()) this.context.bus.requestReconcile(ref, "sites");
+      // The read that found the change may also have started flap damping.
+      return true;
+    }
+    if (signal.kind !== "graph" && signal.kind !== "observed" && signal.kind !== "reported") {
+      return false;
+    }
+    const isNewGraph = signal.kind === "graph" || signal.kind === "observed" && signal.host === "";
+    return this.cache.invalidate(signal.ref) || isNewGraph ||
+      (this.#known?.services.has(formatServiceRef(signal.ref)) ?? false);
+  }
+
+  async #frontHosts(): Promise<FrontHosts> {
+    const { bus, membership, store } = this.context;
+    const fronts = await readFronts({ store, presence: membership });
+    const hosts = hostsOfFronts(fronts);
+    const before = this.#known;
+    const services = new Set(fronts.all.map(({ service }) => formatServiceRef(service.ref)));
+    this.#known = { hosts: hosts.join(), services };
+    if (before !== undefined && before.hosts !== this.#known.hosts) {
+      for (const ref of this.#opened.values()) bus.requestReconcile(ref, "sites");
+    }
+    return { hosts, isComplete: fronts.isComplete };
+  }
+}
