@@ -1,6 +1,7 @@
 import { Collisions } from "../resolve/collisions.ts";
 import { importGroups } from "../resolve/import_groups.ts";
 import type { Model, ResolvedImport, ToscaFile } from "../resolve/model.ts";
+import { cacheOf } from "../resolve/resolved_cache.ts";
 import type { CheckedGroup, ToscaFileCache } from "../resolve/tosca_file_cache.ts";
 import { checkTypes } from "./check_types.ts";
 
@@ -44,7 +45,8 @@ function checkGroup(
     for (const toscaFile of toscaFiles) checkTypes(model, toscaFile);
     model.runDeferred();
   });
-  for (const { types } of toscaFiles) {
+  for (const toscaFile of toscaFiles) {
+    const { types } = cacheOf(toscaFile);
     for (const type of types.values()) if (type !== "resolving") type.seal();
   }
   const used = toscaFiles.flatMap(({ imports }) =>

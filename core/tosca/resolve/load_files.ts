@@ -106,8 +106,6 @@ export class Loader {
       profile: definition.profile?.value ?? from.profile,
       imports: [],
       failed,
-      types: new Map(),
-      functions: new Map(),
     };
     this.#filesOf.set(toscaFile, files);
     this.#loaded.push(toscaFile);

@@ -28,6 +28,7 @@ import type {
 import { NameResolver } from "./names.ts";
 import { LazyNodeType } from "./node_type.ts";
 import { LazyRelationshipType } from "./relationship_type.ts";
+import { cacheOf } from "./resolved_cache.ts";
 import {
   LazyArtifactType,
   LazyCapabilityType,
@@ -135,7 +136,7 @@ export class TypeResolver implements Model {
   }
 
   typeOf(section: TypeSection, { toscaFile, entry }: FoundDefinition): AnyType | undefined {
-    const known = toscaFile.types.get(entry);
+    const known = cacheOf(toscaFile).types.get(entry);
     if (known === "resolving") {
       this.#reportCycle(section, { toscaFile, entry });
       return undefined;
@@ -143,16 +144,18 @@ export class TypeResolver implements Model {
     if (known) return known;
     // Resolve the most distant ancestor first, so that a long derivation chain cannot overflow the stack.
     for (const each of this.#unresolvedAncestry(section, { toscaFile, entry }).reverse()) {
-      each.toscaFile.types.set(each.entry, this.#make(section, each));
+      cacheOf(each.toscaFile).types.set(each.entry, this.#make(section, each));
     }
-    return toscaFile.types.get(entry) as AnyType;
+    return cacheOf(toscaFile).types.get(entry) as AnyType;
   }
 
   /** Returns a definition and its unresolved ancestors, nearest first, and marks them all as resolving. */
   #unresolvedAncestry(section: TypeSection, start: FoundDefinition): FoundDefinition[] {
     const line: FoundDefinition[] = [];
-    for (let at: FoundDefinition | undefined = start; at && !at.toscaFile.types.has(at.entry);) {
-      at.toscaFile.types.set(at.entry, "resolving");
+    for (let at: FoundDefinition | undefined = start; at;) {
+      const { types } = cacheOf(at.toscaFile);
+      if (types.has(at.entry)) break;
+      types.set(at.entry, "resolving");
       line.push(at);
       const from: Text | undefined = at.entry.value.derived_from;
       const isBuiltIn: boolean = section === "data_types" && this.#builtIn.has(from?.value ?? "");
@@ -218,10 +221,10 @@ export class TypeResolver implements Model {
   }
 
   functionOf(toscaFile: ToscaFile, entry: Entry<FunctionDefinition>): CustomFunction {
-    const known = toscaFile.functions.get(entry);
+    const known = cacheOf(toscaFile).functions.get(entry);
     if (known) return known;
     const result = resolveFunction(this, toscaFile, entry);
-    toscaFile.functions.set(entry, result);
+    cacheOf(toscaFile).functions.set(entry, result);
     return result;
   }
 }
