@@ -24,6 +24,9 @@ export interface Span {
   readonly step?: number;
 }
 
+/** The last year that systemd accepts. */
+export const lastYear = 2_199;
+
 const dayNames = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 const wholeDayNames = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday"]
   .concat("saturday");
@@ -105,7 +108,7 @@ function readDate(text = "*-*-*"): Day | undefined {
   const [, year = "*", month, mark, day] = /^(?:([^-~]+)-)?([^-~]+)([-~])([^-~]+)$/.exec(text) ??
     [];
   if (month === undefined) return undefined;
-  const [years, months] = [readField(year, 0, 2_199), readField(month, 1, 12)];
+  const [years, months] = [readField(year, 0, lastYear), readField(month, 1, 12)];
   const days = readField(day, 1, 31);
   if (years === null || months === null || days === null) return undefined;
   return { years: years?.map(wholeYears), months, days, isFromEnd: mark === "~" };

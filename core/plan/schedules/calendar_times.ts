@@ -1,10 +1,13 @@
-import type { Calendar, Field } from "./calendar.ts";
+import { type Calendar, type Field, lastYear } from "./calendar.ts";
 import { fromLocal, toLocal } from "./time_zone.ts";
 
 const dayMs = 86_400_000;
 
-/** The search limit. February 29 falls on a given weekday every 28 years, or every 40 years across a century year. */
-const daysMax = 41 * 366;
+/**
+ * The search limit for a calendar without years. February 29 falls on a given weekday every 28 years, or every 40 years
+ * across a century year.
+ */
+const yearsMax = 41;
 
 /**
  * Returns the first scheduled time after `afterMs`, or `undefined` if the calendar never matches again.
@@ -22,10 +25,7 @@ export function nextTime(
 ): number | undefined {
   const zone = calendar.zone ?? hostZone;
   const localMs = toLocal(afterMs, zone);
-  const firstDay = Math.floor(localMs / dayMs) * dayMs;
-  for (let index = 0; index < daysMax; index++) {
-    const day = firstDay + index * dayMs;
-    if (!isDay(calendar, new Date(day))) continue;
+  for (const day of matchingDays(calendar, Math.floor(localMs / dayMs) * dayMs)) {
     for (const time of times) {
       // Skip local times that have passed, even if the clocks go back and repeat them.
       if (day + time <= localMs) continue;
@@ -65,13 +65,26 @@ export function isEveryHour({ hours }: Calendar): boolean {
   return valuesOf(hours, 23).length === 24;
 }
 
-/** Whether the calendar matches a day, given as midnight UTC. */
+/** Yields the matching days from `firstDay` on. Each day is given as midnight UTC. */
+function* matchingDays(calendar: Calendar, firstDay: number): Generator<number> {
+  const firstYear = new Date(firstDay).getUTCFullYear();
+  const endYear = calendar.years ? lastYear : firstYear + yearsMax;
+  for (let year = firstYear; year <= endYear; year++) {
+    if (!has(calendar.years, year)) continue;
+    const end = Date.UTC(year + 1, 0);
+    for (let day = Math.max(firstDay, Date.UTC(year, 0)); day < end; day += dayMs) {
+      if (isDay(calendar, new Date(day))) yield day;
+    }
+  }
+}
+
+/** Whether the calendar's weekdays, months and days match a day, given as midnight UTC. */
 function isDay(calendar: Calendar, date: Date): boolean {
   const [year, month] = [date.getUTCFullYear(), date.getUTCMonth()];
   const day = date.getUTCDate();
   const last = new Date(Date.UTC(year, month + 1, 0)).getUTCDate();
   return (calendar.weekdays?.has(date.getUTCDay()) ?? true) &&
-    has(calendar.years, year) && has(calendar.months, month + 1) &&
+    has(calendar.months, month + 1) &&
     (calendar.isFromEnd ? hasFromEnd(calendar.days, day, last) : has(calendar.days, day));
 }
 

@@ -24,8 +24,10 @@ export function missedTimes(
   const nextLocal = (localMs: number) =>
     nextTime({ ...calendar, zone: "UTC" }, localMs, "UTC") ?? Infinity;
   const missed: MissedTime[] = [];
+  // Skip the time before the first match, which can be decades. A local time is less than a day from UTC.
+  const fromMs = Math.max(afterMs, nextLocal(afterMs - 2 * dayMs) - dayMs);
   // Start a day earlier, because `afterMs` can be inside a repeated interval.
-  for (const change of clockChanges(calendar.zone ?? hostZone, afterMs - dayMs, untilMs)) {
+  for (const change of clockChanges(calendar.zone ?? hostZone, fromMs - dayMs, untilMs)) {
     const { atMs, oldOffsetMs, newOffsetMs } = change;
     const isSkipped = newOffsetMs > oldOffsetMs;
     if (isSkipped === isEveryHour(calendar)) continue;

@@ -37,6 +37,10 @@ Deno.test("a schedule with a typo is rejected, and the fix shows the corrected s
   }
 });
 
+Deno.test("a date in the distant future is a valid schedule", () => {
+  assert.deepEqual(problemsOf({ schedule: "2099-01-01 03:00" }), []);
+});
+
 Deno.test("job properties on a non-job are rejected, and so is a job with restart: always", () => {
   assert.equal(problemsOf({ retries: 2 })[0]?.code, "PLAN_SCHEDULE");
   assert.equal(problemsOf({ schedule: "once", restart: "always" })[0]?.code, "PLAN_SCHEDULE");
