@@ -1,6 +1,12 @@
 import { formatServiceRef, type Problem, type ServiceRef } from "../../../../base/mod.ts";
 import { competingWriters } from "../../../../mesh/mod.ts";
-import { type Instance, isAbout, partsOfInstanceId, stoppedBy } from "../../../../plan/mod.ts";
+import {
+  type Instance,
+  isAbout,
+  isProgram,
+  partsOfInstanceId,
+  stoppedBy,
+} from "../../../../plan/mod.ts";
 import type { ObservedItem, StateEvent } from "../../../../store/mod.ts";
 import { because } from "../../../runtime/context/event_text.ts";
 import { failurePartsOf } from "../../../services/state/failure_parts.ts";
@@ -243,13 +249,26 @@ function explainService(
   const before = rolledBack ? [rolledBackProblem(state.ref, rolledBack).what] : [];
   return {
     subject,
-    phase,
+    phase: phase === "ready" ? phaseWithExits(state) : phase,
     ...failureFields(state, unsettled[worst], chains[worst]),
     lines: [...before, head, ...lines],
     ...(fix && { fix }),
     events,
     isLost,
   };
+}
+
+/**
+ * Returns the phase for the headline of a settled service whose programs may have exited or been stopped by hand. Such a
+ * service counts as ready elsewhere, because Khutulun does not restart the programs and a deploy must not wait for them.
+ */
+function phaseWithExits(state: ServiceState): string {
+  const programs = state.instances.filter(({ want, vertex }) =>
+    want === "running" && isProgram(state.graph?.spec.clout.vertexes.get(vertex))
+  );
+  const exited = programs.filter((each) => phaseOf(state, each) === "stopped");
+  if (exited.length === 0) return "ready";
+  return exited.length === programs.length ? "stopped" : "degraded";
 }
 
 /**
