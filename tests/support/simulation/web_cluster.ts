@@ -3,7 +3,7 @@ import { deepEqual } from "node:assert/strict";
 import { type Progress, toscaLanguage } from "../../../core/agent/mod.ts";
 import { formatSite, type JsonObject } from "../../../core/base/mod.ts";
 import type { View } from "../../../core/mesh/mod.ts";
-import type { FakeProcess } from "../../../core/sim/mod.ts";
+import type { FakeProcess, Program } from "../../../core/sim/mod.ts";
 import { readTree } from "../../tosca/files.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 import { uploadOf } from "./simulated_host.ts";
@@ -95,7 +95,7 @@ export class WebCluster {
   /** The time at which each web server becomes healthy, by host and pid. */
   readonly #readyAtMs = new Map<string, number>();
 
-  static async started(hosts: number): Promise<WebCluster> {
+  static async started(hosts: number, program?: Program): Promise<WebCluster> {
     const web = new WebCluster();
     const { cluster } = web;
     cluster.language = toscaLanguage();
@@ -122,7 +122,7 @@ export class WebCluster {
         close: () => Promise.resolve(),
       },
     });
-    for (let index = 0; index < hosts; index++) await cluster.add();
+    for (let index = 0; index < hosts; index++) await cluster.add({}, program);
     await cluster.clock.advance(15_000);
     return web;
   }
