@@ -9,8 +9,8 @@ export interface EdgeCertificate {
   readonly service: string;
   /** The subject alternative names: the instance's DNS names and IP addresses. */
   readonly names: readonly string[];
-  /** Selects the extended key usage: client authentication for the source, or server authentication for the target. */
-  readonly side: "source" | "target";
+  /** Selects the extended key usage: client authentication for the source, server authentication for the target, or both. */
+  readonly side: "source" | "target" | "peer";
   /** Hexadecimal, with a first digit from 1 to 7, so that all certificate parsers print the same text. */
   readonly serial: string;
   readonly nowMs: number;
@@ -33,7 +33,8 @@ export async function issueForEdge(
 ): Promise<string> {
   const x = await x509();
   const issuer = new x.X509Certificate(authority.certificate);
-  const usage = side === "target" ? x.ExtendedKeyUsage.serverAuth : x.ExtendedKeyUsage.clientAuth;
+  const { clientAuth, serverAuth } = x.ExtendedKeyUsage;
+  const usages = { source: [clientAuth], target: [serverAuth], peer: [clientAuth, serverAuth] };
   const certificate = await x.X509CertificateGenerator.create({
     serialNumber: serial,
     subject: [{ O: [part(service)] }, { CN: [part(name)] }],
@@ -46,7 +47,7 @@ export async function issueForEdge(
     extensions: [
       new x.BasicConstraintsExtension(false, undefined, true),
       new x.KeyUsagesExtension(x.KeyUsageFlags.digitalSignature, true),
-      new x.ExtendedKeyUsageExtension([usage]),
+      new x.ExtendedKeyUsageExtension(usages[side]),
       new x.SubjectAlternativeNameExtension(
         names.map((value) => ({ type: isAddress(value) ? "ip" as const : "dns" as const, value })),
       ),

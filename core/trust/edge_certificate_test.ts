@@ -18,11 +18,13 @@ const source = {
   lifeMs: 90 * dayMs,
 } as const;
 
-Deno.test("a connection certificate contains the instance's name, its addresses and a single extended key usage", async () => {
+Deno.test("a connection certificate contains the instance's name, its addresses and the extended key usages of its side", async () => {
   const authority = await createAuthority({ cluster: "db.shop", nowMs });
   const { publicKey } = await createKeyPair();
   const x = await x509();
-  for (const side of ["source", "target"] as const) {
+  const { clientAuth, serverAuth } = x.ExtendedKeyUsage;
+  const expected = { source: [clientAuth], target: [serverAuth], peer: [clientAuth, serverAuth] };
+  for (const side of ["source", "target", "peer"] as const) {
     const pem = await issueForEdge(authority, publicKey, { ...source, side });
     const facts = await authority.verify(pem, nowMs);
     equal(facts.name, "web-0");
@@ -31,9 +33,7 @@ Deno.test("a connection certificate contains the instance's name, its addresses 
     deepEqual(facts.names, ["web.shop.home.khutulun.internal", "10.0.0.3", "fd00::3"]);
     equal(facts.notAfterMs, nowMs + 90 * dayMs);
     const [usage] = new x.X509Certificate(pem).getExtensions(x.ExtendedKeyUsageExtension);
-    deepEqual(usage.usages, [
-      side === "source" ? x.ExtendedKeyUsage.clientAuth : x.ExtendedKeyUsage.serverAuth,
-    ]);
+    deepEqual(usage.usages, expected[side]);
   }
 });
 

@@ -72,7 +72,7 @@ function valuesOf(edge: GraphEdge): Suffixed {
     ...(["Connections", "TrustedConnections", "Watch"].some((type) => isOf(edge, type))
       ? replicas
       : []),
-    ...(isOf(edge, "Trusted") ? certificates : []),
+    ...(isOf(edge, "Trusted") || isOf(edge, "TrustedWatch") ? certificates : []),
   ];
 }
 

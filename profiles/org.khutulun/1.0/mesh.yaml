@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Service discovery and trusted connections.
 
 metadata:
-  khutulun.added: [ Connections, Control, Trusted, TrustedConnections, TrustedFiles, Watch ]
+  khutulun.added: [ Connections, Control, Trusted, TrustedConnections, TrustedFiles, TrustedWatch, Watch ]
 
 imports:
 - data.yaml
@@ -80,6 +80,25 @@ relationship_types:
         type: list
         entry_schema: string
     valid_capability_types: [ Feature ]
+
+  TrustedWatch:
+    description: >-
+      A Watch with the certificate files of a Trusted connection. If a node watches itself, its certificate is valid for
+      both a client and a server, so that the replicas can authenticate each other.
+    derived_from: Watch
+    attributes:
+      certificate:
+        description: The file with the source's certificate followed by its private key.
+        type: string
+      key:
+        description: The file with only the private key.
+        type: string
+      authority:
+        description: The file with the CA certificate for verifying the target.
+        type: string
+      name:
+        description: The name in the target's certificate, which is the same for all replicas.
+        type: string
 
 policy_types:
 

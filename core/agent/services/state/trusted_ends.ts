@@ -19,7 +19,7 @@ import {
 } from "../../../plan/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 
-const trustedType = "org.khutulun:1.0::Trusted";
+const trustedTypes = ["org.khutulun:1.0::Trusted", "org.khutulun:1.0::TrustedWatch"];
 const presentsType = "org.khutulun:1.0::Presents";
 
 /** The TLS files of one end of a connection, by their attribute names in templates. */
@@ -45,6 +45,8 @@ export interface TrustedEnd {
   readonly target: ExternalNode;
   /** The target is in another service that currently accepts no connections. No new certificate is issued. */
   readonly isBarred?: true;
+  /** The target is the source's own node, so the certificate is also valid for a server. */
+  readonly isPeer?: true;
 }
 
 /** A Certificate node whose files a program receives. */
@@ -80,7 +82,7 @@ export interface TrustedPlace {
 }
 
 export function isTrusted(edge: Pick<Edge, "types">): boolean {
-  return hasType(edge, trustedType);
+  return trustedTypes.some((type) => hasType(edge, type));
 }
 
 /** Whether a relationship gives its source key and certificate files. */
@@ -102,7 +104,8 @@ export function trustedEndsOf(
     const target = clout.vertexes.get(edge.target);
     if (target === undefined) continue;
     const node = externalNodeOf(target) ?? { service, node: target.name };
-    ends.push({ folder: edgeKey(edge), side: "source", target: node });
+    const peer = target.name === vertex.name && { isPeer: true as const };
+    ends.push({ folder: edgeKey(edge), side: "source", target: node, ...peer });
   }
   return ends;
 }

@@ -71,6 +71,18 @@ Deno.test("both ends of a trusted connection trust the target's certificate auth
   assert.deepEqual(target, { service: "warehouse", node: "goods" });
 });
 
+Deno.test("a trusted watch gives its source a certificate, which is a peer's certificate if the node watches itself", () => {
+  const watch = { ...relationship("db"), name: "watch", types: typed("TrustedWatch", "Watch") };
+  const clout = cloutOf({ db: { edges: [watch] }, proxy: { edges: [watch] } });
+  const endsOf = (name: string) =>
+    trustedEndsOf({ clout, service: "shop" }, clout.vertexes.get(name)!);
+  assert.deepEqual(endsOf("proxy"), [{ folder: "watch.0", side: "source", target: to }]);
+  assert.deepEqual(endsOf("db"), [
+    { folder: "own", side: "target", target: to },
+    { folder: "watch.0", side: "source", target: to, isPeer: true },
+  ]);
+});
+
 Deno.test("a node that refers to its certificate files gets them, even if only other services connect to the node", () => {
   const certificate = { $get_attribute: [["db"], "trusted", "certificate"] };
   const isTarget = (properties: JsonObject) => {

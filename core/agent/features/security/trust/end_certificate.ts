@@ -116,7 +116,7 @@ export async function issueEnds<End extends InstanceEnd>(
       name: item.id,
       service: item.service,
       ...{ names, serial, nowMs },
-      side: end.side,
+      side: end.isPeer ? "peer" : end.side,
       lifeMs: certificateValidityMs,
     });
     const renewals = existing ? existing.renewals + 1 : 0;
