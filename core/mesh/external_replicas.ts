@@ -7,10 +7,19 @@ import type { Replica } from "./view.ts";
 export interface ExternalReplicas {
   readonly to: readonly Replica[];
   readonly all: readonly Replica[];
+  /** Each replica serves only the clients on its own host. */
+  readonly isHostLocal?: boolean;
 }
 
-/** Selects the external replicas that a relationship targets, each with the port that the relationship names. */
-export function externalTargets(edge: Edge, { to, all }: ExternalReplicas): ExternalReplicas {
+/**
+ * Selects the external replicas that a relationship targets, each with the port that the relationship names. `host` is the
+ * client's host.
+ */
+export function externalTargets(
+  edge: Edge,
+  { to, all, isHostLocal }: ExternalReplicas,
+  host: string,
+): ExternalReplicas {
   const name = edge.properties.get("port_name");
   const withNamedPort = (copies: readonly Replica[]) =>
     typeof name === "string"
@@ -21,7 +30,8 @@ export function externalTargets(edge: Edge, { to, all }: ExternalReplicas): Exte
       : copies;
   if (targetsAllReplicas(edge)) return { to: withNamedPort(to), all: withNamedPort(all) };
   // The other service controls scaling, so choose the first replica, which is removed last.
-  const first = all.slice(0, 1);
+  const first = all.filter((each) => !isHostLocal || each.host === host)
+    .slice(0, 1);
   const serving = to.filter(({ instance }) => instance === first[0]?.instance);
   return {
     to: withNamedPort(
@@ -36,8 +46,9 @@ export function readExternalAttribute(
   edge: Edge,
   name: string,
   copies: ExternalReplicas,
+  host: string,
 ): string | number | readonly string[] | undefined {
-  const { to, all: wanted } = externalTargets(edge, copies);
+  const { to, all: wanted } = externalTargets(edge, copies, host);
   // While a replica moves, `to` has its previous address until it is ready at the new one.
   const all = wanted.map((each) => to.find(({ instance }) => instance === each.instance) ?? each);
   if (name === "address") return all[0]?.address;

@@ -76,7 +76,7 @@ export function viewFrom(service: KnownService, instance: Instance): View {
   for (const edge of edges) {
     const copies = elsewhere?.get(edge.target);
     if (copies === undefined) continue;
-    const led = externalTargets(edge, copies);
+    const led = externalTargets(edge, copies, instance.host);
     to[nameOf(service, edge.target)] = led.to;
     all[nameOf(service, edge.target)] = led.all;
   }

@@ -32,6 +32,7 @@ export { exclusiveWaitMs, fenceMs, isExclusive, whyNotExclusive } from "./runtim
 export {
   type EachHostCandidate,
   failoverCandidates,
+  hostLocalNodes,
   needsEachHostReplan,
   nodesOnEachHost,
 } from "./instances/each_host.ts";

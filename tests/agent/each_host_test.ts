@@ -1,5 +1,6 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import type { HelloOptions } from "../support/fixtures/hello_graph.ts";
+import { helloGraph, type HelloOptions } from "../support/fixtures/hello_graph.ts";
+import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
 import { follow, helloRef, helloRequest } from "../support/simulation/simulated_service.ts";
 
@@ -119,5 +120,53 @@ Deno.test("an each_host node starts on a joining host even if another service is
   }
   await cluster.add();
   await runsOn(cluster, "alpha", "bravo");
+  await cluster.close();
+});
+
+Deno.test("a client in another service uses the host_local replica on its own host, which outlasts the client in a drain", async () => {
+  const cluster = await SimulatedCluster.started(3);
+  const { handlers } = cluster.agent("alpha");
+  const type = (name: string) => `org.khutulun:1.0::${name}`;
+  const deploy = async (service: string, graph: unknown) => {
+    const upload = uploadOf({ "service.yaml": JSON.stringify(graph), "serve.sh": "" });
+    const ref = { namespace: "default", service };
+    await cluster.clock.run(handlers.services.deploy({ ref, template: { upload } }));
+  };
+  const local = [{ ...policies[0], properties: { each_host: true, host_local: true } }];
+  const server = JSON.parse(helloGraph({ policies: local, isAlone: true }));
+  server.vertexes.find(({ id }: { id: string }) => id === "web").capabilities = {
+    connectable: { types: [type("Connectable")], isExternal: true },
+  };
+  await deploy("hello", server);
+  const node = (name: string) => ({ id: name, name, index: 0, count: 1 });
+  const shop = (host: string) => ({
+    format: 1,
+    policies: [{ ...policies[0], properties: { hosts: [host] }, targets: ["client"] }],
+    vertexes: [
+      { ...node("db"), types: [type("Elsewhere")], properties: { service: "hello", node: "web" } },
+      {
+        ...node("client"),
+        types: [type("Process")],
+        properties: { command: ["client"], environment: {} },
+        edges: [{
+          ...{ name: "connection", index: 0, target: "db", capability: "connectable" },
+          types: [type("Connection"), type("Dependency")],
+        }],
+      },
+    ],
+  });
+  await deploy("shop", shop("bravo"));
+  await runsOn(cluster, "alpha", "bravo", "charlie");
+  await cluster.clock.advance(10_000);
+  const { lines } = await cluster.clock.run(handlers.why("shop/client-0.connection.0", "default"));
+  match(lines[0], /^client-0 uses hello\/web-1, at 10\.0\.0\.2:/);
+
+  // The policy keeps the client on the drained host.
+  await cluster.clock.run(handlers.hosts.change("bravo", { drained: true }));
+  await cluster.clock.advance(60_000);
+  deepEqual(cluster.running("web").sort(), ["alpha", "bravo", "charlie"]);
+  await deploy("shop", shop("charlie"));
+  await runsOn(cluster, "alpha", "charlie");
+  deepEqual(cluster.running("client"), ["charlie"]);
   await cluster.close();
 });

@@ -16,7 +16,7 @@ import { isProgram } from "../graph/node_kinds.ts";
 /** The host fields that determine whether a host gets a replica of an `each_host` node. */
 export type EachHostCandidate = Pick<
   HostInventory,
-  "id" | "name" | "labels" | "liveness" | "isLost" | "isDraining" | "isCordoned"
+  "id" | "name" | "labels" | "liveness" | "isLost" | "isDraining" | "isCordoned" | "usedLocally"
 >;
 
 /** The replica of an `each_host` node on one host. */
@@ -53,7 +53,7 @@ export function replicasOnHosts(
   const isThere = new Set(there.map(({ host }) => host));
   const selectors = selectorsOf(name, placement);
   const hosts = [...known.hosts.values()].filter((each) =>
-    shouldHaveReplica(each, selectors, isThere.has(each.id))
+    shouldHaveReplica(each, name, selectors, isThere.has(each.id))
   );
   const written = [...known.held].map(([id, [{ host }]]) => ({ ...partsOfInstanceId(id), host }));
   const indexes = indexesOf(hosts.map(({ id }) => id), [
@@ -94,10 +94,12 @@ function indexesOf(
 
 function shouldHaveReplica(
   host: EachHostCandidate,
+  node: string,
   selectors: readonly SelectorPolicy[],
   isThere: boolean,
 ): boolean {
-  if (host.liveness === "left" || host.isLost || host.isDraining) return false;
+  if (host.liveness === "left" || host.isLost) return false;
+  if (host.isDraining && !(isThere && host.usedLocally?.includes(node))) return false;
   return (isThere || !host.isCordoned) &&
     selectors.every((each) => whyNotSelected(host, each) === undefined);
 }
@@ -113,6 +115,14 @@ export function nodesOnEachHost(clout: Clout): readonly string[] {
     properties.get("each_host") === true
   );
   return isOne ? [...readPolicies(new CloutIndex(clout)).eachHost.keys()] : [];
+}
+
+/** Returns the names of the `each_host` node templates whose replicas serve only their own host. */
+export function hostLocalNodes(clout: Clout): ReadonlySet<string> {
+  const isOne = clout.service.policies.some(({ properties }) =>
+    properties.get("host_local") === true
+  );
+  return isOne ? readPolicies(new CloutIndex(clout)).hostLocal : new Set();
 }
 
 /**
@@ -133,7 +143,7 @@ export function needsEachHostReplan(
     const isThere = instances.some((each) =>
       each.host === host.id && each.want !== "absent" && ids.includes(each.vertex)
     );
-    return shouldHaveReplica(host, selectorsOf(name, placement), isThere) !== isThere;
+    return shouldHaveReplica(host, name, selectorsOf(name, placement), isThere) !== isThere;
   });
 }
 

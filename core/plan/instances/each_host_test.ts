@@ -120,6 +120,22 @@ Deno.test("a drained, lost or departed host loses its each_host replica, and get
   }
 });
 
+Deno.test("a drained host keeps a host_local replica while local clients use the replica, but gets no new replica", () => {
+  const clout = shop({ host_local: true });
+  const drained = (usedLocally: string[]) =>
+    alike(three, "b", { isDraining: true, isCordoned: true, usedLocally });
+  const used = after(first, drained(["agent"]), {}, clout);
+  deepEqual([placesOf(used), used.problems], [placesOf(first), []]);
+  const unused = after(used, drained([]), {}, clout);
+  deepEqual(placesOf(unused), ["agent-0@a", "agent-2@c"]);
+  deepEqual(placesOf(after(unused, drained(["agent"]), {}, clout)), ["agent-0@a", "agent-2@c"]);
+});
+
+Deno.test("host_local without each_host is rejected", () => {
+  const { problems } = plan(shop({ host_local: true, each_host: false }), three);
+  deepEqual(problems.map(({ code }) => code), ["PLAN_POLICY"]);
+});
+
 Deno.test("a cordoned host keeps its each_host replica, but gets no new replica", () => {
   const cordoned = alike(three, "b", { isCordoned: true });
   deepEqual(placesOf(after(first, cordoned)), ["agent-0@a", "agent-1@b", "agent-2@c"]);

@@ -16,6 +16,8 @@ export interface HostDemand {
   readonly subnetConflicts?: readonly SubnetConflicts[];
   /** The hosts that hold the instance's data. Normally there is at most one. */
   readonly dataOn?: readonly string[];
+  /** The instance stays on a draining host, because local clients still use the instance. */
+  readonly outlastsDrain?: boolean;
 }
 
 /**
@@ -96,10 +98,9 @@ function keepsInstances(
   demand: HostDemand,
   current: ReadonlySet<string>,
 ): boolean {
-  if (!current.has(host.id) || host.isDraining) return false;
+  if (!current.has(host.id) || host.isDraining && !demand.outlastsDrain) return false;
   if (host.liveness !== "alive" && host.liveness !== "suspect") return false;
-  const open = { ...host, isCordoned: false, liveness: "alive", unknownPlugin: undefined } as const;
-  return whyNotHost(open, demand) === undefined;
+  return whyNotFitting({ ...host, unknownPlugin: undefined }, demand) === undefined;
 }
 
 /** Applies a policy's `count` or `ratio` limit. Prefers the hosts in use, then chooses by hash. */

@@ -15,6 +15,8 @@ export interface HostInventory {
   readonly isCordoned?: boolean;
   /** The host accepts no new instances, and its existing instances are moved away. */
   readonly isDraining?: boolean;
+  /** The service's `host_local` nodes that programs of other services on this host connect to. Only set if the host is draining. */
+  readonly usedLocally?: readonly string[];
   readonly machine?: Machine;
   /** The resources available to instances. An absent resource is unlimited. */
   readonly capacity?: Resources;

@@ -210,7 +210,9 @@ class UnitBuilder {
     };
     if (home !== undefined) {
       const isThere = bundle.some(({ id }) => this.#input.current.has(id));
-      return new EligibleHosts(demand, [home], isThere ? this.#hostsInUse : new Set());
+      const outlastsDrain = home.host.usedLocally?.some((node) => templates.includes(node));
+      const inUse = isThere ? this.#hostsInUse : new Set<string>();
+      return new EligibleHosts({ ...demand, outlastsDrain }, [home], inUse);
     }
     const same = [...this.#eligible.values()].find((each) => isSameDemand(each.demand, demand));
     const eligible = same ?? new EligibleHosts(demand, this.#hostStates, this.#hostsInUse);

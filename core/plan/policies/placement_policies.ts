@@ -25,6 +25,8 @@ export interface PlacementPolicies {
   readonly placement: readonly SelectorPolicy[];
   /** The `each_host` policies, by node template. */
   readonly eachHost: ReadonlyMap<string, NamedPolicy>;
+  /** The `each_host` node templates whose replicas serve only their own host. */
+  readonly hostLocal: ReadonlySet<string>;
   /** The elastic networks that may span hosts, with their members as the templates. */
   readonly overlays?: readonly NamedPolicy[];
   /** The elastic networks whose subnet is in use on some hosts, with their members as the templates. */
@@ -116,6 +118,7 @@ class PolicyReader implements PlacementPolicies {
   readonly distribution: DistributionPolicy[] = [];
   readonly placement: SelectorPolicy[] = [];
   readonly eachHost = new Map<string, NamedPolicy>();
+  readonly hostLocal = new Set<string>();
   readonly delegation = new Map<string, string>();
   readonly problems: Problem[] = [];
   readonly #index: CloutIndex;
@@ -225,10 +228,15 @@ class PolicyReader implements PlacementPolicies {
       ...(count !== undefined && { count }),
       ...(ratio !== undefined && { ratio }),
     });
-    if (policy.properties.get("each_host") !== true) return;
+    const isHostLocal = policy.properties.get("host_local") === true;
+    if (policy.properties.get("each_host") !== true) {
+      if (isHostLocal) this.#reportInvalid(policy, `"host_local" needs "each_host"`);
+      return;
+    }
     for (const template of common.templates) {
       this.#assignCount(policy, template, "one on each host");
       this.eachHost.set(template, common);
+      if (isHostLocal) this.hostLocal.add(template);
     }
   }
 

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Policies for replica counts, placement, health checks, updates and backups.
 
 metadata:
-  khutulun.added: [ Backup, HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Reaction, Update.min_uptime, Update.order ]
+  khutulun.added: [ Backup, HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Placement.host_local, Reaction, Update.min_uptime, Update.order ]
 
 imports:
 - data.yaml
@@ -94,6 +94,13 @@ policy_types:
           - { $less_or_equal: [ $value, 1.0 ] }
       each_host:
         description: Whether to run one instance on every matching host, including hosts that join later.
+        type: boolean
+        required: false
+      host_local:
+        description: >-
+          With `each_host`, whether each instance serves only its own host, as a local proxy does. A connection from
+          another service then leads to the instance on the client's host, and a drained host keeps its instance until
+          those clients have left.
         type: boolean
         required: false
 

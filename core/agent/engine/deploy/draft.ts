@@ -43,6 +43,7 @@ import {
   type TemplateSource,
 } from "./find_template.ts";
 import { takeInventory } from "./inventory.ts";
+import { withLocalClients } from "./local_clients.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placement.ts";
 import { planLocalHost } from "./local_plan.ts";
@@ -293,7 +294,8 @@ export class Drafter {
   async place(graph: PlacementRequest): Promise<ServicePlan> {
     const { placing, inventory, problems } = await preparePlacement(this.#context, graph);
     const known = await takeInventory(this.#context, inventory);
-    const hosts = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
+    const supposed = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
+    const hosts = await withLocalClients(this.#context, placing.ref, graph.clout, supposed);
     const plan = planService({ ...placing, hosts });
     const redactor = new Redactor(secretInputValues([graph.clout]));
     return { ...plan, problems: redactor.view([...problems, ...plan.problems]) };

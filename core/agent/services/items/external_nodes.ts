@@ -9,6 +9,7 @@ import {
 import {
   type ExternalNode,
   externalNodesIn,
+  hostLocalNodes,
   type Instance,
   isOpenToServices,
 } from "../../../plan/mod.ts";
@@ -76,9 +77,11 @@ export function remoteReplicas(
 ): ReadonlyMap<string, ExternalReplicas> {
   return new Map(services.flatMap(({ state, observed, nodes }) => {
     const { to, all } = replicasOfService({ ...observed, steadiness: dampingOf?.(state) });
-    return [...nodes].map(([vertex, node]) =>
-      [vertex, { to: to[node] ?? [], all: all[node] ?? [] }] as const
-    );
+    const local = hostLocalNodes(observed.clout);
+    return [...nodes].map(([vertex, node]): [string, ExternalReplicas] => [
+      vertex,
+      { to: to[node] ?? [], all: all[node] ?? [], ...(local.has(node) && { isHostLocal: true }) },
+    ]);
   }));
 }
 

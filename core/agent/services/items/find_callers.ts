@@ -51,7 +51,15 @@ export async function findCallers(
   clout: Clout,
   sources: Sources,
 ): Promise<readonly ExternalCaller[]> {
-  if (!isOpenToOthers(clout)) return [];
+  return isOpenToOthers(clout) ? await readCallers(ref, clout, sources) : [];
+}
+
+/** Finds the programs of other services that connect to this service. */
+export async function readCallers(
+  ref: ServiceRef,
+  clout: Clout,
+  sources: Sources,
+): Promise<readonly ExternalCaller[]> {
   const openNodes = [...clout.vertexes.values()].filter(isOpenToServices);
   const open = new Set(openNodes.map(({ name }) => name));
   return (await readConsumerServices(ref, sources)).flatMap((state) => {

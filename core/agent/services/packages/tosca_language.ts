@@ -160,7 +160,7 @@ function readRelationship(
   const isEndpoint = found !== undefined && isEndpointAttribute(found, name);
   if (isEndpoint && target && externalNodeOf(target)) {
     const replicas = place.elsewhere?.get(found.target);
-    const read = replicas && readExternalAttribute(found, name, replicas);
+    const read = replicas && readExternalAttribute(found, name, replicas, instance.host);
     return read === undefined ? undefined : jsonToValue(read);
   }
   const relatedTo = (each: Instance) => place.wiring.outgoing.get(instanceKey(each)) ?? [];

@@ -1,7 +1,12 @@
 import { lowerFirst } from "../../../base/mod.ts";
 import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
 import { exposesReplicas, portOfRelationship } from "../../../mesh/mod.ts";
-import { type Instance, isSitePort, targetsAllReplicas } from "../../../plan/mod.ts";
+import {
+  hostLocalNodes,
+  type Instance,
+  isSitePort,
+  targetsAllReplicas,
+} from "../../../plan/mod.ts";
 import { isRemoved, observedHere, type ServiceState } from "./service_state.ts";
 import { instanceKey, type Link, type Wiring } from "./wiring.ts";
 
@@ -58,16 +63,23 @@ export function portOpenedBy(
   return isOpenToConnections(port && clout.vertexes.get(port.vertex)) ? port : undefined;
 }
 
-/** Returns the replicas of a node that another service's relationship targets. */
+/**
+ * Returns the replicas of a node that another service's relationship targets. The replica of a `host_local` node counts only if
+ * the client's `host` is given.
+ */
 export function targetedReplicas(
   { clout, instances }: { readonly clout: Clout; readonly instances: readonly Instance[] },
   node: string,
   edge: Edge,
+  host?: string,
 ): readonly Instance[] {
   const replicas = instances.filter(({ vertex, want }) =>
     want !== "absent" && clout.vertexes.get(vertex)?.name === node
   ).sort((a, b) => a.index - b.index);
-  return targetsAllReplicas(edge) ? replicas : replicas.slice(0, 1);
+  if (targetsAllReplicas(edge)) return replicas;
+  return hostLocalNodes(clout).has(node)
+    ? replicas.filter((each) => each.host === host)
+    : replicas.slice(0, 1);
 }
 
 /**
@@ -92,8 +104,8 @@ export function callersOf(
   const users = (wiring.incoming.get(instanceKey(port)) ?? [])
     .filter(({ edge }) => hasType(edge, reservesType)).map(({ source }) => source);
   const links = users.flatMap((user) => wiring.incoming.get(instanceKey(user)) ?? []);
-  const others = elsewhere.filter(({ node, edge }) =>
-    targetedReplicas(service, node, edge).some((target) => isOpened({ edge, target }))
+  const others = elsewhere.filter(({ node, edge, host }) =>
+    targetedReplicas(service, node, edge, host).some((target) => isOpened({ edge, target }))
   );
   const fronts = isSitePort(clout.vertexes.get(port.vertex)) ? service.frontHosts : undefined;
   const connected = new Set([

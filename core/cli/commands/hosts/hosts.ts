@@ -247,7 +247,10 @@ async function waitUntilEmpty(
   try {
     for (;;) {
       const all = await fetchHost(env, flags, host);
-      const placed = all.placed.filter(({ ref }) => !kept.includes(formatServiceRef(ref)));
+      // A `host_local` replica stays as long as its clients, so it may stay with the data of another service.
+      const placed = all.placed.filter(({ ref, want }) =>
+        !kept.includes(formatServiceRef(ref)) && (kept.length === 0 || want === "absent")
+      );
       if (placed.length === 0) return lastPrinted !== "";
       const left = placed.map(({ ref, id }) => `${formatServiceRef(ref)}/${id}`).join(", ");
       if (left !== lastPrinted) env.stderr.write(`Waiting for ${left} to move\n`);

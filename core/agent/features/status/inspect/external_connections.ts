@@ -48,20 +48,24 @@ function rowsOf(state: ServiceState, found: ExternalNodes): Row[] {
   if (graph === undefined) return [];
   const { clout } = graph.spec;
   const others = externalNodesIn(clout);
-  return instances.filter((each) => !isRemoved(state, each)).flatMap(({ id: source, vertex }) =>
+  return instances.filter((each) => !isRemoved(state, each)).flatMap((
+    { id: source, vertex, host },
+  ) =>
     (clout.vertexes.get(vertex)?.edges ?? []).flatMap((edge) => {
       const other = others.get(edge.target);
       const id = `${source}.${edgeKey(edge)}`;
-      return other === undefined ? [] : connectionTargets(ref.namespace, edge, other, found).map((
-        { copy, fix, ...end },
-      ): Row => ({
-        view: {
-          ...{ ref, source, type: shortType(edge.types[0]), ...end },
-          id: copy && targetsAllReplicas(edge) ? `${id}.${copy.instance}` : id,
-          attributes: copy?.port === undefined ? {} : { address: copy.address, port: copy.port },
-        },
-        fix,
-      }));
+      return other === undefined
+        ? []
+        : connectionTargets(ref.namespace, host, edge, other, found).map((
+          { copy, fix, ...end },
+        ): Row => ({
+          view: {
+            ...{ ref, source, type: shortType(edge.types[0]), ...end },
+            id: copy && targetsAllReplicas(edge) ? `${id}.${copy.instance}` : id,
+            attributes: copy?.port === undefined ? {} : { address: copy.address, port: copy.port },
+          },
+          fix,
+        }));
     })
   );
 }
@@ -95,12 +99,13 @@ export function explainExternalConnection(
  */
 function connectionTargets(
   namespace: string,
+  host: string,
   edge: Edge,
   { service, node }: ExternalNode,
   { copies, problems }: ExternalNodes,
 ): (Pick<ConnectionView, "target" | "phase" | "why"> & Pick<Row, "fix"> & { copy?: Replica })[] {
   const known = copies.get(edge.target);
-  const all = known ? externalTargets(edge, known).all : [];
+  const all = known ? externalTargets(edge, known, host).all : [];
   if (all.length > 0) {
     return all.map((copy) => {
       const target = `${service}/${copy.instance}`;
@@ -114,7 +119,9 @@ function connectionTargets(
   const missing: Problem | undefined = problems.find(({ where }) => where?.subject === edge.target);
   const why = missing
     ? describeProblem(missing)
-    : `Service "${service}" has no "${node}" on any host`;
+    : `Service "${service}" has no "${node}" on ${
+      known?.isHostLocal ? `host "${host}"` : "any host"
+    }`;
   return [{ target: `${service}/${node}`, phase: "pending", why, fix: missing?.fix }];
 }
 
