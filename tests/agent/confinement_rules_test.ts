@@ -168,6 +168,9 @@ const samples: Readonly<Record<string, readonly Json[]>> = {
   ],
   pull: ["always", "never"],
   secretName: ["db", "../db"],
+  sites: [["shop.example.org/api", "a.shop.example.org"], ["example.org/a.shop.example.org"], [
+    "a b.shop.example.org",
+  ]],
   true: [true, false, "true"],
   urlPath: ["/health?a=1", "@example.org/", "/a b"],
   word: ["HUP", "--privileged", "a b"],

@@ -90,9 +90,9 @@ Deno.test("exactly one of three concurrent deploys gets a name", async () => {
 Deno.test("a deploy that fails after it has claimed its sites releases them", async () => {
   await using it = await started();
   await it.deploy("shop", "a.example.org");
-  // The graph's lock file cannot be opened, so the deploy fails at its last write.
-  const lock = "/namespaces/default/service/shop/clout.2";
-  it.web.cluster.shared.makeDirectory(lock, 0o755, true);
+  // A directory has the name of the next graph.
+  const path = "/namespaces/default/service/shop/clout.2";
+  it.web.cluster.shared.makeDirectory(path, 0o755, true);
   const failed = await it.deploy("shop", "b.example.org").catch((error) => error);
   equal(failed instanceof ProblemError, true);
   deepEqual(await it.claims(), [{ ...parseRef("shop"), sites: ["a.example.org"] }]);

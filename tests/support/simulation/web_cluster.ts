@@ -3,7 +3,7 @@ import { deepEqual } from "node:assert/strict";
 import { type Progress, toscaLanguage } from "../../../core/agent/mod.ts";
 import { formatSite, type JsonObject } from "../../../core/base/mod.ts";
 import type { View } from "../../../core/mesh/mod.ts";
-import type { FakeProcess, Program } from "../../../core/sim/mod.ts";
+import type { FakeProcess, PluginModel, Program } from "../../../core/sim/mod.ts";
 import { readTree } from "../../tosca/files.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 import { uploadOf } from "./simulated_host.ts";
@@ -89,20 +89,22 @@ export class WebCluster {
   startMs = 0;
   /** How long a health check takes. */
   checkMs = 0;
-  /** How long a proxy's file takes to render, which delays the proxy's reaction to a change. */
-  renderMs = 0;
   readonly cluster = new SimulatedCluster();
   /** The time at which each web server becomes healthy, by host and pid. */
   readonly #readyAtMs = new Map<string, number>();
 
-  static async started(hosts: number, program?: Program): Promise<WebCluster> {
+  static async started(
+    hosts: number,
+    program?: Program,
+    plugins: Readonly<Record<string, PluginModel>> = {},
+  ): Promise<WebCluster> {
     const web = new WebCluster();
     const { cluster } = web;
     cluster.language = toscaLanguage();
-    cluster.profiles = new Map([["org.khutulun:1.0", await readTree(`${profilePath}/1.0`)], [
-      "org.khutulun:1.1",
-      await readTree(`${profilePath}/1.1`),
-    ]]);
+    cluster.profiles = new Map([
+      ["org.khutulun:1.0", await readTree(`${profilePath}/1.0`)],
+      ["org.khutulun:1.1", await readTree(`${profilePath}/1.1`)],
+    ]);
     const probe = async (endpoint: string, signal?: AbortSignal) => {
       if (web.checkMs > 0) await cluster.clock.sleep(web.checkMs, signal).catch(() => {});
       if (signal?.aborted) return { ok: false, detail: "interrupted" };
@@ -115,14 +117,11 @@ export class WebCluster {
         http: (url, _timeoutMs, signal) => probe(new URL(url).host, signal),
       },
       renderer: {
-        render: async (_file, view) => {
-          if (web.renderMs > 0) await cluster.clock.sleep(web.renderMs);
-          return formatBackends(view as unknown as View);
-        },
+        render: (_file, view) => Promise.resolve(formatBackends(view as unknown as View)),
         close: () => Promise.resolve(),
       },
     });
-    for (let index = 0; index < hosts; index++) await cluster.add({}, program);
+    for (let index = 0; index < hosts; index++) await cluster.add(plugins, program);
     await cluster.clock.advance(15_000);
     return web;
   }

@@ -49,9 +49,12 @@ export function drainAcknowledgements(
   );
 }
 
-/** Returns the acknowledgements of this host's fronts. `sites` must be the value from which this pass has rendered their files. */
+/**
+ * Returns the acknowledgements of this host's fronts. `sites` must be the value from which this pass has rendered their files.
+ * Earlier acknowledgements stay while a reload for another site is pending.
+ */
 export function frontAcknowledgements(
-  { graph, instances }: ServiceState,
+  { graph, instances, observed }: ServiceState,
   sites: ClusterSites | undefined,
   host: HostFacts,
   { isUpToDate }: LocalClients,
@@ -60,5 +63,7 @@ export function frontAcknowledgements(
     each.host === host.id && each.want === "running" &&
     servesSites(graph!.spec.clout.vertexes.get(each.vertex))
   );
-  return fronts.length > 0 && fronts.every(({ id }) => isUpToDate(id)) ? sites?.draining ?? [] : [];
+  if (fronts.length === 0 || sites === undefined) return [];
+  if (fronts.every(({ id }) => isUpToDate(id))) return sites.draining;
+  return observed.get(host.id)?.letGo?.filter((each) => sites.draining.includes(each)) ?? [];
 }
