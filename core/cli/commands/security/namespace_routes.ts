@@ -32,7 +32,10 @@ export const confinementCommands = {
           variadic: true,
         },
         certificateName: {
-          ...textFlag("NAME", "Allow certificates for this name, or for *.DOMAIN (repeatable)"),
+          ...textFlag(
+            "NAME",
+            "Allow certificates and sites for this name, or for *.DOMAIN (repeatable)",
+          ),
           variadic: true,
         },
       },
