@@ -92,6 +92,15 @@ testInBrowser("the dashboard handles shortcuts, large clusters, untrusted text a
     }
   },
 
+  async "a service's page links to its first eight sites"(browser) {
+    await using served = await serveScene(odd);
+    await using open = await openPage(browser, `${served.address}/service/staging/shop`);
+    await open.page.getByText("and 2 more").waitFor();
+    const links = open.page.getByRole("link", { name: /^https:\/\/shop-/ });
+    equal(await links.count(), 8);
+    equal(await links.first().getAttribute("href"), "https://shop-0.example.test/api");
+  },
+
   async "an unknown service or host shows an error page that links to the home page"(browser) {
     await using served = await serveScene(office);
     for (const path of ["/service/default/nothing", "/host/nothing"]) {

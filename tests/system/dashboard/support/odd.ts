@@ -24,6 +24,7 @@ export const odd: Scene = {
     {
       name: "shop",
       namespace: "staging",
+      urls: Array.from({ length: 10 }, (_, index) => `https://shop-${index}.example.test/api`),
       outputs: {
         page: "javascript:alert(1)",
         greeting: hebrew,

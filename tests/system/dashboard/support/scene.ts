@@ -35,6 +35,7 @@ export interface SceneService {
   readonly namespace?: string;
   readonly nodes: Readonly<Record<string, SceneNode>>;
   readonly changed?: string;
+  readonly urls?: string[];
   readonly outputs?: Readonly<Record<string, Json>>;
   readonly inputs?: Readonly<Record<string, string>>;
 }

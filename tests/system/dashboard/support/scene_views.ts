@@ -158,6 +158,7 @@ export function serviceDetail(scene: Scene, service: SceneService): ServiceDetai
     changed: service.changed ?? defaultSince,
     inputs: service.inputs ?? {},
     outputs: service.outputs ?? {},
+    ...(service.urls && { urls: service.urls }),
     instances,
     connections: connectionsOf(scene, service),
     history: [],
