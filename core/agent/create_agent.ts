@@ -8,6 +8,7 @@ import { HostCheckPlugins } from "./services/packages/host_check_plugins.ts";
 import { enterCluster } from "./enter_cluster.ts";
 import { confinementFeature } from "./features/confinement/mod.ts";
 import { dataFeature } from "./features/data/mod.ts";
+import { imagesFeature } from "./features/images/mod.ts";
 import { lockHost } from "./features/hosts/enrollment/lock_host.ts";
 import { hostsFeature } from "./features/hosts/mod.ts";
 import type { CreateSocketServer } from "./features/mesh/mesh_sockets.ts";
@@ -82,7 +83,7 @@ async function assemble(
     () => publishHost().then(() => data.context.setAsideStore.publish()),
   );
   // Hooks run in this order, and status lines appear in this order.
-  const reporting = [recovery, mesh, tasks, data, security, hosts] as const;
+  const reporting = [recovery, mesh, tasks, data, security, hosts, imagesFeature(kernel)] as const;
   const sources = reporting.flatMap((each: Feature) => each.status ?? []);
   const features = [
     ...reporting,

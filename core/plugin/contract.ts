@@ -52,6 +52,9 @@ export interface Request {
    * of the last `lines`. `times` requests timestamps in the format that `command.lines` names. A plugin may ignore
    * these options.
    *
+   * For `observe` of a built-in node type with an image: `exportImageTo` asks for the command that exports the item's
+   * image to this directory of the cluster's image store. A plugin may ignore this option.
+   *
    * For `doctor`: `programs` maps each installed program that the manifest lists to its path. `instances` has the `name`
    * and `types` of each instance of the plugin's node types that should run on the host.
    *

@@ -39,7 +39,13 @@ export {
 } from "./contract.ts";
 export { appendsStep, type HostFunctionName, hostFunctionNames } from "./host_functions.ts";
 export type { CommandKind, CommandRule, Manifest } from "./manifest.ts";
-export { bridgePrefixes, hasTrait, pluginSecretOf, removalWrappers } from "./node_traits.ts";
+export {
+  bridgePrefixes,
+  hasTrait,
+  imageTraitOf,
+  pluginSecretOf,
+  removalWrappers,
+} from "./node_traits.ts";
 export { isPlainPath, type PathMatch, PathPatterns } from "./path_patterns.ts";
 export { type HostCall, lastingMsMax, readHostCall } from "./read_host_call.ts";
 export { isPluginName, readManifest } from "./read_manifest.ts";

@@ -31,6 +31,18 @@ interface NodeTraits {
     readonly property: string;
     readonly unless?: { readonly property: string; readonly matches: string };
   };
+  readonly image?: ImageTrait;
+}
+
+/** The node runs an image, which its plugin can export to the cluster's image store and load from there. */
+export interface ImageTrait {
+  /** The property that names the image. */
+  readonly property: string;
+  /** The artifact that contains the image. It takes precedence over a build and a name. */
+  readonly shipped: string;
+  /** The artifacts from which the image is built: a folder, and a file with instructions. */
+  readonly context: string;
+  readonly recipe: string;
 }
 
 interface Typed {
@@ -48,6 +60,10 @@ export const bridgePrefixes: Readonly<Record<"containers" | "guests", readonly s
 
 export function hasTrait({ types }: Typed, trait: Trait): boolean {
   return types.some((type) => byType.get(type)?.traits.includes(trait));
+}
+
+export function imageTraitOf({ types }: Typed): ImageTrait | undefined {
+  return types.map((type) => byType.get(type)?.image).find(Boolean);
 }
 
 /** Returns the name of the secret that a node's plugin reads, such as a registry login. `get` returns a property's value. */

@@ -114,6 +114,7 @@ export type {
 export type { Generations, SingleWriterDocument } from "./documents/types.ts";
 export { isSettled } from "./files/change_stamps.ts";
 export type * from "./schemas/confinement.ts";
+export type * from "./schemas/images.ts";
 export type * from "./schemas/mirror.ts";
 export type * from "./schemas/maintenance.ts";
 export type { ContextsSpec, IssuedContextSpec } from "./schemas/contexts.ts";

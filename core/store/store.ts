@@ -18,6 +18,7 @@ import type { GraphSpec, RelocationSpec, ServiceSpec } from "./schemas/services.
 import type { SealSpec, SecretRef, SecretSpec, TokenSpec, TrustedSpec } from "./schemas/trust.ts";
 import type { HandEdit } from "./documents/hand_edits.ts";
 import type { LocalMirror } from "./local/local_mirror.ts";
+import type { ImageFiles } from "./shared/image_files.ts";
 import type { MirrorFiles } from "./shared/mirror_files.ts";
 import type { Chunks } from "./packages/chunks.ts";
 import type { PackageFile } from "./packages/package_digest.ts";
@@ -70,6 +71,9 @@ export interface Store {
   removeKept(ref: ServiceRef, name: string): Promise<void>;
   /** Returns the paths of the item folders that were rescued from deletion because they had a keep marker. */
   rescued(): Promise<string[]>;
+
+  /** The images that the service's hosts have published. They are removed with the service. */
+  images(ref: ServiceRef): ImageFiles;
 
   /** Finds manual edits in current documents and in their readable copies. */
   handEdits(): Promise<HandEdit[]>;

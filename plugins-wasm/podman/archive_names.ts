@@ -1,5 +1,6 @@
 import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { ImageCache } from "./image_facts";
+import { isFolder } from "./image_names";
 import { imagePrefix } from "./pulled_images";
 
 /** Resource prefix for a name that a loaded archive has taken from another image: `other:name:ID:NAME`. */
@@ -44,7 +45,8 @@ export class ArchiveNames {
 /** Returns the borrowed image names that an item has not restored yet. */
 export function borrowedBy(item: Item): string[] {
   const owned: string[] = [];
-  const loaded = item.artifacts.has("image") ? item.properties.textOr("image", "") : "";
+  const isArchive = item.artifacts.has("image") && !isFolder(item.artifacts.at("image"));
+  const loaded = isArchive ? item.properties.textOr("image", "") : "";
   for (let i = 0; i < item.owned.length; i++) {
     const each = item.owned[i];
     if (isBorrowed(each) || (loaded.length > 0 && each == imagePrefix + loaded)) owned.push(each);

@@ -1,40 +1,65 @@
 import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { fnvHash } from "../_shared/inline_files";
-import { podmanName } from "./container";
-import { ImageFacts } from "./image_facts";
+import { BuildCache } from "./build_cache";
+import { runningMarker } from "./container";
+import { ContainerFile } from "./container_file";
+import { ImageCache, ImageFacts } from "./image_facts";
+import {
+  buildDigest,
+  buildOptions,
+  digestLength,
+  isFolder,
+  isReference,
+  localName,
+  nodeName,
+} from "./image_names";
+import { loadCommand, StoredImage, storedImageOf, storeStepKey } from "./image_store";
 import { ArchiveNames, restoreName, withImageLock } from "./archive_names";
 import { imagePrefix, PulledImages } from "./pulled_images";
 
 /** Loads an archive and tags the image with a unique name, before another archive can take over the original name. */
 const loading = 'podman load --input "$1" && podman tag "$2" "$3"';
 
-/** The number of digest characters in the tag of an image that comes from the template. */
-const digestLength: i32 = 12;
-
-/** A container's image, which is pulled from a registry, loaded from an archive or built from a Containerfile. */
+/**
+ * A container's image. It is pulled from a registry, loaded from an archive or a folder of the template, built from a
+ * Containerfile, or loaded from the cluster's image store.
+ */
 export class Image {
   /** The image name that the container's unit uses. */
-  readonly name: string;
+  name: string;
+  /** Whether the template names the image, instead of bringing it or its sources. */
+  readonly isNamed: bool;
+  readonly isBuilt: bool;
   private readonly given: string;
-  private readonly archive: Json | null;
+  /** The archive or folder that holds the image. */
+  private readonly shipped: Json | null;
+  private readonly context: Json | null;
   private readonly containerfile: Json | null;
+  /** The stored image that the container gets. */
+  private stored: StoredImage | null = null;
+  private cache: BuildCache | null = null;
 
   constructor(private readonly item: Item) {
     const given = item.properties.textOr("image", "");
-    const archive = item.artifacts.find("image");
+    const shipped = item.artifacts.find("image");
+    const context = isFolder(item.artifacts.find("context")) ? item.artifacts.at("context") : null;
     const containerfile = item.artifacts.find("containerfile");
+    const isBuilt = shipped === null && (context !== null || containerfile !== null);
     this.given = given;
-    this.archive = archive;
+    this.shipped = shipped;
+    this.context = context;
     this.containerfile = containerfile;
-    this.name = archive !== null
-      ? localName(item, archive.at("digest").asText())
-      : containerfile !== null
-      ? localName(item, digestOfAll(item))
+    this.isBuilt = isBuilt;
+    this.isNamed = shipped === null && !isBuilt;
+    this.name = shipped !== null
+      ? localName(item, shipped.at("digest").asText())
+      : isBuilt
+      ? localName(item, buildDigest(item, context !== null))
       : given;
-    if (given.length == 0 && containerfile === null) {
+    if (given.length == 0 && containerfile === null && !isBuilt && !isFolder(shipped)) {
       panic(
         `${item.id}: image is required${
-          archive === null ? "" : ", and must be the image's name in the archive"
+          shipped === null ? "" : ", and must be the image's name in the archive"
         }`,
       );
     }
@@ -45,16 +70,70 @@ export class Image {
     }
   }
 
-  /**
-   * Determines how to preserve the image that currently has the name. For an archive, returns the resource of the
-   * borrowed name. For a repeated pull, returns a new tag for the old image. Otherwise returns an empty string.
-   */
-  observeName(names: ArchiveNames, last: ImageFacts | null): string {
-    if (this.archive !== null) return names.borrow(this.given);
-    return this.isAlwaysPulled && last !== null ? localName(this.item, last.id) : "";
+  /** Returns the name under which the existing unit runs the image. */
+  nameIn(form: ContainerFile): string {
+    const prefix = imagePrefix + this.storedPrefix();
+    for (let i = 0; this.isNamed && i < this.item.owned.length; i++) {
+      const name = this.item.owned[i].substring(imagePrefix.length);
+      if (this.item.owned[i].startsWith(prefix) && form.runs(name)) return name;
+    }
+    return this.name;
   }
 
-  /** Whether the image comes from a registry instead of the template's artifacts. */
+  /**
+   * Chooses between the host's image and the stored image. A stored copy of a named image gets a name of this node, so
+   * that it neither moves a tag of the host nor becomes visible to other services.
+   */
+  choose(form: ContainerFile, images: ImageCache, pulled: PulledImages): void {
+    const item = this.item;
+    const stored = storedImageOf(item);
+    if (this.isBuilt) this.stored = stored;
+    if (!this.isNamed) return;
+    const current = this.nameIn(form);
+    const isThere = form.runs(current) &&
+      (item.owns(runningMarker) || images.get(current) !== null);
+    if (isThere && (current == this.given || form.hasRevision(item.revision))) {
+      this.name = current;
+      return;
+    }
+    const isAlways = this.isAlwaysPulled;
+    const local = images.get(this.given);
+    const isLoadedByHand = local !== null && !pulled.has(this.given) &&
+      !item.owns(imagePrefix + this.given);
+    // With `pull: always`, only an instance that moves to this host keeps its image.
+    const isUsable = stored !== null &&
+      (isAlways ? stored.isExact && form.text.length == 0 : stored.isExact || !isLoadedByHand);
+    if (isUsable) {
+      this.stored = stored;
+      if (local === null || local.id != stored!.id) {
+        this.name = this.storedPrefix() + stored!.id.substring(0, digestLength);
+      }
+    } else if (isThere && !isAlways && local === null) this.name = current;
+  }
+
+  /** Whether the host's image differs from the stored image, because another host published its build first. */
+  isSuperseded(local: ImageFacts): bool {
+    return this.stored !== null && this.stored!.id != local.id;
+  }
+
+  /**
+   * Reads the host's state for `fetch`, and determines how to preserve the image that currently has the name. For an
+   * archive, returns the resource of the borrowed name. If another image will get the name, returns a new tag for the
+   * old image. Otherwise returns an empty string.
+   */
+  observeName(names: ArchiveNames, last: ImageFacts | null): string {
+    if (this.isBuilt && this.context !== null && this.stored === null) {
+      this.cache = new BuildCache(nodeName(this.item));
+    }
+    if (this.shipped !== null && !isFolder(this.shipped)) return names.borrow(this.given);
+    return last !== null ? localName(this.item, last.id) : "";
+  }
+
+  private storedPrefix(): string {
+    return `${localName(this.item, fnvHash(this.given))}-`;
+  }
+
+  /** Whether the unit uses the name from the template, so that a missing image is pulled from its registry. */
   get isPulled(): bool {
     return this.name == this.given;
   }
@@ -66,7 +145,8 @@ export class Image {
 
   /** Whether the image is pulled even if it is already present (`pull: always`). */
   get isAlwaysPulled(): bool {
-    return this.isPulled && this.item.properties.textOr("pull", "missing") == "always";
+    return this.isPulled && this.stored === null &&
+      this.item.properties.textOr("pull", "missing") == "always";
   }
 
   /**
@@ -74,10 +154,12 @@ export class Image {
    * `observeName`.
    */
   fetch(host: Host, before: string, isThere: bool, pulled: PulledImages): string[] {
-    if (this.archive !== null) {
-      return this.load(this.archive!.at("path").asText(), before, pulled.loaded);
+    if (this.stored !== null) return this.loadStored(this.stored!, before);
+    if (isFolder(this.shipped)) return this.loadFolder(this.shipped!.at("path").asText());
+    if (this.shipped !== null) {
+      return this.load(this.shipped!.at("path").asText(), before, pulled.loaded);
     }
-    if (this.containerfile !== null) return this.build(this.containerfile!);
+    if (this.isBuilt) return this.build();
     const login = this.item.properties.textOr("registry_login", "");
     const argv = ["podman", "pull"];
     if (login.length > 0) {
@@ -104,7 +186,7 @@ export class Image {
       "The agent retries automatically";
   }
 
-  /** Tags the old image, which the pull would leave untagged. The tag is removed at the next update. */
+  /** Tags the old image, which the pull or load would leave untagged. The tag is removed at the next update. */
   private tagPrevious(name: string): string {
     const key = `tag ${name}`;
     new Step(key, this.item.id, `tag the previous image of ${this.item.id} to keep it`)
@@ -127,60 +209,51 @@ export class Image {
     return [restoreKey, key];
   }
 
-  private build(file: Json): string[] {
-    const key = `build ${this.name}`;
-    const path = file.at("path").asText();
-    // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
-    const argv = ["podman", "build", "--layers=false", "--tag", this.name, "--file", path];
-    new Step(key, this.item.id, `build the image of ${this.item.id}`)
-      .owning(imagePrefix + this.name).lasting().whole()
-      .fix("Fix the errors in the Containerfile, then deploy again")
-      .exec(argv.concat(buildOptions(file)).concat([path.substring(0, path.lastIndexOf("/"))]));
+  private loadFolder(path: string): string[] {
+    const key = `load ${this.name}`;
+    new Step(key, this.item.id, `load the image of ${this.item.id}`).lasting().whole()
+      .owning(imagePrefix + this.name).fix(
+        "Create the folder with: podman save --format oci-dir --uncompressed --output FOLDER IMAGE. Then deploy again",
+      ).exec(loadCommand("oci", path, this.name));
     return [key];
   }
-}
 
-/** Returns the `podman build` options from a Containerfile artifact's properties. Empty for other artifacts. */
-function buildOptions(file: Json): string[] {
-  if (!file.at("types").asTexts().includes("org.khutulun:1.0::Containerfile")) return [];
-  const properties = file.objectOr("properties");
-  const options: string[] = [];
-  const target = properties.textOr("target", "");
-  if (target.length > 0) options.push(`--target=${target}`);
-  const values = properties.objectOr("arguments");
-  const names = values.keys();
-  for (let i = 0; i < names.length; i++) {
-    options.push(`--build-arg=${names[i]}=${values.at(names[i]).asText()}`);
+  private loadStored(stored: StoredImage, before: string): string[] {
+    const key = storeStepKey(this.item, "loadStep");
+    const step = new Step(key, this.item.id, `load the image of ${this.item.id} from the cluster`)
+      .lasting().owning(imagePrefix + this.name)
+      .fix(`Wait: the agent ${this.isBuilt ? "builds" : "pulls"} the image instead`);
+    if (before.length > 0) step.needing(this.tagPrevious(before));
+    step.exec(loadCommand(stored.format, stored.path, this.name));
+    return [key];
   }
-  return options;
-}
 
-/** Returns a content-based local image name, such as `localhost/khutulun.shop.db:0f3a51c09d2e`. */
-function localName(item: Item, digest: string): string {
-  const node = podmanName(item.name).substring(0, podmanName(item.name).lastIndexOf("-"));
-  const start = digest.indexOf(":") + 1;
-  return `localhost/${node.toLowerCase()}:${digest.substr(start, digestLength)}`;
-}
-
-/** Returns a 64-bit FNV-1a hash of the build inputs: each artifact's name, digest and build options. */
-function digestOfAll(item: Item): string {
-  const names = item.artifacts.keys();
-  let text = "";
-  for (let i = 0; i < names.length; i++) {
-    const artifact = item.artifacts.at(names[i]);
-    const options = buildOptions(artifact).join(" ");
-    text += `${artifact.at("fileName").asText()} ${artifact.at("digest").asText()} ${options}`;
+  private build(): string[] {
+    const item = this.item;
+    const sharedKey = storeStepKey(item, "buildStep");
+    const key = sharedKey.length > 0 ? sharedKey : `build ${this.name}`;
+    const isShared = item.properties.objectOr("image_store").booleanOr("hasPeers", false);
+    const condition = isShared ? ", unless another host builds it" : "";
+    const step = new Step(key, item.id, `build the image of ${item.id}${condition}`)
+      .owning(imagePrefix + this.name).lasting()
+      .fix("Fix the errors in the Containerfile, then deploy again");
+    const cache = this.cache;
+    // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
+    let argv = ["podman", "build", `--layers=${cache !== null}`, "--tag", this.name];
+    if (cache === null) step.whole();
+    else {
+      // A failed build also leaves cached layers.
+      step.owning(cache.resource).needingAll(cache.trim(item));
+      argv = argv.concat(cache.options);
+    }
+    const file = this.containerfile;
+    const path = file === null ? "" : file.at("path").asText();
+    if (file !== null) argv = argv.concat(["--file", path]).concat(buildOptions(file));
+    const context = this.context;
+    argv.push(
+      context !== null ? context.at("path").asText() : path.substring(0, path.lastIndexOf("/")),
+    );
+    step.exec(argv);
+    return [key];
   }
-  return fnvHash(text);
-}
-
-/** Whether an image name starts with a letter or digit, and has only letters, digits and `._/:@-`. */
-function isReference(name: string): bool {
-  for (let i = 0; i < name.length; i++) {
-    const code = name.charCodeAt(i);
-    const isAlphanumeric = (code >= 0x30 && code <= 0x39) || (code >= 0x41 && code <= 0x5a) ||
-      (code >= 0x61 && code <= 0x7a);
-    if (!isAlphanumeric && (i == 0 || !"._/:@-".includes(name.charAt(i)))) return false;
-  }
-  return true;
 }

@@ -14,12 +14,14 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { cachePrefix, removeCache } from "./build_cache";
 import { Container, podmanName, runningMarker } from "./container";
 import { cleanupCommand, unitExecPrefix, userExecPrefix } from "./enter";
 import { ContainerFile, isPodInUnit, readContainerFiles, rejectOldPodman } from "./container_file";
 import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
 import { ImageCache } from "./image_facts";
+import { describeExport } from "./image_store";
 import { isJob, mayExit } from "./job";
 import { reportIneffectiveLimits } from "./limits";
 import { ArchiveNames, borrowedBy, isBorrowed, restoreName } from "./archive_names";
@@ -159,6 +161,8 @@ class Podman extends Plugin {
 
   override observe(request: Request): Answer[] {
     const files = readContainerFiles(request.items, request.host);
+    const exportTo = request.options.textOr("exportImageTo", "");
+    if (exportTo.length > 0) return [exportOf(request.items[0], files[0], exportTo)];
     const found = callProcess(request, "observe", files);
     const answers: Answer[] = [];
     const images = new ImageCache();
@@ -173,7 +177,7 @@ class Podman extends Plugin {
         const isNewStart = !item.attributes.has("image_id") ||
           item.attributes.integerOr("pid", 0) !=
             found[i].objectOr("attributes").integerOr("pid", 0);
-        if (isNewStart) reportImage(answer, item, request, images);
+        if (isNewStart) reportImage(answer, item, files[i], request, images);
         const hasCheck = item.attributes.textOr(healthAttribute, "").length > 0;
         if (!isJob(item) && !hasExited && (isNewStart || hasCheck)) health = readHealth(item);
       }
@@ -250,6 +254,7 @@ function observeContainer(
   replaced: Replaced,
 ): DesiredContainer {
   const image = new Image(item);
+  image.choose(form, found.images, found.pulled);
   const isAsWritten = form.runs(image.name) &&
     (!image.isAlwaysPulled || form.hasRevision(item.revision));
   const isKnown = item.owns(imagePrefix + image.name) || !image.isPulled ||
@@ -266,7 +271,8 @@ function observeContainer(
       "Load it there with podman load or podman pull, or set pull to missing and deploy again",
     );
   }
-  const needsFetch = !isThere || (image.isAlwaysPulled && !isAsWritten);
+  const needsFetch = facts === null || image.isSuperseded(facts) ||
+    (image.isAlwaysPulled && !isAsWritten);
   const before = needsFetch ? image.observeName(found.names, isKnown ? facts : null) : "";
   let borrowed: string[] = [];
   if (!needsFetch) borrowed = borrowedBy(item);
@@ -346,7 +352,7 @@ function removeUnused(
     const image = imageOf(each);
     const isImage = image.length > 0 && !form.runs(image) && !desired.image.uses(image);
     if (
-      isImage ||
+      isImage || (each.startsWith(cachePrefix) && !desired.image.isBuilt) ||
       (each.startsWith(volume) && !desired.container.hasVolume(each.substring(volume.length)))
     ) {
       unused.push(each);
@@ -365,6 +371,10 @@ function removeAll(item: Item, resources: string[], after: string[], pulled: Pul
   for (let i = 0; i < resources.length; i++) {
     const each = resources[i];
     if (!isPodmanResource(each) || isBorrowed(each)) continue;
+    if (each.startsWith(cachePrefix)) {
+      removeCache(item, each, needs.concat(imageRemovals(resources)));
+      continue;
+    }
     if (each.startsWith(pullRecordPrefix)) {
       const image = each.substring(pullRecordPrefix.length);
       const isThere = resources.includes(imagePrefix + image);
@@ -382,21 +392,47 @@ function removeAll(item: Item, resources: string[], after: string[], pulled: Pul
   }
 }
 
+/** Returns the keys of the steps that remove the images among `resources`. */
+function imageRemovals(resources: string[]): string[] {
+  const keys: string[] = [];
+  for (let i = 0; i < resources.length; i++) {
+    if (resources[i].startsWith(imagePrefix)) keys.push(`remove image ${imageOf(resources[i])}`);
+  }
+  return keys;
+}
+
 /** Returns the image name in an image resource or a pull record, or an empty string for other resources. */
 function imageOf(resource: string): string {
   if (resource.startsWith(imagePrefix)) return resource.substring(imagePrefix.length);
   return resource.startsWith(pullRecordPrefix) ? resource.substring(pullRecordPrefix.length) : "";
 }
 
-/** Whether a resource is a podman image, image name, volume or pod. */
+/** Whether a resource is a podman image, image name, build cache, volume or pod. */
 function isPodmanResource(resource: string): bool {
   return imageOf(resource).length > 0 || isBorrowed(resource) || resource.startsWith(volume) ||
-    resource.startsWith(podPrefix);
+    resource.startsWith(podPrefix) || resource.startsWith(cachePrefix);
+}
+
+/** Describes how to export an item's image to the cluster's store. A named image must be the one in the item's unit. */
+function exportOf(item: Item, form: ContainerFile, directory: string): Answer {
+  const image = new Image(item);
+  const name = image.nameIn(form);
+  if (image.isBuilt) return describeExport(item, name, directory);
+  if (!form.runs(name) || !form.hasRevision(item.revision)) return new Answer(item.id);
+  // The tag may have moved since a long-running container started.
+  const running = isJob(item) || mayExit(item) ? name : item.attributes.textOr("image_id", name);
+  return describeExport(item, running, directory);
 }
 
 /** Reports the running image's id and its non-persistent volumes. Called once after each start. */
-function reportImage(answer: Answer, item: Item, request: Request, images: ImageCache): void {
-  const facts = images.get(new Image(item).name);
+function reportImage(
+  answer: Answer,
+  item: Item,
+  form: ContainerFile,
+  request: Request,
+  images: ImageCache,
+): void {
+  const facts = images.get(new Image(item).nameIn(form));
   if (facts === null) return;
   answer.attribute("image_id", Json.text(facts.id));
   reportUnpersistedVolumes(answer, item, new Container(item, request.host, ""), facts.volumes);

@@ -25,7 +25,41 @@ commands:
   - change: [flock, /usr/bin/podman, podman, tag, "/[0-9a-f]+/", "/[^-].*/"]
   - change: [flock, /usr/bin/podman, podman, image, rm, "/[^-].*/"]
   - change: [podman, tag, "/[^-].*/", "/[^-].*/"]
-  - change: [podman, build, --layers=false, --tag, "/[^-].*/", --file, "*", "**"]
+  - change: [podman, build, "/--layers=(true|false)/", --tag, "/[^-].*/", "**"]
+  - observe: [
+      podman,
+      images,
+      --quiet,
+      --sort=created,
+      --filter=dangling=true,
+      "/--filter=label=.+/",
+    ]
+  - change: [podman, image, prune, --force, "/--filter=label=org.khutulun.build=.+/"]
+  - change: [
+      sh,
+      -ec,
+      'cd "$(mktemp -d)"; trap "rm -r $PWD" EXIT; ln -s "$2" khutulun.load; id=$(podman pull "$1:khutulun.load"); podman tag "$id" "$3"; podman untag "$id" localhost/khutulun.load 2>/dev/null || :',
+      load,
+      "/oci|dir/",
+      "/\\/.*/",
+      "/[^-].*/",
+    ]
+  - attach: [
+      sh,
+      -ec,
+      'cd "$1"; exec podman save --quiet --format=oci-dir --uncompressed --output=. "$2"',
+      export,
+      "/\\/.*/",
+      "/[0-9a-f]+/",
+    ]
+  - attach: [
+      sh,
+      -ec,
+      'cd "$1"; exec podman push --quiet --remove-signatures "$2" dir:.',
+      export,
+      "/\\/.*/",
+      "/[0-9a-f]+/",
+    ]
   - change: [podman, image, rm, "/[^-].*/"]
   - change: [podman, volume, rm, "/[^-].*/"]
   - change: [podman, pod, rm, "/[^-].*/"]

@@ -67,6 +67,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     engine: ["runtime", "services"],
     "features/data": agentKernel,
     "features/tasks": agentKernel,
+    "features/images": agentKernel,
     "features/mesh": agentKernel,
     "features/users": agentKernel,
     "features/security": agentKernel,

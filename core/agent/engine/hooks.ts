@@ -93,8 +93,12 @@ export interface ReconcileHooks extends PlanHooks {
   /** Called before the ledger releases removed items. */
   beforeRelease?(ref: ServiceRef, items: readonly string[]): Promise<void>;
 
-  /** Called immediately before a step's effect. */
+  /** Called immediately before a step's effect. Throws `AGENT_STEP_LASTS` to postpone the step. */
   beforeEffect?(ref: ServiceRef, step: Step): Promise<void>;
+  /** Called after a step's effect has ended. A command that continues in the background has not ended. */
+  afterEffect?(ref: ServiceRef, step: Step, hasFailed: boolean): void;
+  /** Returns the keys of steps to run now, although their items are waiting for their turn in an update. */
+  earlySteps?(state: ServiceState, held: readonly BuiltItem[]): Promise<readonly string[]>;
   /** Gives an item's user access to the item's data. Called before the item starts, and after a file was written for it. */
   grantAccess?(item: string, items: readonly Item[]): Promise<void>;
   openSecret?(source: SecretSource): Promise<Uint8Array>;

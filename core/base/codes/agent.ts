@@ -32,6 +32,7 @@ export const agentCodes = {
   AGENT_FENCED: "A step was blocked so that an instance cannot run twice",
   AGENT_INSTANCE_FAILED: "An instance failed on its host",
   AGENT_STOPPED: "The instances to restart are stopped",
+  AGENT_IMAGE_UNPUBLISHED: "The cluster does not store an image that a host may need",
   AGENT_LOG_REFUSED: "The agent may not read a log",
   AGENT_REHEARSAL_LONG: "A rehearsal exceeded its time limit",
   AGENT_RESTART_LIMIT: "An instance reached the number of restarts that its policy allows",

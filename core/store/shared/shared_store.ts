@@ -46,6 +46,7 @@ import { Chunks } from "../packages/chunks.ts";
 import { DirectoryPackages } from "../packages/packages.ts";
 import { RunFiles } from "./run_files.ts";
 import type { AuditLog, Claims, EventLog, Packages, RunStore, Store } from "../store.ts";
+import { ImageFiles } from "./image_files.ts";
 import { MaintenanceFiles } from "./maintenance_files.ts";
 
 const graphCodec: SpecCodec<GraphSpec> = {
@@ -212,6 +213,10 @@ export class SharedStore implements Store {
   ): Promise<void> {
     await this.#removal.remove(ref, decidedOn);
     await this.removeTrusted(ref);
+  }
+
+  images(ref: ServiceRef): ImageFiles {
+    return new ImageFiles(this.#context, this.#layout, ref);
   }
 
   kept(ref: ServiceRef): string {

@@ -1,5 +1,5 @@
 /** A model of podman's images, volumes and networks, driven by its argument vectors. */
-import type { FakeCommand } from "../../../core/sim/mod.ts";
+import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
 
 export class FakePodman {
   /** The tags of the local images. */
@@ -21,6 +21,18 @@ export class FakePodman {
   isOffline = false;
   /** How long fetching an image takes. */
   imageFetchMs = 0;
+  /** The content of a built image. A `+` separates layers. */
+  build: (tag: string) => string = (tag) => tag;
+  /** The error output of every build, if builds fail. */
+  buildError?: string;
+  /** The untagged images of earlier build stages, newest first. */
+  stages: string[] = [];
+  /** The disk that is mounted at `/state`, if that is not the machine's own disk. */
+  shared?: MemoryDisk;
+  /** Whether images have Docker's format instead of OCI's. */
+  isDockerFormat = false;
+  /** The layers that exports have written. */
+  readonly exportedLayers: string[] = [];
   version: string;
   /** Every command line that was run. */
   readonly lines: string[] = [];
@@ -31,8 +43,42 @@ export class FakePodman {
 
   /** The commands that a host with podman has. */
   get commands(): Record<string, FakeCommand> {
-    return { podman: this.run, flock: this.#locked };
+    return { podman: this.run, flock: this.#locked, sh: this.#script };
   }
+
+  /** sh -ec SCRIPT load FORMAT DIRECTORY NAME, or sh -ec SCRIPT export DIRECTORY ID */
+  readonly #script: FakeCommand = ([, , , verb, ...words], machine) => {
+    if (verb !== "load" && verb !== "export") return { failure: "not-found" };
+    this.lines.push([verb, ...words].join(" "));
+    const path = words.at(-2)!;
+    const disk = this.shared ?? machine.disk;
+    const directory = this.shared ? path.slice("/state".length) : path;
+    const manifest = `${directory}/manifest`;
+    if (verb === "load") {
+      if (!disk.find(manifest)) return { exit: 125, stderr: "Error: no such file or directory\n" };
+      return this.#bring([words[2]], new TextDecoder().decode(disk.readBytes(manifest)));
+    }
+    const content = this.#find(words[1]);
+    if (content === undefined || !disk.find(directory)) return { exit: 125 };
+    if (this.isDockerFormat && disk.list(directory).length > 0) {
+      return { exit: 125, stderr: "Error: not a containers image directory\n" };
+    }
+    const blobs = this.isDockerFormat ? directory : `${directory}/blobs/sha256`;
+    disk.makeDirectory(blobs, 0o755, true);
+    const write = (file: string, text: string) =>
+      void disk.writeNew(file, new TextEncoder().encode(text), 0o644);
+    for (const layer of content.split("+")) {
+      if (disk.find(`${blobs}/${layerIdOf(layer)}`)) continue;
+      write(`${blobs}/${layerIdOf(layer)}`, layer);
+      this.exportedLayers.push(layer);
+    }
+    const end = () => {
+      if (!disk.find(blobs)) return;
+      write(`${blobs}/${idOf(content)}`, "{}");
+      write(manifest, content);
+    };
+    return { lasts: { forMs: this.imageFetchMs, end } };
+  };
 
   /** flock LOCK sh -c "podman load … && podman tag …" load ARCHIVE NAME OWN, or flock LOCK podman … */
   readonly #locked: FakeCommand = (argv, machine, command) => {
@@ -53,12 +99,19 @@ export class FakePodman {
         return this.version.startsWith("5.") ? { stdout: "pasta\n" } : { exit: 125 };
       case "image exists":
         return there(this.images);
+      case "images --quiet":
+        return { stdout: this.stages.join("\n") };
+      case "image prune":
+        this.stages = [];
+        return {};
       case "image inspect": {
+        if (argv[4].includes(".RootFS")) return this.#describeLayers(name);
         const volumes = Object.fromEntries(this.declared.map((path) => [path, {}]));
         const text = this.declared.length > 0 ? JSON.stringify(volumes) : "null";
         return { ...there(this.images), stdout: `${idOf(this.#contentOf(name))} ${text}\n` };
       }
       case "image rm":
+        this.stages = this.stages.filter((each) => each !== name);
         this.contents.delete(name);
         return { exit: this.images.delete(name) ? 0 : 1 };
       case "volume rm":
@@ -94,7 +147,9 @@ export class FakePodman {
         if (this.networksInUse.has(name)) return { exit: 2 };
         return { exit: this.networks.delete(name) ? 0 : 1 };
       case "build --layers=false":
-        return this.#bring([argv[4]], argv[4]);
+      case "build --layers=true":
+        if (this.buildError !== undefined) return { exit: 1, stderr: this.buildError };
+        return this.#bring([argv[4]], this.build(argv[4]));
     }
     if (argv[1] === "stop" || argv[1] === "update") {
       return { exit: this.containers.has(name) ? 0 : 125 };
@@ -107,10 +162,7 @@ export class FakePodman {
       return {};
     }
     if (argv[1] === "tag") {
-      const contents = [...[...this.images].map((each) => this.#contentOf(each)), ...this.unnamed];
-      const content = this.images.has(argv[2])
-        ? this.#contentOf(argv[2])
-        : contents.find((each) => idOf(each) === argv[2]);
+      const content = this.#find(argv[2]);
       if (content === undefined) return { exit: 125 };
       this.#name(name, content);
       return {};
@@ -119,6 +171,23 @@ export class FakePodman {
     if (this.isOffline) return { exit: 125, stderr: "Error: connection refused\n" };
     return this.#bring([name], this.registry.get(name) ?? name);
   };
+
+  /** Returns the content of the image with this name or id. */
+  #find(image: string): string | undefined {
+    if (this.images.has(image)) return this.#contentOf(image);
+    const contents = [...[...this.images].map((each) => this.#contentOf(each)), ...this.unnamed];
+    return contents.find((each) => idOf(each) === image);
+  }
+
+  #describeLayers(image: string): ReturnType<FakeCommand> {
+    const content = this.#find(image);
+    if (content === undefined) return { exit: 125 };
+    const type = this.isDockerFormat ? "docker.distribution.manifest.v2" : "oci.image.manifest.v1";
+    const layers = JSON.stringify(content.split("+").map((each) => `sha256:${layerIdOf(each)}`));
+    return {
+      stdout: `${idOf(content)} application/vnd.${type}+json ${content.length} ${layers}\n`,
+    };
+  }
 
   #bring(names: readonly string[], content: string): ReturnType<FakeCommand> {
     const end = () => {
@@ -143,8 +212,12 @@ export class FakePodman {
   }
 }
 
+function layerIdOf(layer: string): string {
+  return idOf(`layer ${layer}`);
+}
+
 /** Derives a fake image id from the image's content. */
-function idOf(content: string): string {
+export function idOf(content: string): string {
   const sum = new TextEncoder().encode(content).reduce(
     (sum, byte) => (sum * 31 + byte) % 2 ** 40,
     7,

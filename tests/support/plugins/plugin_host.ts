@@ -250,7 +250,7 @@ function arrange(steps: readonly Step[]): Step[] {
 /** Patterns of read-only commands. */
 const observing = [
   /^(systemctl (--user )?(show|is-enabled)|stat|ss|find|\S+-generator)\b/,
-  /^podman (--version|info|(image|container) (exists|inspect|ls)|network exists|update --help)\b/,
+  /^podman (--version|info|images|(image|container) (exists|inspect|ls)|network exists|update --help)\b/,
   /^(bridge fdb|ip -brief link) show\b/,
   /^(dpkg-query|rpm|apt-mark showauto|dnf --version)\b/,
   /^(systemctl is-active|nft list|firewall-cmd .*--list-all|firewall-offline-cmd --version|ufw show)\b/,

@@ -1,5 +1,5 @@
 /** A simulated host with systemd, whose agent runs the real built-in WebAssembly plugins in virtual time. */
-import type { AgentOptions, AgentPorts, Embedded } from "../../../core/agent/mod.ts";
+import type { AgentPorts, Embedded } from "../../../core/agent/mod.ts";
 import { seedCluster } from "../../../core/agent/mod.ts";
 import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 import type { PluginRuntime } from "../../../core/ports/mod.ts";
@@ -14,6 +14,7 @@ import {
 import { buildPlugins } from "../../../scripts/build/plugins.ts";
 import { diskCommands } from "../plugins/plugin_host.ts";
 import { unitDirectory } from "./service_lifecycle.ts";
+import { SimulatedCluster } from "./simulated_cluster.ts";
 import { SimulatedHost } from "./simulated_host.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
@@ -21,18 +22,27 @@ const root = new URL("../../..", import.meta.url).pathname;
 type Commands = Readonly<Record<string, FakeCommand>>;
 
 export class IncludedPluginsHost extends SimulatedHost {
-  override readonly options: AgentOptions;
+  readonly #plugins: Embedded["plugins"];
   readonly #runtime: PluginRuntime;
   readonly #commands: Commands;
 
-  private constructor(runtime: PluginRuntime, program?: Program, commands: Commands = {}) {
-    super({ systemd: "system", unitDirectories: [unitDirectory], program });
+  private constructor(
+    runtime: PluginRuntime,
+    plugins: Embedded["plugins"],
+    { program, commands = {}, place }: {
+      readonly program?: Program;
+      readonly commands?: Commands;
+      readonly place?: ConstructorParameters<typeof SimulatedHost>[2];
+    },
+  ) {
+    super({ systemd: "system", unitDirectories: [unitDirectory], program }, {}, place);
+    this.#plugins = plugins;
     this.#runtime = runtime;
     this.#commands = commands;
     this.machine.disk.isJournaled = true; // systemctl, mkdir and rm sync nothing
-    const { paths } = plainOptions;
+    const { paths } = this.options;
     this.options = {
-      ...plainOptions,
+      ...this.options,
       systemd: "system",
       paths: { ...paths, units: unitDirectory, quadlets: "/etc/containers/systemd" },
     };
@@ -48,16 +58,34 @@ export class IncludedPluginsHost extends SimulatedHost {
     const runtime = new ExtismRuntime();
     try {
       await work(async (program, commands) => {
-        const host = new IncludedPluginsHost(runtime, program, commands);
-        const { ports } = host.ports();
-        const seed = { name: "test", address: "10.0.0.1" };
-        const embedded = { profiles: new Map(), plugins };
-        await host.clock.run(seedCluster(ports, host.options, seed, embedded));
+        const host = new IncludedPluginsHost(runtime, plugins, { program, commands });
+        await host.seed();
         return host;
       });
     } finally {
       await runtime.close();
     }
+  }
+
+  /** Runs `work` with a cluster that has no hosts yet. The hosts that are added have the built-in plugins. */
+  static async withCluster(work: (cluster: SimulatedCluster) => Promise<void>): Promise<void> {
+    const plugins = await builtPackages();
+    const runtime = new ExtismRuntime();
+    const cluster = new SimulatedCluster();
+    cluster.createHost = (_options, _models, place) =>
+      new IncludedPluginsHost(runtime, plugins, { place });
+    try {
+      await work(cluster);
+    } finally {
+      await cluster.close();
+      await runtime.close();
+    }
+  }
+
+  override async seed(): Promise<void> {
+    const seed = { name: "test", address: this.options.listen.api.host };
+    const embedded = { profiles: new Map(), plugins: this.#plugins };
+    await this.clock.run(seedCluster(this.ports().ports, this.options, seed, embedded));
   }
 
   override ports(faulty: Omit<FaultsOptions, "clock"> = {}) {
@@ -75,8 +103,6 @@ export class IncludedPluginsHost extends SimulatedHost {
     return { ...made, ports, processes };
   }
 }
-
-const plainOptions = new SimulatedHost().options;
 
 /** Pauses the virtual clock while a plugin computes. The plugin's host calls may still take virtual time. */
 function inVirtualTime(runtime: PluginRuntime, clock: VirtualClock): PluginRuntime {

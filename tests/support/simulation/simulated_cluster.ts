@@ -156,6 +156,9 @@ export class SimulatedCluster {
   readonly hosts: ClusterHost[] = [];
   /** Returns additional dependencies for hosts that are added later. */
   surroundingsOf: (name: string) => HostDependencies = () => ({});
+  /** Creates the hosts that are added later. */
+  createHost = (...parts: ConstructorParameters<typeof SimulatedHost>): SimulatedHost =>
+    new SimulatedHost(...parts);
   /** The language and the profiles for hosts that are added later. */
   language: Language = modelLanguage;
   profiles: Embedded["profiles"] = new Map();
@@ -185,7 +188,7 @@ export class SimulatedCluster {
   ): Promise<ClusterHost> {
     const name = names[this.hosts.length];
     const address = `10.0.0.${this.hosts.length + 1}`;
-    const host = new SimulatedHost({ ...(program && { program }), dataDisk }, overrides, {
+    const host = this.createHost({ ...(program && { program }), dataDisk }, overrides, {
       name,
       address,
       clock: this.clock,

@@ -4,7 +4,7 @@ import type { Item } from "../../../plugin/mod.ts";
 import { filesAt } from "../../runtime/context/files_at.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { type EffectPorts, runStep } from "./effects.ts";
-import { execute, type ExecutionResult, type Executor } from "./execute.ts";
+import { execute, type ExecutionResult, type Executor, isStillRunning } from "./execute.ts";
 import type { CommandRequester } from "./background_commands.ts";
 
 /** Without `gate`, no step waits. That is enough for removals, because a stop step returns only after its program has stopped. */
@@ -77,10 +77,18 @@ export async function executePlan(
       await before(step);
       await features.run("beforeEffect", ref, step);
       const runEffect = () =>
-        runStep(step, ports, stop).catch(async (error) => {
-          const explained = explain ? await explain(step, error) : error;
-          if (explained !== undefined) throw explained;
-        });
+        runStep(step, ports, stop).then(
+          () => void features.call("afterEffect", ref, step, false),
+          async (error) => {
+            if (!isStillRunning(error) && !stop.aborted) {
+              features.call("afterEffect", ref, step, true);
+            }
+            const explained = explain ? await explain(step, error) : error;
+            if (explained !== undefined) {
+              throw explained;
+            }
+          },
+        );
       const { besides = [], item, sole } = step;
       if (sole === undefined) await runEffect();
       else await own.ledger.release(ref, { items: [item, ...besides], resource: sole }, runEffect);

@@ -5,6 +5,7 @@ import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
 import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
 import type { PluginResponses } from "../host_plan/response_cache.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
+import { withEarlySteps } from "./early_steps.ts";
 import { isPartOf, type ItemRecord, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import { InterimStatus } from "./interim_status.ts";
@@ -181,7 +182,8 @@ async function beforeStart(pass: PassState, isIncluded: (id: string) => boolean)
 async function runRound(pass: PassState, interimStatus: InterimStatus) {
   const snapshot = await pass.snapshot();
   const { items, answers, plan: fullPlan } = await planRound(pass, snapshot);
-  const plan = postponeBlockedStarts(fullPlan, items, (id) => pass.serves(id));
+  const unblocked = postponeBlockedStarts(fullPlan, items, (id) => pass.serves(id));
+  const plan = await withEarlySteps(pass, snapshot, unblocked);
   pass.update(snapshot, items);
   recordAnswers(pass, plan, answers);
   if (plan.steps.length === 0 || pass.signal.aborted) return { plan, isDone: true };

@@ -14,10 +14,17 @@ const ending = ".tar.gz";
 const attemptsMax = 3;
 
 /**
- * A heartbeat is useless in a backup, and reading it would make its host wait for this host's NFS delegation. The other entries belong
- * to the file server.
+ * A heartbeat is useless in a backup, and reading it would make its host wait for this host's NFS delegation. Stored images
+ * are large, and their hosts publish them again after a restore. The other entries belong to the file server.
  */
-const excluded = ["./hosts/*/heartbeat", "./.?*", "./lost+found", "./#*", "./@*"];
+const excluded = [
+  "./hosts/*/heartbeat",
+  "./namespaces/*/service/*/images",
+  "./.?*",
+  "./lost+found",
+  "./#*",
+  "./@*",
+];
 
 export class StateArchives {
   readonly #prefix: string;

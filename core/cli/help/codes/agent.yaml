@@ -290,6 +290,15 @@ AGENT_LOG_REFUSED:
     As root, run `usermod --append --groups systemd-journal USER` for the agent's user, then reboot
     the host. If the message names a different log command, allow the user to run that command.
 
+AGENT_IMAGE_UNPUBLISHED:
+  cause: >-
+    A host publishes the images of its containers in shared storage, so that other hosts need no
+    registry and no build. This image is not stored for the architecture of the host that would run
+    it: it has not run yet, its export is in progress, or shared storage is too full.
+  fix: >-
+    `khutulun why SERVICE` shows a failed export. Free space in shared storage, or keep the image's
+    registry available.
+
 AGENT_REHEARSAL_LONG:
   cause: >-
     A rehearsal simulates where instances would go if a host were drained or lost. In a large

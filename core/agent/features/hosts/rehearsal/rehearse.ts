@@ -33,6 +33,7 @@ import { skipDamaged, type Store } from "../../../../store/mod.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { measureMemory } from "./memory_used.ts";
+import { findMissingImages } from "./missing_images.ts";
 import { changesOf, hostNameLookup, hostUsage } from "./hosts.ts";
 import type { RehearsalRequest, RehearsalView, RehearsedInstance } from "./views.ts";
 import { affectedSummaries, type PreparedService, ServicePreparer } from "./service_preparer.ts";
@@ -109,7 +110,10 @@ async function rehearseAll(
     instances: await addDependents(context.store, instances, services, checkTime),
     hosts: hostUsage(hosts, changes, shares, plays[0]),
     shortages: shortagesOf(input, plays[0], outcomes, hosts),
-    problems: preparer.problems,
+    problems: [
+      ...preparer.problems,
+      ...await findMissingImages(context.store, services, outcomes, hosts),
+    ],
   };
 }
 

@@ -1,0 +1,55 @@
+import { formatServiceRef, type Problem, problem, sameJson } from "../../../../base/mod.ts";
+import { type HostInventory, partsOfInstanceId } from "../../../../plan/mod.ts";
+import type { Outcome } from "../../../../rehearse/mod.ts";
+import type { Store } from "../../../../store/mod.ts";
+import { imageKindOf } from "../../../services/images/image_need.ts";
+import type { PreparedService } from "./service_preparer.ts";
+
+/** Returns a warning for each instance that would move to a host for which the cluster does not store its image. */
+export async function findMissingImages(
+  store: Pick<Store, "host" | "images">,
+  services: readonly PreparedService[],
+  outcomes: readonly Outcome[],
+  hosts: readonly HostInventory[],
+): Promise<Problem[]> {
+  const problems: Problem[] = [];
+  for (const { state: { graph, ref }, rehearsed } of services) {
+    if (graph === undefined || rehearsed.isDeployed) continue;
+    const moving = outcomes.flatMap((outcome) => {
+      const vertex = graph.spec.clout.vertexes.get(outcome.instance.vertex);
+      const kind = vertex && imageKindOf(vertex, (name) => vertex.artifacts.get(name));
+      const isMoving = outcome.from !== undefined && outcome.instance.want !== "stopped";
+      return kind && isMoving && sameJson(outcome.ref, ref) ? [{ ...outcome, kind }] : [];
+    });
+    if (moving.length === 0) continue;
+    const { images } = await store.images(ref).read();
+    const current = images.filter(({ requests }) =>
+      requests.includes(graph.spec.serviceGeneration)
+    );
+    for (const { instance: { id }, kind, to } of moving) {
+      // A host that the rehearsal adds does not exist yet. The images are published for it when it joins.
+      for (const target of hosts.filter((each) => to.includes(each.id))) {
+        const wanted = (await store.host(target.id).read())?.facts.architecture ?? "";
+        const isStored = current.some(({ architecture, node }) =>
+          node === partsOfInstanceId(id).node && architecture === wanted
+        );
+        if (isStored) continue;
+        problems.push(problem("AGENT_IMAGE_UNPUBLISHED", {
+          severity: "warning",
+          what: `The image of ${
+            formatServiceRef(ref)
+          }/${id} would be missing on host "${target.name}"`,
+          why: `The cluster does not store it${
+            wanted && ` for ${wanted}`
+          }. Unless that host has the image, it must ${
+            kind === "built" ? "build it" : "pull it from its registry"
+          }`,
+          fix: `Wait until the image is published, or see the cause: khutulun why ${
+            formatServiceRef(ref)
+          }`,
+        }));
+      }
+    }
+  }
+  return problems;
+}

@@ -1,0 +1,125 @@
+import {
+  formatServiceRef,
+  type JsonObject,
+  LruCache,
+  ProblemError,
+  type ServiceRef,
+} from "../../../base/mod.ts";
+import type { Step } from "../../../plan/mod.ts";
+import type { ImageIndexSpec } from "../../../store/mod.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import { type ImageNeed, imageNeedOf } from "../../services/images/image_need.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import type { BuildElection } from "./build_election.ts";
+import { architectureOf, hasPeers } from "./cluster.ts";
+import { findImage, isExact } from "./image_index.ts";
+
+const stepsMax = 2_000;
+
+/**
+ * Offers stored images to plugins in the property `image_store`, which also has the keys for the plugin's build step and
+ * load step. If a load fails, the image is withheld until the pull or build that replaces the load has failed too.
+ */
+export class ImageOffers {
+  /** The needs behind the step keys of recent plans. */
+  readonly #steps = new LruCache<{ readonly need: ImageNeed; readonly directory?: string }>({
+    entriesMax: stepsMax,
+  });
+  /** The directory that each node has failed to load, by `nodeId`. */
+  readonly #failedLoads = new LruCache<string>({ entriesMax: stepsMax });
+
+  constructor(private readonly kernel: Kernel, private readonly election: BuildElection) {}
+
+  async offer(
+    items: readonly BuiltItem[],
+    snapshot: ServiceSnapshot,
+  ): Promise<readonly BuiltItem[]> {
+    const { logger, planner, store } = this.kernel;
+    const { ref } = snapshot;
+    const needs = new Map(
+      this.#needsOf(planner.items(snapshot)).map((each) => [each.item.id, each]),
+    );
+    if (needs.size === 0) return items;
+    try {
+      const index = await store.images(ref).read();
+      return await Promise.all(items.map(async (built) => {
+        const need = needs.get(built.item.id);
+        if (need === undefined) return built;
+        const offer = await this.#offerFor(ref, index, need);
+        const properties = { ...built.item.properties, image_store: offer };
+        return { ...built, item: { ...built.item, properties } };
+      }));
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error;
+      const { what, why } = error.problem;
+      logger.log("warning", `Planning without the stored images: ${what}`, { ...ref, why });
+      return items;
+    }
+  }
+
+  /** Returns the keys of the build steps that must not wait for their items' turn, because other hosts wait for them. */
+  async earlyBuilds(state: ServiceState, held: readonly BuiltItem[]): Promise<string[]> {
+    const builds = this.#needsOf(held).filter(({ isBuilt }) => isBuilt);
+    if (builds.length === 0) return [];
+    const index = await this.kernel.store.images(state.ref).read();
+    const keys: string[] = [];
+    for (const need of builds) {
+      if (await this.election.isBuilder(state, index, need.key)) {
+        keys.push(buildStepOf(state.ref, need));
+      }
+    }
+    return keys;
+  }
+
+  async beforeStep(ref: ServiceRef, { key, item }: Step): Promise<void> {
+    const step = this.#steps.get(key);
+    if (step === undefined || step.directory !== undefined) return;
+    if (this.#failedLoads.get(nodeId(ref, item)) !== undefined) return;
+    await this.election.admit(ref, step.need.key, item);
+  }
+
+  onStepFailed(ref: ServiceRef, { key, item }: Step): void {
+    const directory = this.#steps.get(key)?.directory;
+    if (directory === undefined) this.#failedLoads.delete(nodeId(ref, item));
+    else this.#failedLoads.set(nodeId(ref, item), directory);
+  }
+
+  isBuildStep({ key }: Step): boolean {
+    const step = this.#steps.get(key);
+    return step !== undefined && step.directory === undefined;
+  }
+
+  async #offerFor(ref: ServiceRef, index: ImageIndexSpec, need: ImageNeed): Promise<JsonObject> {
+    const files = this.kernel.store.images(ref);
+    const image = findImage(index, need);
+    const node = nodeId(ref, need.item.id);
+    if (this.#failedLoads.get(node) !== image?.directory) this.#failedLoads.delete(node);
+    if (image && this.#failedLoads.get(node) === undefined && await files.has(image.directory)) {
+      const { directory, format, id } = image;
+      const loadStep = `load ${directory}`;
+      this.#steps.set(loadStep, { need, directory });
+      return {
+        loadStep,
+        image: { id, format, path: files.path(directory), isExact: isExact(image, need) },
+      };
+    }
+    if (!need.isBuilt) return {};
+    const buildStep = buildStepOf(ref, need);
+    this.#steps.set(buildStep, { need });
+    return { buildStep, hasPeers: hasPeers(this.kernel) };
+  }
+
+  #needsOf(items: readonly BuiltItem[]): ImageNeed[] {
+    return items.flatMap(({ item }) => imageNeedOf(item, architectureOf(this.kernel)) ?? []);
+  }
+}
+
+function buildStepOf(ref: ServiceRef, { key }: ImageNeed): string {
+  return `build ${formatServiceRef(ref)} ${key.node} ${key.source}`;
+}
+
+/** Identifies an item's node. The replicas on one host share their image steps. */
+function nodeId(ref: ServiceRef, item: string): string {
+  return `${formatServiceRef(ref)} ${item.replace(/-\d+$/, "")}`;
+}

@@ -1,0 +1,283 @@
+/**
+ * Publishes this host's images in the background, and prunes the store.
+ *
+ * 1. The host records a lease with a new directory in the index.
+ * 2. It exports the image to that directory.
+ * 3. It replaces the lease with the image's entry, unless the lease was revoked or another host was first.
+ *
+ * Garbage collection lists the directories and then reads the index. A listed directory that neither an entry nor a
+ * lease names can never be published, so any host may remove it.
+ */
+import {
+  formatServiceRef,
+  lowerFirst,
+  sameJson,
+  type ServiceRef,
+  toProblem,
+} from "../../../base/mod.ts";
+import { partsOfInstanceId } from "../../../plan/mod.ts";
+import type { ImageIndexSpec, ImageLeaseSpec } from "../../../store/mod.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import { afterMs, type Controller } from "../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
+import {
+  imageKindOf,
+  type ImageNeed,
+  imageNeedOf,
+  isSameKey,
+} from "../../services/images/image_need.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
+import { currentSnapshot } from "../../services/items/current_snapshot.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { architectureOf, awayTest, hasPeers } from "./cluster.ts";
+import { describeExport, exportImage, type ImageExport } from "./image_export.ts";
+import { activeLease, findImage, isExact, pruned, withInstance, withLease } from "./image_index.ts";
+
+/** The delay before a failed export is repeated. It is long, because an export may write gigabytes. */
+const retryMs = 5 * 60_000;
+/** The poll interval while another host exports an image of the same key. */
+const leasePollMs = 5_000;
+const exportsMax = 4;
+
+interface Watched {
+  readonly ref: ServiceRef;
+  readonly deleted: AbortController;
+  /** The failed exports, by node. */
+  readonly failures: Map<
+    string,
+    { readonly source: string; readonly why: string; readonly atMs: number }
+  >;
+  generation: number;
+}
+
+interface Run {
+  readonly state: ServiceState;
+  readonly snapshot: ServiceSnapshot;
+  readonly signal: AbortSignal;
+}
+
+export class ImagePublisher {
+  readonly #queue: WorkQueue<ServiceRef>;
+  /** The services that this host has reconciled, and that have or had nodes with images. */
+  readonly #services = new Map<string, Watched>();
+
+  constructor(private readonly kernel: Kernel) {
+    this.#queue = new WorkQueue(kernel.clock, formatServiceRef);
+  }
+
+  onService({ asked, graph, ref }: ServiceState): void {
+    const name = formatServiceRef(ref);
+    const known = this.#services.get(name);
+    if (asked?.spec.deleting) {
+      known?.deleted.abort();
+      this.#services.delete(name);
+      return;
+    }
+    const { generation, spec: { clout } } = graph!;
+    if (known?.generation === generation) return;
+    const hasImages = clout.vertexes.values().some((vertex) =>
+      imageKindOf(vertex, (artifact) => vertex.artifacts.get(artifact))
+    );
+    if (known) known.generation = generation;
+    else if (hasImages) {
+      const failures = new Map();
+      this.#services.set(name, { ref, generation, failures, deleted: new AbortController() });
+    }
+    this.request(ref);
+  }
+
+  request(ref: ServiceRef): void {
+    if (this.#services.has(formatServiceRef(ref))) this.#queue.add(ref);
+  }
+
+  /** Returns the exports that have failed on this host. */
+  failures(): { readonly ref: ServiceRef; readonly node: string; readonly why: string }[] {
+    return [...this.#services.values()].flatMap(({ ref, failures }) =>
+      [...failures].map(([node, { why }]) => ({ ref, node, why }))
+    );
+  }
+
+  controller(): Controller<ServiceRef> {
+    const { bus, membership } = this.kernel;
+    let hadPeers = false;
+    return {
+      name: "images",
+      action: "publish or prune the images of a service",
+      queue: this.#queue,
+      concurrency: exportsMax,
+      triggers: [
+        () =>
+          bus.listen((signal) => {
+            if (signal.kind === "reported" || signal.kind === "ended") this.request(signal.ref);
+          }),
+        (enqueue) =>
+          membership.onChange(() => {
+            if (hadPeers || !hasPeers(this.kernel)) return;
+            hadPeers = true;
+            for (const { ref } of this.#services.values()) enqueue(ref);
+          }),
+      ],
+      reconcile: async (ref, signal) => afterMs(await this.#reconcile(ref, signal)),
+    };
+  }
+
+  /** Returns the delay until the next run, if an image is still unpublished. */
+  async #reconcile(ref: ServiceRef, shutdown: AbortSignal): Promise<number | undefined> {
+    const { membership, planner, store } = this.kernel;
+    const watched = this.#services.get(formatServiceRef(ref));
+    if (watched === undefined) return;
+    const state = await readServiceState(store, ref, membership);
+    if (state.graph === undefined) return void this.#services.delete(formatServiceRef(ref));
+    if (state.asked?.spec.deleting) return;
+    const snapshot = await currentSnapshot(this.kernel, state);
+    const run = { state, snapshot, signal: AbortSignal.any([shutdown, watched.deleted.signal]) };
+    // Other hosts may be waiting for the built images.
+    const wanted = planner.items(snapshot).flatMap((built) => {
+      const need = imageNeedOf(built.item, architectureOf(this.kernel));
+      return need && built.problem === undefined ? [{ built, need }] : [];
+    }).sort((a, b) => Number(b.need.isBuilt) - Number(a.need.isBuilt));
+    const needs = wanted.map(({ need }) => need);
+    let index = await this.#prune(state, needs);
+    const delays: number[] = [];
+    const unpublished = new Set<string>();
+    for (const { built, need } of wanted) {
+      if (run.signal.aborted) return;
+      if (!this.#isDue(run, index, built, need)) continue;
+      const delayMs = await this.#attempt(run, watched, built, need);
+      if (delayMs !== undefined) {
+        delays.push(delayMs);
+        unpublished.add(need.key.node);
+      }
+      if (!run.signal.aborted) index = await this.#prune(state, needs);
+    }
+    for (const node of watched.failures.keys()) {
+      if (!unpublished.has(node)) watched.failures.delete(node);
+    }
+    return Math.min(...delays);
+  }
+
+  /** Whether the index may lack the item's image. A named image is published only for other hosts, once it is in use. */
+  #isDue({ state }: Run, index: ImageIndexSpec, { item }: BuiltItem, need: ImageNeed): boolean {
+    const image = findImage(index, need);
+    if (need.isBuilt) return image === undefined;
+    const status = state.observed.get(this.kernel.host);
+    const observed = status?.items.find(({ id }) => id === item.id);
+    const isCurrent = status?.acted === state.graph!.generation && observed !== undefined &&
+      ["ready", "degraded"].includes(observed.phase) && !observed.outdated && !observed.busy;
+    if (!isCurrent || !hasPeers(this.kernel)) return false;
+    return !image || !isExact(image, need) ||
+      image.id !== (observed.attributes.image_id ?? image.id);
+  }
+
+  /** Publishes an image, and records a failure instead of throwing. Returns the delay until the next attempt. */
+  async #attempt(
+    run: Run,
+    { failures, ref }: Watched,
+    built: BuiltItem,
+    need: ImageNeed,
+  ): Promise<number | undefined> {
+    const { clock, logger, store } = this.kernel;
+    const { node, source } = need.key;
+    const failed = failures.get(node);
+    const leftMs = failed?.source === source ? failed.atMs + retryMs - clock.monotonicMs() : 0;
+    if (leftMs > 0) return leftMs;
+    try {
+      const image = await describeExport(this.kernel, run.snapshot, built);
+      return image && await this.#publish(run, need, image);
+    } catch (error) {
+      if (run.signal.aborted) return;
+      const { what, why: cause } = toProblem(error, "publish the image");
+      const why = lowerFirst(cause ?? what);
+      logger.log("warning", `Cannot publish the image of ${need.item.id}`, { ...ref, why });
+      failures.set(node, { source, why, atMs: clock.monotonicMs() });
+      const lease = { ...this.#leaseFor(run, need), failure: why };
+      // On full storage, the incomplete directory must be removed before the index can be written.
+      const own = (await store.images(ref).read()).leases.find((each) =>
+        each.host === lease.host && isSameKey(each, lease)
+      );
+      if (own?.directory) await store.images(ref).remove(own.directory);
+      await store.images(ref).change((index) => withLease(index, lease));
+      return retryMs;
+    }
+  }
+
+  async #publish(run: Run, need: ImageNeed, image: ImageExport): Promise<number | undefined> {
+    const { host, store } = this.kernel;
+    const { graph, ref } = run.state;
+    const { generation, spec: { serviceGeneration } } = graph!;
+    const { directory, format, id } = image;
+    const isStored = ({ images }: ImageIndexSpec): boolean =>
+      images.some((each) => isSameKey(each, need.key) && (need.isBuilt || each.id === id));
+    const hasLease = ({ leases }: ImageIndexSpec): boolean =>
+      leases.some((each) => each.directory === directory);
+    const withUse = (index: ImageIndexSpec): ImageIndexSpec =>
+      need.isBuilt ? index : withInstance(index, need, id, generation);
+
+    const leased = await store.images(ref).change((index) => {
+      if (isStored(index)) return ifChanged(index, withUse(index));
+      const holder = activeLease(index, need.key, awayTest(this.kernel));
+      // A finished build does not wait for a build that is still running on another host.
+      if (holder && holder.host !== host && holder.directory !== undefined) return undefined;
+      return withLease(index, { ...this.#leaseFor(run, need), directory });
+    });
+    if (!hasLease(leased)) return isStored(leased) ? undefined : leasePollMs;
+    const others = leased.images.map((each) => each.directory).reverse();
+    await exportImage(this.kernel, ref, image, others, run.signal);
+    const published = await store.images(ref).change((index) => {
+      if (!hasLease(index)) return undefined;
+      const entry = {
+        ...need.key,
+        id,
+        directory,
+        format,
+        host,
+        generation,
+        requests: [serviceGeneration],
+      };
+      return withUse({
+        images: isStored(index) ? index.images : [...index.images, entry],
+        leases: index.leases.filter((each) => each.directory !== directory),
+      });
+    });
+    return isStored(published) ? undefined : leasePollMs;
+  }
+
+  #leaseFor({ state }: Run, { key }: ImageNeed): ImageLeaseSpec {
+    return { ...key, host: this.kernel.host, generation: state.graph!.generation };
+  }
+
+  /** Updates the index, removes the directories that it does not name, and returns the index. */
+  async #prune(state: ServiceState, needs: readonly ImageNeed[]): Promise<ImageIndexSpec> {
+    const { host, store } = this.kernel;
+    const files = store.images(state.ref);
+    const directories = await files.directories();
+    const { generation, spec: { serviceGeneration: request } } = state.graph!;
+    const instances = state.instances.filter(({ want }) => want !== "absent").map((
+      { id, host, want },
+    ) => ({
+      id,
+      host,
+      node: partsOfInstanceId(id).node,
+      isActive: want === "running" && !state.away.has(host),
+    }));
+    const index = await files.change(async (before) => {
+      if (before.images.length + before.leases.length === 0) return undefined;
+      const lost = new Set<string>();
+      for (const { directory } of before.images) {
+        if (!directories.includes(directory) && !await files.has(directory)) lost.add(directory);
+      }
+      const history = await store.asked(state.ref).history();
+      return ifChanged(
+        before,
+        pruned(before, { host, generation, request, history, instances, needs, lost }),
+      );
+    });
+    const named = new Set([...index.images, ...index.leases].map(({ directory }) => directory));
+    for (const each of directories) if (!named.has(each)) await files.remove(each);
+    return index;
+  }
+}
+
+function ifChanged(before: ImageIndexSpec, after: ImageIndexSpec): ImageIndexSpec | undefined {
+  return sameJson(before, after) ? undefined : after;
+}

@@ -1,0 +1,59 @@
+import { exec, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { podmanRelease } from "./container_file";
+
+/** Resource prefix for the layer cache of a node's builds. The cache is removed with the node's last item on the host. */
+export const cachePrefix = "other:cache:";
+
+/** The number of untagged images that stay cached. Each is the end of an earlier stage, or of a failed build. */
+const stagesMax: i32 = 6;
+
+/** Before this version, `--label` also labels the intermediate images, and `--layer-label` does not exist. */
+const layerLabelSince: f64 = 4_007;
+
+/**
+ * The layer cache of one node's builds. Podman removes intermediate images together with the image that is built on
+ * them, but not the images of earlier stages. A label identifies those images, so that their number can be bounded.
+ */
+export class BuildCache {
+  /** The `podman build` options that use the cache. */
+  readonly options: string[];
+  private readonly stages: string[];
+
+  /** Reads the host, so it must be called before the first step. */
+  constructor(private readonly node: string) {
+    const label = labelOf(node);
+    const options = [`--label=${label}`];
+    if (podmanRelease().number >= layerLabelSince) options.push(`--layer-label=${label}`);
+    const list = ["podman", "images", "--quiet", "--sort=created", "--filter=dangling=true"];
+    const newestFirst = exec(list.concat([`--filter=label=${label}`])).stdout.trim();
+    this.options = options;
+    this.stages = newestFirst.length == 0 ? [] : newestFirst.split("\n");
+  }
+
+  get resource(): string {
+    return cachePrefix + this.node;
+  }
+
+  /** Appends the steps that remove the oldest cached stages, and returns their keys. */
+  trim(item: Item): string[] {
+    const keys: string[] = [];
+    for (let i = stagesMax; i < this.stages.length; i++) {
+      const key = `remove image ${this.stages[i]}`;
+      new Step(key, item.id, `remove the old build stage ${this.stages[i]} of ${item.id}`)
+        .exec(["podman", "image", "rm", this.stages[i]], [1, 2]);
+      keys.push(key);
+    }
+    return keys;
+  }
+}
+
+/** Appends the step that removes a build cache, unless another item owns the cache. */
+export function removeCache(item: Item, resource: string, needs: string[]): void {
+  const label = labelOf(resource.substring(cachePrefix.length));
+  new Step(`remove ${resource}`, item.id, `remove the build cache of ${item.id}`).needingAll(needs)
+    .sole(resource).exec(["podman", "image", "prune", "--force", `--filter=label=${label}`]);
+}
+
+function labelOf(node: string): string {
+  return `org.khutulun.build=${node}`;
+}

@@ -1,0 +1,67 @@
+/** The names of images, and the build inputs from which the names are derived. */
+import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
+import { fnvHash } from "../_shared/inline_files";
+import { podmanName } from "./container";
+
+const folderType = "org.khutulun:1.0::Folder";
+
+/** The number of digest characters in the tag of an image that comes from the template. */
+export const digestLength: i32 = 12;
+
+export function isFolder(artifact: Json | null): bool {
+  return artifact !== null && artifact.at("types").asTexts().includes(folderType);
+}
+
+/** Returns the `podman build` options from a Containerfile artifact's properties. Empty for other artifacts. */
+export function buildOptions(file: Json): string[] {
+  if (!file.at("types").asTexts().includes("org.khutulun:1.0::Containerfile")) return [];
+  const properties = file.objectOr("properties");
+  const options: string[] = [];
+  const target = properties.textOr("target", "");
+  if (target.length > 0) options.push(`--target=${target}`);
+  const values = properties.objectOr("arguments");
+  const names = values.keys();
+  for (let i = 0; i < names.length; i++) {
+    options.push(`--build-arg=${names[i]}=${values.at(names[i]).asText()}`);
+  }
+  return options;
+}
+
+/** Returns a content-based local image name, such as `localhost/khutulun.shop.db:0f3a51c09d2e`. */
+export function localName(item: Item, digest: string): string {
+  const start = digest.indexOf(":") + 1;
+  return `localhost/${nodeName(item)}:${digest.substr(start, digestLength)}`;
+}
+
+/** Returns the name that a node's items have in common, such as `khutulun.shop.db`. */
+export function nodeName(item: Item): string {
+  const name = podmanName(item.name);
+  return name.substring(0, name.lastIndexOf("-")).toLowerCase();
+}
+
+/**
+ * Returns a 64-bit FNV-1a hash of the build inputs: each artifact's name, digest and build options. Without a context
+ * folder, every artifact is an input.
+ */
+export function buildDigest(item: Item, hasContext: bool): string {
+  const names = item.artifacts.keys();
+  let text = "";
+  for (let i = 0; i < names.length; i++) {
+    if (hasContext && names[i] != "context" && names[i] != "containerfile") continue;
+    const artifact = item.artifacts.at(names[i]);
+    const options = buildOptions(artifact).join(" ");
+    text += `${artifact.at("fileName").asText()} ${artifact.at("digest").asText()} ${options}`;
+  }
+  return fnvHash(text);
+}
+
+/** Whether an image name starts with a letter or digit, and has only letters, digits and `._/:@-`. */
+export function isReference(name: string): bool {
+  for (let i = 0; i < name.length; i++) {
+    const code = name.charCodeAt(i);
+    const isAlphanumeric = (code >= 0x30 && code <= 0x39) || (code >= 0x41 && code <= 0x5a) ||
+      (code >= 0x61 && code <= 0x7a);
+    if (!isAlphanumeric && (i == 0 || !"._/:@-".includes(name.charAt(i)))) return false;
+  }
+  return true;
+}

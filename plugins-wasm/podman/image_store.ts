@@ -1,0 +1,71 @@
+/**
+ * The plugin's side of the cluster's image store. The agent decides which image an item gets and which host builds it,
+ * and passes the result in the property `image_store`. Without that property, each host pulls or builds by itself.
+ */
+import { Answer, exec, Item, Json, parseJson } from "../../plugin-pdk/assemblyscript/mod";
+
+/**
+ * Loads an image from a directory: `load FORMAT DIRECTORY NAME`. Podman 4.3 names the image after the path, and rejects
+ * a path with a capital letter. The script therefore pulls through a link, and then removes the link's name.
+ */
+const loading =
+  'cd "$(mktemp -d)"; trap "rm -r $PWD" EXIT; ln -s "$2" khutulun.load; id=$(podman pull "$1:khutulun.load"); podman tag "$id" "$3"; podman untag "$id" localhost/khutulun.load 2>/dev/null || :';
+
+/**
+ * The export scripts write to their working directory, so that they cannot recreate the directory of a deleted service.
+ * An image in Docker's format is not converted, because it would get another id and lose its health check.
+ */
+const exportingOci =
+  'cd "$1"; exec podman save --quiet --format=oci-dir --uncompressed --output=. "$2"';
+const exportingDocker = 'cd "$1"; exec podman push --quiet --remove-signatures "$2" dir:.';
+
+/** An image that the agent offers from the store. */
+export class StoredImage {
+  readonly id: string;
+  readonly path: string;
+  readonly format: string;
+  /** Whether this instance has run the image in its current revision, on any host. */
+  readonly isExact: bool;
+
+  constructor(json: Json) {
+    this.id = json.at("id").asText();
+    this.path = json.at("path").asText();
+    this.format = json.at("format").asText();
+    this.isExact = json.booleanOr("isExact", false);
+  }
+}
+
+export function storedImageOf(item: Item): StoredImage | null {
+  const found = item.properties.objectOr("image_store").find("image");
+  return found === null ? null : new StoredImage(found);
+}
+
+/** Returns the key by which the agent recognises the step `buildStep` or `loadStep`, or an empty string. */
+export function storeStepKey(item: Item, step: string): string {
+  return item.properties.objectOr("image_store").textOr(step, "");
+}
+
+export function loadCommand(format: string, directory: string, name: string): string[] {
+  return ["sh", "-ec", loading, "load", format, directory, name];
+}
+
+/** Describes a local image, and the command that exports it to `directory`. The answer is empty if the image is missing. */
+export function describeExport(item: Item, image: string, directory: string): Answer {
+  const answer = new Answer(item.id);
+  const format = "{{.Id}} {{.ManifestType}} {{.Size}} {{json .RootFS.Layers}}";
+  const result = exec(["podman", "image", "inspect", "--format", format, image]);
+  const words = result.stdout.trim().split(" ");
+  if (!result.isOk || words.length != 4) return answer;
+  const isOci = words[1].includes(".oci.");
+  const blobs = isOci ? "blobs/sha256/" : "";
+  const listed = parseJson(words[3]);
+  const digests: string[] = listed.isNull ? [] : listed.asTexts();
+  const layers: string[] = [];
+  for (let i = 0; i < digests.length; i++) layers.push(blobs + digests[i].replace("sha256:", ""));
+  const data = Json.object().setText("id", words[0]).setText("format", isOci ? "oci" : "dir")
+    .set("sizeBytes", Json.number(parseFloat(words[2]))).set("layers", Json.texts(layers))
+    .setText("config", blobs + words[0]).set("skipsLayers", Json.boolean(isOci));
+  const script = isOci ? exportingOci : exportingDocker;
+  return answer.data(data)
+    .command(["sh", "-ec", script, "export", directory, words[0]], Json.object(), "");
+}

@@ -1,0 +1,172 @@
+/** Tests the cluster's image store with the real podman plugin. */
+import assert from "node:assert/strict";
+import { ContainerCluster } from "../support/simulation/container_cluster.ts";
+import { helloRef as ref } from "../support/simulation/simulated_service.ts";
+
+const [pair, trio] = [["x86_64", "x86_64"], ["x86_64", "x86_64", "x86_64"]];
+const image = "h1:5000/web:one";
+const builds = /^podman build/;
+const distinct = (hosts: ContainerCluster) => [...new Set(Object.values(hosts.running()))];
+
+Deno.test("one host builds each version, a failed build is not repeated, and a rollback needs no build", async () => {
+  await ContainerCluster.with(trio, async (hosts) => {
+    const generation = await hosts.request({ replicas: 3, source: "one" });
+    await hosts.pass(3_500);
+    assert.match(await hosts.why(), /aiting for host "\w+" to build the image of web-\d/);
+    await hosts.settle(generation);
+    const first = distinct(hosts);
+    assert.deepEqual([Object.keys(hosts.running()).length, first.length], [3, 1]);
+
+    await hosts.deploy({ replicas: 3, source: "two" });
+    const second = distinct(hosts);
+    assert.notDeepEqual(second, first);
+    const [builder, ...others] = hosts.hostsThatRan(builds);
+    assert.deepEqual([second.length, others, hosts.count(builds)], [1, [], 2]);
+    const bases = hosts.podman(builder).exportedLayers.filter((layer) => layer.startsWith("base"));
+    assert.equal(bases.length, 1, "the unchanged layer is written once");
+
+    await hosts.deploy({ replicas: 3, source: "three" });
+    const back = await hosts.call(({ services }) => services.rollback(ref, { to: 1 }));
+    await hosts.settle(back.generation);
+    assert.deepEqual([distinct(hosts), hosts.count(builds)], [first, 3]);
+
+    for (const { name } of hosts.cluster.hosts) {
+      hosts.podman(name).buildError = "Error: no such file\n";
+    }
+    const end = await hosts.follow(await hosts.request({ replicas: 3, source: "four" }));
+    assert.match(JSON.stringify(end), /no such file/);
+    await hosts.pass(20_000);
+    assert.deepEqual([distinct(hosts), hosts.hostsThatRan(builds)], [first, [builder]]);
+
+    await hosts.settle((await hosts.call(({ services }) => services.delete(ref, {}))).generation);
+    assert.deepEqual(hosts.cluster.shared.list("/namespaces/default/service"), []);
+  });
+});
+
+Deno.test("another host builds if the builder dies during its export", async () => {
+  await ContainerCluster.with(pair, async (hosts) => {
+    await hosts.request({ replicas: 2, source: "one" });
+    await hosts.until("the export begins", () => hosts.directories().length > 0);
+    const [dead] = hosts.hostsThatRan(builds);
+    const [incomplete] = hosts.directories();
+    await hosts.cluster.powerOff(dead);
+    await hosts.until("the other host builds", () => hosts.count(builds) === 2);
+    await hosts.until(
+      "the incomplete image is removed",
+      () => !hosts.directories().includes(incomplete),
+    );
+    await hosts.untilStored(1);
+    assert.doesNotMatch(distinct(hosts).join(), new RegExp(dead));
+  });
+});
+
+Deno.test("the host that built last builds again, although its replica is updated last", async () => {
+  await ContainerCluster.with(pair, async (hosts) => {
+    await hosts.deploy({ replicas: 2, source: "one" });
+    // The first replica moves to a new host, and the builder gets the second replica.
+    const [builder] = hosts.hostsThatRan(builds);
+    await hosts.add("x86_64");
+    await hosts.pass(3_000);
+    for (const name of [builder, builder === "alpha" ? "bravo" : "alpha"]) {
+      await hosts.call((api) => api.hosts.change(name, { drained: true }));
+      await hosts.until(`${name} is drained`, () => !(name in hosts.running()));
+      await hosts.call((api) => api.hosts.change(name, { drained: false, cordoned: false }));
+    }
+    await hosts.deploy({ replicas: 2, source: "two" });
+    assert.deepEqual([hosts.hostsThatRan(builds), distinct(hosts).length], [[builder], 1]);
+  });
+});
+
+Deno.test("each architecture gets one build", async () => {
+  await ContainerCluster.with(["x86_64", "aarch64", "x86_64"], async (hosts) => {
+    await hosts.deploy({ replicas: 3, source: "one" });
+    const { alpha, bravo, charlie } = hosts.running();
+    assert.deepEqual([alpha === charlie, alpha === bravo, hosts.count(builds)], [true, false, 2]);
+  });
+});
+
+for (const pull of ["missing", "always", "never"]) {
+  Deno.test(`a failover gets the exact image without a registry, and moves no tag (pull: ${pull})`, async () => {
+    await ContainerCluster.with(["x86_64"], async (hosts) => {
+      const alpha = hosts.podman("alpha");
+      alpha.isDockerFormat = pull === "never";
+      alpha.registry.set(image, "first");
+      if (pull === "never") alpha.images.add(image), alpha.contents.set(image, "first");
+      await hosts.deploy({ properties: { image, pull } });
+      await hosts.pass(6_000);
+      assert.deepEqual(hosts.directories(), [], "a single host stores no copy");
+
+      const { pid } = hosts.cluster.of("alpha").host.machine.running()[0];
+      await hosts.add("x86_64");
+      await hosts.untilStored(1);
+      assert.equal(hosts.cluster.of("alpha").host.machine.running()[0].pid, pid);
+      const { problems } = await hosts.call((api) => api.hosts.rehearse({ lose: ["alpha"] }));
+      assert.deepEqual(problems, []);
+
+      const bravo = hosts.podman("bravo");
+      bravo.isOffline = true;
+      bravo.images.add(image);
+      bravo.contents.set(image, "of another service");
+      await hosts.cluster.powerOff("alpha");
+      await hosts.until("bravo takes over", () => "bravo" in hosts.running());
+      await hosts.pass(6_000);
+      assert.deepEqual(hosts.running(), { bravo: "first" });
+      assert.equal(bravo.contents.get(image), "of another service");
+      assert.deepEqual(hosts.hostsThatRan(/^podman pull/).includes("bravo"), false);
+
+      // A restart uses the registry's image or the administrator's image, as on any host.
+      bravo.isOffline = false;
+      bravo.registry.set(image, "second");
+      await hosts.settle(
+        (await hosts.call(({ services }) => services.restart(ref, []))).generation,
+      );
+      assert.deepEqual(hosts.running(), {
+        bravo: pull === "always" ? "second" : "of another service",
+      });
+      const [old] = hosts.directories();
+      await hosts.until("the replaced image is removed", () => !hosts.directories().includes(old));
+      await hosts.untilStored(1);
+    });
+  });
+}
+
+Deno.test("if shared storage is too full, hosts pull and build as before, and why and rehearse report it", async () => {
+  await ContainerCluster.with(pair, async (hosts) => {
+    hosts.freeBytes = 1_000_000;
+    await hosts.deploy({ replicas: 2, source: "one" });
+    assert.equal(distinct(hosts).length, 2);
+
+    await hosts.deploy({ properties: { image } });
+    await hosts.pass(2_000);
+    assert.match(await hosts.why(), /cannot publish the image of web: shared storage has .* free/);
+    const lose = Object.keys(hosts.running());
+    const { problems } = await hosts.call((api) => api.hosts.rehearse({ lose }));
+    assert.deepEqual(problems.map(({ code }) => code), ["AGENT_IMAGE_UNPUBLISHED"]);
+
+    hosts.freeBytes = 2 ** 40;
+    await hosts.untilStored(1);
+    assert.doesNotMatch(await hosts.why(), /cannot publish/);
+  });
+});
+
+Deno.test("a damaged stored image is pulled instead, a blocked pull is named, and a removed store is filled again", async () => {
+  await ContainerCluster.with(pair, async (hosts) => {
+    await hosts.deploy({ properties: { image } });
+    await hosts.untilStored(1);
+    const [[from], [directory]] = [Object.keys(hosts.running()), hosts.directories()];
+    const to = from === "alpha" ? "bravo" : "alpha";
+    hosts.cluster.shared.remove(`${directory}/manifest`);
+    hosts.podman(to).imageFetchMs = 40_000;
+    await hosts.call(({ reboots }) => reboots.begin({ hosts: [from] }));
+    await hosts.until("the pull begins", () => hosts.hostsThatRan(/^podman pull/).includes(to));
+    await hosts.pass(25_000);
+    assert.match(await hosts.why(), /pull the image of web-0/);
+    assert.match(
+      JSON.stringify(await hosts.call(({ reboots }) => reboots.get())),
+      /pull the image of web-0/,
+    );
+    hosts.cluster.shared.removeAll(directory.slice(0, directory.lastIndexOf("/")));
+    await hosts.until("the instance moves", () => to in hosts.running());
+    await hosts.untilStored(1);
+  });
+});
