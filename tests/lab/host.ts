@@ -196,8 +196,15 @@ export class Host extends LabHost {
     await this.#clearNetwork();
   }
 
-  /** Removes the network state that a real power loss would erase: bridges, tunnels and firewall rules. */
+  /** Removes the network state that a real power loss would erase: added addresses, bridges, tunnels and firewall rules. */
   async #clearNetwork(): Promise<void> {
+    const ip = ["ip", "-n", this.resourceName];
+    const listed = await must([...ip, "-4", "-brief", "address", "show", "dev", "eth0"]);
+    // Secondary addresses go first, because deleting a primary address also deletes them.
+    for (const address of listed.match(/[\d.]+\/\d+/g)?.toReversed() ?? []) {
+      if (address === `${this.address}/24`) continue;
+      await must([...ip, "address", "delete", address, "dev", "eth0"]);
+    }
     for (const type of ["vxlan", "bridge"]) {
       const links = ["ip", "-n", this.resourceName, "-brief", "link", "show", "type", type];
       for (const line of (await must(links)).split("\n").filter(Boolean)) {
