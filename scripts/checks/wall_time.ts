@@ -131,6 +131,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/features/security/certificates/order_certificate.ts",
       "core/agent/features/security/certificates/renewal.ts",
       "core/agent/features/security/certificates/sealed_keys.ts",
+      "core/agent/features/security/certificates/site_certificates.ts",
       "core/agent/features/security/certificates/certificate_status.ts",
       "core/agent/features/security/mod.ts",
       "core/agent/features/security/trust/ca_rotation_handler.ts",

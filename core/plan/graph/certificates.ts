@@ -1,11 +1,14 @@
 import { parseIp, type Problem, problem, type ProblemParts } from "../../base/mod.ts";
 import { type Clout, hasType, type Value, type Vertex } from "../../clout/mod.ts";
+import { servesSites } from "./sites.ts";
 import { durationMs } from "./values.ts";
 
 /** The settings of a Certificate node. */
 export interface CertificateSettings {
   /** Lowercased and deduplicated. */
   readonly names: readonly string[];
+  /** The node stands for one certificate per host name of the cluster's sites, and has no `names` of its own. */
+  readonly forSites?: true;
   /** Absent if the cluster's certificate authority issues the certificate. */
   readonly acme?: {
     readonly directory: string;
@@ -51,6 +54,7 @@ export function certificateSettingsOf({ properties }: Vertex): CertificateSettin
   };
   return {
     names: [...new Set(textsOf(get("names"))?.map((name) => name.toLowerCase()))],
+    ...(get("for_sites") === true && { forSites: true }),
     ...(acme && { acme }),
     ...(lifeMs !== undefined && { lifeMs }),
   };
@@ -72,9 +76,12 @@ export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
   return all.filter(isCertificate).flatMap((vertex) => {
     const where = { subject: vertex.id, ...(vertex.source && { position: vertex.source }) };
     const what = `Certificate "${vertex.id}" cannot be issued`;
-    const invalid = checkResolved(vertex) ?? checkSettings(vertex, certificateSettingsOf(vertex));
+    const settings = certificateSettingsOf(vertex);
+    const users = all.filter(({ edges }) => edges.some(({ target }) => target === vertex.id));
+    const invalid = checkResolved(vertex) ?? checkSubject(settings, users) ??
+      checkSettings(vertex, settings);
     if (invalid) return [problem("PLAN_CERTIFICATE", { what, where, ...invalid })];
-    if (all.some(({ edges }) => edges.some(({ target }) => target === vertex.id))) return [];
+    if (users.length > 0) return [];
     return [problem("PLAN_CERTIFICATE", {
       severity: "warning",
       what: `Certificate "${vertex.id}" is not issued: no node uses it`,
@@ -91,16 +98,41 @@ function checkResolved({ properties }: Vertex): ValidationError {
     const value = properties.get(name) ?? "";
     return typeof value !== "object" || textsOf(value) !== undefined;
   };
-  const unknown = ["names", "acme", ...acmeProperties].find((name) => !isKnown(name));
+  const unknown = ["names", "for_sites", "acme", ...acmeProperties].find((name) => !isKnown(name));
   return unknown === undefined ? undefined : {
     why: `The value of "${unknown}" is empty, or is not known before the service runs`,
     fix: "Use a literal value or an input",
   };
 }
 
+/** Checks that a certificate has either names or `for_sites`, and that only fronts use the latter. */
+function checkSubject(
+  { names, forSites }: CertificateSettings,
+  users: readonly Vertex[],
+): ValidationError {
+  if (!forSites) {
+    return names.length > 0 ? undefined : {
+      why: "The certificate has no names",
+      fix:
+        'Set "names", such as [ shop.example.org ], or "for_sites" for the certificates of a front',
+    };
+  }
+  if (names.length > 0) {
+    return {
+      why: 'With "for_sites", the cluster\'s sites determine the names',
+      fix: 'Leave out "names", or give the names to a second Certificate node',
+    };
+  }
+  const other = users.find((each) => !servesSites(each));
+  return other && {
+    why: `The certificate has "for_sites", but its user "${other.name}" is not a front`,
+    fix: `Give "${other.name}" the property: serves_sites: true`,
+  };
+}
+
 function checkSettings(
   { properties }: Vertex,
-  { names, acme, lifeMs }: CertificateSettings,
+  { names, forSites, acme, lifeMs }: CertificateSettings,
 ): ValidationError {
   const invalid = names.find((name) => !dnsName.test(name) && (acme || parseIp(name).length === 0));
   if (invalid !== undefined) {
@@ -111,7 +143,10 @@ function checkSettings(
   }
   const has = (name: string) => (properties.get(name) ?? undefined) !== undefined;
   if (acme === undefined) {
-    const needless = acmeProperties.find(has);
+    // The template of a front sets the challenge port regardless of its input for the ACME server.
+    const needless = acmeProperties.filter((name) => !forSites || name !== "challenge_port").find(
+      has,
+    );
     return needless === undefined ? undefined : {
       why: `"${needless}" applies only to an ACME server`,
       fix: 'Set "acme" to the directory URL of the server',

@@ -27,10 +27,10 @@ export function withCertificateChanges(
     if (used.length === 0 || each.change !== "unchanged" && each.change !== "update") return each;
     const reloads = typeof vertex!.properties.get("reload_signal") === "string";
     if (!reloads) restarting.add(each.id);
-    const reasons = used.map(({ node, wish: { names, acme } }) =>
+    const reasons = used.map(({ node, wish: { names, forSites, acme } }) =>
       `it ${reloads ? "reloads" : "restarts"} when ${
         URL.parse(acme?.directory ?? "")?.host ?? "the cluster"
-      } has issued certificate "${node}" for ${names.join(", ")}`
+      } has issued certificate "${node}" for ${forSites ? "each site" : names.join(", ")}`
     );
     const others = each.change === "update" ? each.reasons : [];
     return { ...each, change: "update", reasons: [...others, ...reasons] };

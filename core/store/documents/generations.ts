@@ -380,6 +380,18 @@ export function documentsIn(files: readonly string[]): string[] {
   return [...new Set(bases)].map(decodeName).sort(compareStrings);
 }
 
+/** Returns the highest generation of each document in a directory listing. */
+export function generationsIn(files: readonly string[]): Map<string, number> {
+  const highest = new Map<string, number>();
+  for (const file of files) {
+    const [, base, end] = documentFile.exec(file) ?? [];
+    if (base === undefined || end === "yaml") continue;
+    const name = decodeName(base);
+    highest.set(name, Math.max(highest.get(name) ?? 0, Number(end)));
+  }
+  return highest;
+}
+
 /** Removes a document with all its generations. A missing document is not an error. */
 export async function removeDocument(
   context: StoreContext,

@@ -7,6 +7,7 @@ import { guarded } from "../files/file_problems.ts";
 import type { Generations } from "../documents/types.ts";
 import {
   documentsIn,
+  generationsIn,
   LinkedGenerations,
   removeDocument,
   type SeenGenerations,
@@ -77,6 +78,16 @@ export class MaintenanceFiles {
   /** Lists the names of the certificate keys. */
   keys(): Promise<string[]> {
     return this.#namesIn(this.#layout.upkeep("keys"));
+  }
+
+  /** Returns the highest listed generation of each key. It costs one listing, as each `key(name).listed()` does. */
+  keyGenerations(): Promise<ReadonlyMap<string, number>> {
+    const directory = this.#layout.upkeep("keys");
+    return guarded(
+      this.#context,
+      `list "${directory}"`,
+      async () => generationsIn(await listNames(this.#context, directory)),
+    );
   }
 
   key(name: string): Generations<KeySpec> {

@@ -39,10 +39,21 @@ node_types:
       replicas that use it share the same certificate. It is renewed automatically.
     properties:
       names:
-        description: DNS names, such as shop.example.org or *.example.org. The cluster's CA also accepts IP addresses.
+        description: >-
+          DNS names, such as shop.example.org or *.example.org. The cluster's CA also accepts IP addresses. Required
+          unless `for_sites` is set.
         type: list
         entry_schema: string
+        required: false
         validation: { $and: [ { $greater_or_equal: [ { $length: [ $value ] }, 1 ] }, { $less_or_equal: [ { $length: [ $value ] }, 100 ] } ] }
+      for_sites:
+        description: >-
+          Whether to keep one certificate for each host name of the cluster's sites, instead of one for `names`. Only a
+          workload with `serves_sites` can use this node. Its rendered files find the certificates in the folder
+          `trusted.NODE.directory`, and by name in `trusted.NODE.sites`. The relationship's attributes refer to a
+          fallback certificate for unknown names.
+        type: boolean
+        required: false
       acme:
         description: >-
           The directory URL of an ACME server, such as https://acme-v02.api.letsencrypt.org/directory. If omitted, the

@@ -14,6 +14,7 @@ import { CertificateController } from "./certificates/certificate_controller.ts"
 import { ChallengeServer } from "./certificates/challenge_server.ts";
 import { isObsolete } from "./certificates/renewal.ts";
 import { SealedKeys } from "./certificates/sealed_keys.ts";
+import { fallbackSettings, SiteCertificates } from "./certificates/site_certificates.ts";
 import { certificateMetrics, certificateNotes } from "./certificates/certificate_status.ts";
 import { NfsGuard } from "./nfs_guard/nfs_guard.ts";
 import { securityHandlers } from "./operations.ts";
@@ -92,13 +93,17 @@ async function securityHooks(
   const dataAccess = new DataAccess({ ...kernel, mode, path: data });
   await dataAccess.open();
   const secrets = new SecretFiles({ ...kernel, runtime, open: (ref) => trust.openSecret(ref) });
+  const siteCertificates = new SiteCertificates(kernel, certificates);
   const trustedFiles = new TrustedFiles({
     ...kernel,
     readers: new ReaderFiles(kernel),
     data,
     systemd,
     authorities: () => trust.require().authorities,
-    certificateOf: (ref, need) => certificates.current(ref, need),
+    certificateOf: (ref, { node, wish }) =>
+      certificates.current({ ref, node, wish: wish.forSites ? fallbackSettings : wish }),
+    siteCertificatesOf: (ref, { node, wish }, names) =>
+      siteCertificates.current({ ref, node, wish }, names),
   });
   return {
     describeItems: (items) => trustedFiles.describe(items),

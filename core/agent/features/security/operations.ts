@@ -13,10 +13,8 @@ import {
   serviceQuery,
 } from "../../runtime/api/schemas.ts";
 import { viewEachService } from "../../services/state/read_services.ts";
-import {
-  type CertificateController,
-  renewCertificates,
-} from "./certificates/certificate_controller.ts";
+import type { CertificateController } from "./certificates/certificate_controller.ts";
+import { renewCertificates } from "./certificates/renew_certificates.ts";
 import type { SealedKeys } from "./certificates/sealed_keys.ts";
 import { certificateView, viewCertificates } from "./certificates/certificate_status.ts";
 import type { Requester } from "./trust/context_handler.ts";

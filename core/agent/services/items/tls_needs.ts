@@ -13,8 +13,10 @@ import {
   isTrusted,
   ownPaths,
   pathFor,
+  sitesFolder,
   trustedEndsOf,
   type TrustedNeeds,
+  type TrustedPlace,
   whyNoFiles,
 } from "../state/trusted_ends.ts";
 import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
@@ -34,10 +36,11 @@ export function tlsNeedsOf(values: ItemValues, instance: Instance): TrustedNeeds
   const ends = trustedEndsOf({ clout, service: ref.service }, vertex).map((each) =>
     barred.has(each.folder) ? { ...each, isBarred: true as const } : each
   );
-  const certificates = certificatesOf(snapshot, vertex);
+  if (ends.length === 0 && !vertex.edges.some(hasFiles)) return undefined;
+  const place = values.trustedPlace(instance);
+  const certificates = certificatesOf(snapshot, vertex, place);
   if (ends.length === 0 && certificates.length === 0) return undefined;
   const node = labelOf(vertex.name);
-  const place = values.trustedPlace(instance);
   const labels = [node, `${node}-${instance.index}`].filter(isDnsLabel);
   const address = addresses.get(instance.host);
   return {
@@ -74,8 +77,9 @@ export function tlsNeedsOf(values: ItemValues, instance: Instance): TrustedNeeds
 }
 
 function certificatesOf(
-  { clout, artifact }: ServiceSnapshot,
+  { clout, artifact, front }: ServiceSnapshot,
   { edges }: Vertex,
+  { seenAt }: TrustedPlace,
 ): CertificateNeed[] {
   return edges.filter(hasFiles).flatMap((edge) => {
     const target = clout.vertexes.get(edge.target);
@@ -84,7 +88,12 @@ function certificatesOf(
     const [first, ...rest] = acme?.dnsCommand ?? [];
     const script = artifact(target.artifacts.get(first)?.file ?? "")?.path;
     const whole = acme && { ...acme, ...(script && { dnsCommand: [script, ...rest] }) };
+    const sites = settings.forSites && front?.found && {
+      names: [...new Set(front.found.sites.map(({ name }) => name))],
+      directory: `${seenAt}/${edgeKey(edge)}/${sitesFolder}`,
+    };
     return [{
+      ...(sites && { sites }),
       folder: edgeKey(edge),
       node: target.name,
       wish: { ...settings, ...whole && { acme: whole } },

@@ -22,6 +22,18 @@ export async function recordMaintenanceFailure(
   });
 }
 
+/** Clears the recorded failures whose keys match. */
+export async function clearMaintenanceFailures(
+  store: Store,
+  matches: (key: string) => boolean,
+): Promise<void> {
+  await changeDocument(store.maintenance.failures(), (before) => {
+    const all = Object.entries(before?.failures ?? {});
+    const kept = all.filter(([key]) => !matches(key));
+    return kept.length < all.length ? { failures: Object.fromEntries(kept) } : undefined;
+  });
+}
+
 /** A maintenance failure, with the namespace of its service, if it has one. */
 export interface FailureCause {
   readonly namespace?: string;
@@ -57,10 +69,14 @@ async function relevantFailures(
   failures: Readonly<Record<string, FailureSpec>>,
 ): Promise<[string, FailureSpec][]> {
   const found: [string, FailureSpec][] = [];
+  // Many failures can have the same subject, such as the Certificate node of a front.
+  const existing = new Map<string, boolean>();
   for (const [key, failure] of Object.entries(failures)) {
-    if (failure.of === undefined || await subjectExists(store, failure.of)) {
-      found.push([key, failure]);
+    const subject = JSON.stringify(failure.of ?? null);
+    if (!existing.has(subject)) {
+      existing.set(subject, failure.of === undefined || await subjectExists(store, failure.of));
     }
+    if (existing.get(subject)) found.push([key, failure]);
   }
   return found;
 }

@@ -33,6 +33,9 @@ export const trustedFileNames = {
 /** The folder with a program's server certificate. */
 const ownFolder = "own";
 
+/** The subfolder in which a Certificate node with `for_sites` has one file for each host name. */
+export const sitesFolder = "sites";
+
 /** The mount point of the certificate directory inside a container. */
 const directoryInside = "/run/trusted";
 
@@ -56,6 +59,13 @@ export interface CertificateNeed {
   readonly node: string;
   /** If `dnsCommand` begins with an artifact name, the name is replaced by the artifact's path. */
   readonly wish: CertificateSettings;
+  /** Set for a node with `for_sites`, unless the sites cannot be read. */
+  readonly sites?: {
+    /** The host names of the cluster's sites. */
+    readonly names: readonly string[];
+    /** The subfolder with the sites' certificates, as the program sees it. */
+    readonly directory: string;
+  };
 }
 
 export interface TrustedNeeds {

@@ -25,7 +25,7 @@ export async function listCertificates(
   await showRows(env, flags, (client) => client.call("certificates", { query }), {
     plural: "certificates",
     emptyHint: `To create one, add a node to a template: ${env.program} type show Certificate`,
-    name: (row) => `${formatServiceRef(row.ref)} ${row.node}`,
+    name: (row) => `${formatServiceRef(row.ref)} ${row.site ?? row.node}`,
     comparable: ({ next: _, ...row }) => row,
     columns: [
       { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },
@@ -73,13 +73,13 @@ export async function renewCertificates(
         flags,
         (client) => client.call("certificates", { query: ref }),
       );
-      rows = all.filter((row) => node === undefined || row.node === node);
+      rows = all.filter((row) => node === undefined || row.node === node || row.site === node);
     }
   });
   const [late, failed] = [pending(), rows.find(({ why }) => why)];
   if (failed) {
     fail("TRUST_ACME", {
-      what: `Cannot renew certificate "${failed.node}" of "${name}"`,
+      what: `Cannot renew certificate "${failed.site ?? failed.node}" of "${name}"`,
       why: failed.why,
       fix: "See: khutulun cluster status. The agents retry the order",
     });
@@ -87,7 +87,7 @@ export async function renewCertificates(
   if (late) {
     const isTimeout = env.monotonicMs() >= deadlineMs;
     fail(isTimeout ? "CLI_TIMEOUT" : "CLI_INTERRUPTED", {
-      what: `Certificate "${late.node}" of "${name}" is not renewed ${
+      what: `Certificate "${late.site ?? late.node}" of "${name}" is not renewed ${
         isTimeout ? `after ${formatDurationMs(flags.timeout)}` : "yet"
       }`,
       fix: `The renewal continues in the agents. See: khutulun certificate list ${name}`,
@@ -96,7 +96,8 @@ export async function renewCertificates(
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, rows);
   }
-  for (const { node, renewing, until } of rows) {
+  for (const { renewing, until, ...row } of rows) {
+    const node = row.site ?? row.node;
     const text = renewing
       ? `Requested the renewal of certificate "${node}" of "${name}"`
       : `Renewed certificate "${node}" of "${name}": it is valid until ${until}`;

@@ -301,7 +301,7 @@ const certificateRenew = command<ChangeFlags, [string, string?]>({
         parse: String,
         optional: true,
         placeholder: "NODE",
-        brief: "Certificate node (default: all of the service)",
+        brief: "Certificate node, or a site's host name (default: all of the service)",
       }],
     },
   },

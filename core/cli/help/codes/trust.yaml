@@ -195,7 +195,7 @@ TRUST_ACME:
   fix: >-
     Read the error with `khutulun cluster status`, and check the expiry date with `khutulun
     certificate list`. Fix the cause: the agents retry automatically, or you can run `khutulun
-    certificate renew SERVICE`. See deploy/load-balancer.md in the manual.
+    certificate renew SERVICE`. See deploy/sites.md in the manual.
 
 TRUST_CERTIFICATE_UNKNOWN:
   cause: >-

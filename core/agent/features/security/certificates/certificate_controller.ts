@@ -3,14 +3,7 @@
  * from an ACME server. `ChallengeServer` answers HTTP-01 challenges, and `SealedKeys` stores the private keys for all
  * hosts.
  */
-import {
-  didYouMean,
-  fail,
-  formatServiceRef,
-  type ServiceRef,
-  stableJson,
-  toProblem,
-} from "../../../../base/mod.ts";
+import { fail, formatServiceRef, stableJson, toProblem } from "../../../../base/mod.ts";
 import { changeDocument, type KeySpec, type ServedSpec } from "../../../../store/mod.ts";
 import {
   AcmeClient,
@@ -25,14 +18,10 @@ import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
-import {
-  phaseOf,
-  readServiceState,
-  requireService,
-} from "../../../services/state/service_state.ts";
-import type { CertificateNeed } from "../../../services/state/trusted_ends.ts";
+import { phaseOf, readServiceState } from "../../../services/state/service_state.ts";
 import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
 import type { NodeCertificate } from "../trust/trusted_files.ts";
+import { KeyListing } from "./key_listing.ts";
 import { orderCertificate, type OrderParts } from "./order_certificate.ts";
 import {
   type CertificateNode,
@@ -49,7 +38,6 @@ import {
   retryMs,
   shortDigest,
 } from "./renewal.ts";
-import { certificateNodes, type CertificateView, viewCertificate } from "./certificate_status.ts";
 
 /** A Certificate node, and the name of its key in shared storage. */
 interface Subject extends CertificateNode {
@@ -61,6 +49,9 @@ const overdueMs = 60_000;
 
 /** The seconds that an order waits for an instance to become ready, because the instance may proxy the challenges. */
 const readyWaitSecondsMax = 60;
+
+/** Limits the concurrent ACME requests of one host, because a front may need hundreds of certificates at once. */
+const ordersMax = 4;
 
 /** Issues and renews the certificates of Certificate nodes. A lease in shared storage selects the host that orders. */
 export class CertificateController {
@@ -79,19 +70,23 @@ export class CertificateController {
   /**
    * Returns the current certificate at once. A due ACME order runs in the background, and then triggers a reconcile.
    */
-  async current(ref: ServiceRef, need: CertificateNeed): Promise<NodeCertificate> {
-    const subject = { ...need, ref, name: keyName(ref, need.wish) };
+  async current(
+    target: CertificateNode,
+    listing = new KeyListing(this.#context.store),
+  ): Promise<NodeCertificate> {
+    const { ref, wish } = target;
+    const subject = { ...target, name: keyName(ref, wish) };
     const nowMs = this.#context.clock.nowMs();
     const known = await this.#parts.keys.ensure(
       subject.name,
       (before) => this.#issueWithClusterCa(subject, before),
-      (spec) => need.wish.acme === undefined && renewalMs(spec, nowMs) <= nowMs,
+      (spec) => wish.acme === undefined && renewalMs(spec, nowMs) <= nowMs,
     );
     const renewMs = renewalMs(known, nowMs);
     const isDue = renewMs <= nowMs;
     const infoMs = renewalInfoDueMs(known, nowMs);
     if (!isDue) await recordMaintenanceFailure(this.#context, failureKey(subject), undefined);
-    if (need.wish.acme && (isDue || infoMs <= nowMs) && !this.#tasks.has(subject.name)) {
+    if (wish.acme && (isDue || infoMs <= nowMs) && !this.#tasks.has(subject.name)) {
       const task = () =>
         isDue ? this.#order(subject) : this.#checkRenewalInfo(subject, known.certificate!);
       this.#tasks.set(subject.name, () => task().catch((error) => this.#warn(subject, error)));
@@ -100,17 +95,22 @@ export class CertificateController {
     const dueMs = isDue
       ? Math.min(orderDueMs(known, nowMs), nowMs + overdueMs)
       : Math.min(renewMs, infoMs);
-    const previous = await findPrevious(this.#context.store, subject, known, nowMs);
+    const previous = await findPrevious(listing, subject, known, nowMs);
     const { certificate, key, served } = previous && await this.#parts.keys.read(previous.name) ||
       known;
     const { issuers, renewals } = served!;
     return { certificate: certificate!, issuers, key, renewals, dueMs };
   }
 
-  /** Marks a certificate as due and resets its backoff. A host that uses the certificate then renews it. */
+  /** Whether this host has queued or begun an ACME request for a certificate. */
+  isPending({ ref, wish }: CertificateNode): boolean {
+    return this.#tasks.has(keyName(ref, wish));
+  }
+
+  /** Marks a certificate as due and resets its backoff. A host that uses the certificate renews it in its next pass. */
   async requestRenewal(target: CertificateNode): Promise<void> {
-    const { ref, node, wish } = target;
-    const what = `Cannot renew certificate "${node}" of "${formatServiceRef(ref)}"`;
+    const { ref, node, wish, site } = target;
+    const what = `Cannot renew certificate "${site ?? node}" of "${formatServiceRef(ref)}"`;
     const nowMs = this.#context.clock.nowMs();
     const isUsed = (await this.#users(target)).hosts.length > 0;
     const changed = isUsed && await this.#change({ name: keyName(ref, wish) }, (spec) => {
@@ -133,7 +133,6 @@ export class CertificateController {
         fix: `See: khutulun why ${formatServiceRef(ref)}`,
       });
     }
-    await reconcileOnAllHosts(this.#context, ref, "certificate");
   }
 
   /** Contacts ACME servers in the background, so that no pass waits for an order. */
@@ -142,7 +141,7 @@ export class CertificateController {
       name: "certificates",
       action: "renew a certificate",
       queue: this.#queue,
-      concurrency: Infinity,
+      concurrency: ordersMax,
       isDetached: true,
       reconcile: (name) => this.#tasks.get(name)!().finally(() => this.#tasks.delete(name)),
       stop: () => this.#parts.server.close(),
@@ -217,7 +216,7 @@ export class CertificateController {
       const issued = await orderCertificate(this.#context, this.#parts, subject, { before, hosts });
       await this.#change(subject, () => issued);
       const issuer = new URL(wish.acme!.directory).host;
-      const data = { node, issuer, until: formatRfc3339(expiryMs(issued)) };
+      const data = { node: subject.site ?? node, issuer, until: formatRfc3339(expiryMs(issued)) };
       await recorder.record({ ref, type: "certified", data });
     } catch (error) {
       await this.#recordFailure(subject, before, error);
@@ -253,7 +252,7 @@ export class CertificateController {
 
   async #recordFailure(subject: Subject, atOrderStart: KeySpec, error: unknown): Promise<void> {
     const { clock, recorder, store } = this.#context;
-    const { ref, node, wish } = subject;
+    const { ref, node, wish, site = node } = subject;
     const { what, why: reason, fix } = toProblem(error, "order a certificate");
     const why = reason ? `${what}: ${reason}` : what;
     const { attempts, isStandIn } = atOrderStart.served!;
@@ -275,15 +274,15 @@ export class CertificateController {
           : undefined,
     );
     if (isInterrupted || !isCurrent) return;
-    await recorder.record({ ref, type: "not-certified", data: { node, why } });
-    const previous = await findPrevious(store, subject, atOrderStart, nowMs);
+    await recorder.record({ ref, type: "not-certified", data: { node: site, why } });
+    const previous = await findPrevious(new KeyListing(store), subject, atOrderStart, nowMs);
     const name = formatServiceRef(ref);
     const outcome = previous
       ? `is not issued, and the previous certificate expires at ${formatRfc3339(previous.endMs)}`
       : isStandIn
       ? "is not issued"
       : `is not renewed, and expires at ${formatRfc3339(expiryMs(atOrderStart))}`;
-    const retry = `To retry at once: khutulun certificate renew ${name} ${node}`;
+    const retry = `To retry at once: khutulun certificate renew ${name} ${site}`;
     await recordMaintenanceFailure(this.#context, failureKey(subject), {
       kind: "certificate",
       of: { ref, name: node },
@@ -315,26 +314,7 @@ export class CertificateController {
   }
 }
 
-function failureKey({ ref, node }: Subject): string {
-  return `certificate ${formatServiceRef(ref)} ${node}`;
-}
-
-/** Handles `certificate renew`: requests the renewal of the certificate `node`, or of all certificates of the service. */
-export async function renewCertificates(
-  context: AgentContext,
-  controller: Pick<CertificateController, "requestRenewal">,
-  ref: ServiceRef,
-  node: string | undefined,
-): Promise<CertificateView[]> {
-  const all = certificateNodes(await requireService(context.store, ref, context.membership));
-  const chosen = all.filter((each) => node === undefined || each.node === node);
-  if (chosen.length === 0) {
-    fail("TRUST_CERTIFICATE_UNKNOWN", {
-      what: `Service "${formatServiceRef(ref)}" has no certificate${node ? ` "${node}"` : ""}`,
-      fix: (node && didYouMean(node, all.map((each) => each.node))) ||
-        "See: khutulun certificate list",
-    });
-  }
-  for (const each of chosen) await controller.requestRenewal(each);
-  return await Promise.all(chosen.map((each) => viewCertificate(context, each)));
+/** Returns the key under which a failed order is recorded. The keys of a node's sites begin with the node's key. */
+export function failureKey({ ref, node, site }: Omit<CertificateNode, "wish">): string {
+  return `certificate ${formatServiceRef(ref)} ${node}${site === undefined ? "" : ` ${site}`}`;
 }

@@ -2,19 +2,30 @@ import { z } from "zod";
 import { mapConcurrently } from "../../../../base/mod.ts";
 import { certificatesIn } from "../../../../plan/mod.ts";
 import { type Infer, serviceRef, texts } from "../../../runtime/api/schemas.ts";
-import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import {
   type MetricFamily,
   type MetricSample,
   servicesMax,
 } from "../../../runtime/context/metric_family.ts";
+import type { ServicesContext } from "../../../services/services_context.ts";
+import { listSites } from "../../../services/sites/cluster_sites.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import type { ServiceSummaries } from "../../../services/state/summaries.ts";
-import { type CertificateNode, expiryMs, findPrevious, keyName, orderDueMs } from "./renewal.ts";
+import { KeyListing } from "./key_listing.ts";
+import {
+  type CertificateNode,
+  expiryMs,
+  findPrevious,
+  keyName,
+  orderDueMs,
+  siteCertificate,
+} from "./renewal.ts";
 
 export const certificateView = z.strictObject({
   ref: serviceRef,
   node: z.string(),
+  /** The host name, if the node has `for_sites` and therefore one certificate for each name. */
+  site: z.string().optional(),
   names: texts,
   /** The ACME server. Absent if the cluster's CA issues the certificate. */
   acme: z.string().optional(),
@@ -36,24 +47,50 @@ export function certificateNodes({ ref, graph }: ServiceState): CertificateNode[
   return certificatesIn(graph?.spec.clout).map((each) => ({ ref, ...each }));
 }
 
-export function viewCertificates(
-  context: AgentContext,
-  state: ServiceState,
-): Promise<CertificateView[]> {
-  return Promise.all(certificateNodes(state).map((each) => viewCertificate(context, each)));
+/** Replaces each node with `for_sites` by the certificates of the cluster's host names. */
+export async function expandSites(
+  context: ServicesContext,
+  nodes: readonly CertificateNode[],
+): Promise<CertificateNode[]> {
+  const sites = nodes.some(({ wish }) => wish.forSites) ? await listSites(context) : [];
+  const names = [...new Set(sites.map(({ name }) => name))];
+  return nodes.flatMap((each) =>
+    each.wish.forSites ? names.map((name) => siteCertificate(each, name)) : each
+  );
 }
 
-export async function viewCertificate(
-  { clock, store }: AgentContext,
+export async function viewCertificates(
+  context: ServicesContext,
+  state: ServiceState,
+): Promise<CertificateView[]> {
+  return await viewEach(context, await expandSites(context, certificateNodes(state)));
+}
+
+const readsMax = 16;
+
+export function viewEach(
+  context: ServicesContext,
+  certificates: readonly CertificateNode[],
+): Promise<CertificateView[]> {
+  const listing = new KeyListing(context.store);
+  return mapConcurrently(certificates, readsMax, (each) => viewCertificate(context, listing, each));
+}
+
+async function viewCertificate(
+  { clock, store }: ServicesContext,
+  listing: KeyListing,
   subject: CertificateNode,
 ): Promise<CertificateView> {
-  const { ref, node, wish } = subject;
-  const known = (await store.maintenance.key(keyName(ref, wish)).newest())?.spec;
+  const { ref, node, wish, site } = subject;
+  const name = keyName(ref, wish);
+  const known = site
+    ? await listing.spec(name)
+    : (await store.maintenance.key(name).newest())?.spec;
   const { isStandIn = known === undefined, isRenewalRequested, attempts } = known?.served ?? {};
   const nowMs = clock.nowMs();
-  const previous = await findPrevious(store, subject, known, nowMs);
+  const previous = await findPrevious(listing, subject, known, nowMs);
   return {
-    ...{ ref, node, names: wish.names },
+    ...{ ref, node, ...(site && { site }), names: wish.names },
     ...(wish.acme && { acme: wish.acme.directory }),
     state: isStandIn ? "waiting" : expiryMs(known!) > nowMs ? "valid" : "expired",
     ...(!isStandIn && { until: formatRfc3339(expiryMs(known!)) }),
@@ -65,40 +102,49 @@ export async function viewCertificate(
   };
 }
 
-/** Returns the lines that `why` prints about a service's certificates. */
+/** `why` describes at most this many certificates of sites. */
+const siteNotesMax = 10;
+
+/** Returns the lines that `why` prints about a service's certificates. The valid certificates of sites are only counted. */
 export async function certificateNotes(
-  context: AgentContext,
+  context: ServicesContext,
   state: ServiceState,
 ): Promise<string[]> {
-  return (await viewCertificates(context, state)).map((view) => {
-    const { node, state, until, previous, why, next } = view;
+  const views = await viewCertificates(context, state);
+  const sites = views.filter(({ site }) => site);
+  const troubled = sites.filter(({ state, why }) => state !== "valid" || why);
+  const described = [...views.filter(({ site }) => !site), ...troubled.slice(0, siteNotesMax)];
+  const lines = described.map((view) => {
+    const { node, site = node, state, until, previous, why, next } = view;
     const status = previous
       ? `is not issued yet: the previous one, for ${previous.names.join(", ")}, is in use and ` +
         `valid until ${previous.until}`
       : state === "waiting"
       ? "is not issued yet: clients will reject the temporary certificate"
       : `${state === "valid" ? "is valid until" : "expired at"} ${until}`;
-    return `Certificate "${node}" ${status}${
+    return `Certificate "${site}" ${status}${
       why ? `. ${why}. The order is retried at ${next}` : ""
     }`;
   });
+  if (sites.length === 0) return lines;
+  const validCount = sites.filter(({ state }) => state === "valid").length;
+  return [...lines, `Certificates of sites: ${validCount} of ${sites.length} valid`];
 }
 
-const readsMax = 16;
-
-/** Returns the earliest expiry of the certificates in use, and with `perService` the expiry of each. */
+/** Returns the earliest expiry of the certificates in use, and with `perService` the earliest expiry of each node. */
 export async function certificateMetrics(
-  context: AgentContext & { readonly summaries: Pick<ServiceSummaries, "all"> },
+  context: ServicesContext,
   perService: boolean,
 ): Promise<MetricFamily[]> {
   const nodes = (await context.summaries.all()).flatMap(({ view: { ref }, certificates = [] }) =>
     certificates.map((each) => ({ ref, ...each }))
   );
-  const views = await mapConcurrently(nodes, readsMax, (each) => viewCertificate(context, each));
+  const views = await viewEach(context, await expandSites(context, nodes));
   const samples = views.flatMap(({ ref, node, until, previous }): MetricSample[] => {
     const end = previous?.until ?? until;
     return end === undefined ? [] : [{ labels: { ...ref, node }, value: Date.parse(end) / 1_000 }];
   }).sort((a, b) => a.value - b.value);
+  const byNode = Map.groupBy(samples, ({ labels }) => JSON.stringify(labels));
   const common = { kind: "gauge", unit: "seconds" } as const;
   const earliest: MetricFamily = {
     ...common,
@@ -110,7 +156,7 @@ export async function certificateMetrics(
     ...common,
     name: "khutulun_service_certificate_expiry_timestamp_seconds",
     help: "Unix time at which the certificate of a Certificate node expires",
-    samples: samples.slice(0, servicesMax),
+    samples: [...byNode.values()].slice(0, servicesMax).map(([first]) => first),
   };
   return perService ? [earliest, each] : [earliest];
 }

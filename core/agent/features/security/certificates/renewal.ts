@@ -1,7 +1,8 @@
 import { sameJson, type ServiceRef, stableJson } from "../../../../base/mod.ts";
 import type { CertificateSettings } from "../../../../plan/mod.ts";
-import { type KeySpec, sha256, type Store } from "../../../../store/mod.ts";
+import { type KeySpec, sha256 } from "../../../../store/mod.ts";
 import { readCertificate } from "../../../../trust/mod.ts";
+import type { KeyListing } from "./key_listing.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -99,6 +100,16 @@ export interface CertificateNode {
   readonly ref: ServiceRef;
   readonly node: string;
   readonly wish: CertificateSettings;
+  /** Set for the certificate of one host name of a node with `for_sites`. */
+  readonly site?: string;
+}
+
+/** Returns the certificate of one host name of a node with `for_sites`. */
+export function siteCertificate(
+  { ref, node, wish }: CertificateNode,
+  site: string,
+): CertificateNode {
+  return { ref, node, site, wish: { ...wish, names: [site] } };
 }
 
 interface PreviousCertificate {
@@ -114,25 +125,20 @@ interface PreviousCertificate {
  *
  * A certificate is stored under its names and its ACME server, so a change of either starts with no certificate. The
  * order of preference: issued for this node, issued by the same server, valid for the most names, issued last.
+ * For a site, only certificates that are valid for its name count, because the node also has those of all other sites.
  */
 export async function findPrevious(
-  { maintenance }: Pick<Store, "maintenance">,
-  { ref, node, wish }: CertificateNode,
+  keys: KeyListing,
+  { ref, node, wish, site }: CertificateNode,
   stored: StoredCertificate | undefined,
   nowMs: number,
 ): Promise<PreviousCertificate | undefined> {
   if (!wish.acme || stored && isUsable(stored, nowMs)) return undefined;
   const candidates: (PreviousCertificate & { readonly rank: readonly number[] })[] = [];
-  for (const name of await maintenance.keys()) {
-    const spec = name === keyName(ref, wish)
-      ? undefined
-      : (await maintenance.key(name).listed())?.spec;
-    const served = spec?.served;
-    if (!served?.acme || served.ref.namespace !== ref.namespace || !isUsable(spec!, nowMs)) {
-      continue;
-    }
-    const { names } = readCertificate(spec!.certificate!);
-    const isSameNode = sameJson(served.ref, ref) && served.node === node;
+  const ownName = keyName(ref, wish);
+  for (const { name, served, names, endMs } of await keys.issuedByAcme()) {
+    if (name === ownName || served.ref.namespace !== ref.namespace || endMs <= nowMs) continue;
+    const isSameNode = site === undefined && sameJson(served.ref, ref) && served.node === node;
     const shared = wish.names.filter((wanted) => names.some((each) => overlap(each, wanted)));
     if (!isSameNode && shared.length === 0) continue;
     const isSameServer = served.acme === wish.acme.directory;
@@ -142,7 +148,7 @@ export async function findPrevious(
       shared.length,
       Date.parse(served.issued),
     ];
-    candidates.push({ name, names, endMs: expiryMs(spec!), rank });
+    candidates.push({ name, names, endMs, rank });
   }
   return candidates.sort((a, b) =>
     b.rank.map((value, at) => value - a.rank[at]).find((difference) => difference !== 0) ?? 0

@@ -10,7 +10,9 @@ import {
   orderDueMs,
   renewalMs,
   retryMs,
+  siteCertificate,
 } from "./renewal.ts";
+import { KeyListing } from "./key_listing.ts";
 import { certificateMetrics } from "./certificate_status.ts";
 
 const startMs = Date.UTC(2030, 0, 1);
@@ -43,10 +45,13 @@ async function issued(
 function storeOf(keys: Readonly<Record<string, KeySpec>>): Store {
   const key = (name: string) => {
     const read = () => Promise.resolve(keys[name] && { spec: keys[name] });
-    return { listed: read, newest: read };
+    return { at: read, newest: read };
   };
   return {
-    maintenance: { keys: () => Promise.resolve(Object.keys(keys)), key },
+    maintenance: {
+      keyGenerations: () => Promise.resolve(new Map(Object.keys(keys).map((name) => [name, 1]))),
+      key,
+    },
   } as unknown as Store;
 }
 
@@ -97,13 +102,25 @@ Deno.test("findPrevious() chooses the issued certificate that keeps the node's c
   };
   const node = { ref, node: "tls", wish: { names: ["a.test", "b.test"], acme } };
   const find = async (known?: KeySpec) =>
-    (await findPrevious(storeOf(keys), node, known, startMs + 2 * dayMs))?.name;
+    (await findPrevious(new KeyListing(storeOf(keys)), node, known, startMs + 2 * dayMs))?.name;
   assert.deepEqual([await find(keys.own), await find(keys.expired)], [undefined, "own"]);
   for (const expected of ["own", "staging", "renamed"]) {
     assert.equal(await find(keys.standIn), expected);
     delete keys[expected];
   }
   assert.equal(await find(), undefined);
+});
+
+Deno.test("findPrevious() never gives a site the certificate of another site of the same node", async () => {
+  const store = storeOf({
+    other: await issued(["a.test"], 90),
+    staging: await issued(["b.test"], 90, { acme: "https://staging.test/" }),
+  });
+  const node = { ref, node: "tls", wish: { names: [], forSites: true, acme } } as const;
+  const find = async (name: string) =>
+    (await findPrevious(new KeyListing(store), siteCertificate(node, name), undefined, startMs))
+      ?.name;
+  assert.deepEqual([await find("b.test"), await find("c.test")], ["staging", undefined]);
 });
 
 Deno.test("certificateMetrics() reports the expiry of the certificates in use", async () => {

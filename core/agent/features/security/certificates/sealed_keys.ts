@@ -67,9 +67,12 @@ export class SealedKeys {
   /** Deletes obsolete keys, and re-encrypts the other keys for hosts that have joined. */
   async maintain(isObsolete: (spec: KeySpec) => boolean): Promise<void> {
     const { maintenance } = this.#context.store;
-    const names = await maintenance.keys();
-    const hosts = names.length > 0 ? await this.#seals().keys() : {};
-    for (const name of names) {
+    const generations = await maintenance.keyGenerations();
+    const hosts = generations.size > 0 ? await this.#seals().keys() : {};
+    for (const [name, generation] of generations) {
+      const listed = await maintenance.key(name).at(generation);
+      if (listed && !isObsolete(listed.spec) && reachOf(listed.spec, hosts) === "all") continue;
+      // The listing is old by now if earlier keys had to be written.
       const found = await maintenance.key(name).listed();
       if (found === undefined) continue;
       if (isObsolete(found.spec)) await maintenance.removeKey(name);

@@ -67,16 +67,20 @@ export class ReaderFiles {
     return parent.uid;
   }
 
-  /** Writes a file atomically, unless its content, owner and mode are already correct. */
+  /**
+   * Writes a file atomically, unless its content, owner and mode are already correct.
+   *
+   * @param staging The directory for the temporary file, if a program reads every file of the target's directory.
+   */
   async put(
     path: string,
     value: Uint8Array,
     { uid, owner, mode }: FilePermissions,
+    staging = path.slice(0, path.lastIndexOf("/")),
   ): Promise<boolean> {
     const files = this.#files;
     if (await this.#isUpToDate(path, value, { uid: owner?.uid ?? uid, mode })) return true;
-    const at = path.lastIndexOf("/") + 1;
-    const temporary = `${path.slice(0, at)}.${path.slice(at)}.new`;
+    const temporary = `${staging}/.${path.slice(path.lastIndexOf("/") + 1)}.new`;
     await files.remove(temporary).catch(() => {}); // left by an interrupted write
     await files.writeNew(temporary, value, { mode: 0o400 });
     if (mode !== 0o400) await files.setMode(temporary, mode);

@@ -21,6 +21,7 @@ import {
   renewalTimeMs,
 } from "./end_certificate.ts";
 import type { ReaderFiles } from "./reader_files.ts";
+import { SiteFiles, type SiteFilesSummary, withSitePaths } from "./site_files.ts";
 import type { TargetAuthorities, TargetNode } from "./target_authorities.ts";
 import { type EndFolder, TrustedFolders } from "./trusted_folders.ts";
 
@@ -41,7 +42,7 @@ export interface NodeCertificate {
 }
 
 export interface TrustedFilesOptions {
-  readonly clock: Pick<Clock, "nowMs">;
+  readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly files: Files;
   readonly random: Random;
   readonly logger: Logger;
@@ -52,6 +53,12 @@ export interface TrustedFilesOptions {
   readonly systemd: "system" | "user" | "none";
   readonly authorities: () => TargetAuthorities;
   readonly certificateOf: (ref: ServiceRef, need: CertificateNeed) => Promise<NodeCertificate>;
+  /** Returns the certificates by host name. A name whose certificate is unavailable is left out. */
+  readonly siteCertificatesOf: (
+    ref: ServiceRef,
+    need: CertificateNeed,
+    names: readonly string[],
+  ) => Promise<ReadonlyMap<string, NodeCertificate>>;
 }
 
 /** One end of an instance's connections, with its folder. */
@@ -65,7 +72,14 @@ interface InspectedEnd extends InstanceEnd {
 interface DesiredFiles {
   readonly ends: readonly InspectedEnd[];
   /** The certificates of Certificate nodes. */
-  readonly nodeCertificates: readonly (NodeCertificate & { readonly folder: EndFolder })[];
+  readonly nodeCertificates: readonly DesiredCertificate[];
+}
+
+interface DesiredCertificate extends NodeCertificate {
+  readonly need: CertificateNeed;
+  readonly folder: EndFolder;
+  /** The certificates by host name, if the node has `for_sites`. */
+  readonly sites?: ReadonlyMap<string, NodeCertificate>;
 }
 
 /** A summary of the files that were written for an instance. */
@@ -76,6 +90,8 @@ interface WrittenFiles {
   readonly dueMs: number;
   /** Whether a client certificate will be revoked once its holder has stopped. */
   readonly hasLeaving: boolean;
+  /** The files of sites, by Certificate node. */
+  readonly sites: ReadonlyMap<string, SiteFilesSummary>;
 }
 
 /** The poll interval while a former client is still stopping. */
@@ -93,12 +109,14 @@ const renewalsVariable = "KHUTULUN_CERTIFICATES";
 export class TrustedFiles {
   readonly #options: TrustedFilesOptions;
   readonly #folders: TrustedFolders;
+  readonly #siteFiles: SiteFiles;
   /** The files that were written for each instance, by item name. */
   readonly #written = new Map<string, WrittenFiles>();
 
   constructor(options: TrustedFilesOptions) {
     this.#options = options;
     this.#folders = new TrustedFolders(options.files, options.readers, options.data);
+    this.#siteFiles = new SiteFiles(options);
   }
 
   /** Writes the items' files, and returns the problems by item id. A failed renewal is only logged until the expiry. */
@@ -131,7 +149,13 @@ export class TrustedFiles {
       if (known === undefined || known.facts.notAfterMs <= nowMs) return undefined;
       renewals += known.renewals;
     }
+    const sites = new Map<string, SiteFilesSummary>();
+    for (const { node, folder, sites: wanted } of certificates) {
+      const path = this.#folders.pathOf(item, folder);
+      if (wanted) sites.set(node, await this.#siteFiles.summarize(path, wanted.names));
+    }
     return {
+      sites,
       digest: this.#written.get(item.name)?.digest ?? "",
       renewals,
       dueMs: 0,
@@ -175,24 +199,30 @@ export class TrustedFiles {
         continue;
       }
       await attempt([item], async () => {
-        this.#written.set(item.name, await this.#write(desired, made, checkerFor));
+        this.#written.set(item.name, await this.#write(item, desired, made, checkerFor));
       });
     }
     return problems;
   }
 
-  /** Adds the property that makes a plugin reload or restart an instance after its certificates have changed. */
+  /**
+   * Adds the paths of the sites' certificates, and the property that makes a plugin reload or restart an instance after
+   * its certificates have changed.
+   */
   describe<T extends TrustedItem>(items: readonly T[]): readonly T[] {
-    return items.map((built) => {
-      const { item, trusted } = built;
-      const made = trusted && this.#written.get(item.name);
+    return items.map((given) => {
+      const { item, trusted } = given;
+      if (trusted === undefined) return given;
+      const made = this.#written.get(item.name);
+      const built = { ...given, trusted: withSitePaths(trusted, made?.sites) };
       if (made === undefined) return built;
+      const sites = [...made.sites.values()].map(({ digest }) => `-${digestOf(digest)}`).join("");
       const { environment, reload_signal: signal } = item.properties;
       // Only systemd can send the reload signal.
       const canReload = typeof signal === "string" && this.#options.systemd !== "none";
-      if (!canReload && made.renewals === 0) return built;
-      const properties = canReload ? { trusted_files: made.digest } : {
-        environment: { ...environment as object, [renewalsVariable]: String(made.renewals) },
+      if (!canReload && made.renewals === 0 && sites === "") return built;
+      const properties = canReload ? { trusted_files: made.digest + sites } : {
+        environment: { ...environment as object, [renewalsVariable]: made.renewals + sites },
       };
       return { ...built, item: { ...item, properties: { ...item.properties, ...properties } } };
     });
@@ -216,7 +246,7 @@ export class TrustedFiles {
   }
 
   async #inspect(item: Item, { ends, certificates, names }: TrustedNeeds): Promise<DesiredFiles> {
-    const { authorities, certificateOf, clock } = this.#options;
+    const { authorities, certificateOf, siteCertificatesOf, clock } = this.#options;
     const nowMs = clock.nowMs();
     const folders = await this.#folders.prepare(
       item,
@@ -230,7 +260,8 @@ export class TrustedFiles {
       const renewals = known
         ? known.renewals + Number(known.certificate.trim() !== wanted.certificate.trim())
         : wanted.renewals;
-      return { ...wanted, renewals, folder: folders[ends.length + index] };
+      const sites = need.sites && await siteCertificatesOf(ref, need, need.sites.names);
+      return { ...wanted, need, renewals, sites, folder: folders[ends.length + index] };
     }));
     const all = ends.map((end, index) => ({ end, folder: folders[index] }));
     const open = all.filter(({ end }) => !end.isBarred);
@@ -248,6 +279,7 @@ export class TrustedFiles {
   }
 
   async #write(
+    item: Item,
     { ends, nodeCertificates: shown }: DesiredFiles,
     made: ReadonlyMap<InspectedEnd, EndCertificate>,
     checkerFor: (target: TargetNode) => CheckHolder,
@@ -272,7 +304,9 @@ export class TrustedFiles {
       renewals += current.renewals;
       dueMs = Math.min(dueMs, renewalTimeMs(current.facts, spreadOf(each.item)));
     }
-    for (const { folder, certificate, issuers, ...each } of shown) {
+    // If the sites cannot be read, their files stay as they are.
+    const siteFiles = new Map(this.#written.get(item.name)?.sites);
+    for (const { need, sites, folder, certificate, issuers, ...each } of shown) {
       const chain = formatEnd({ ...each, certificate: certificate + issuers });
       await this.#folders.write(folder, "authority", issuers);
       await this.#folders.write(folder, "key", each.key);
@@ -280,8 +314,19 @@ export class TrustedFiles {
       digestParts.push(certificate);
       renewals += each.renewals;
       dueMs = Math.min(dueMs, each.dueMs);
+      if (!need.wish.forSites) await this.#siteFiles.remove(folder.path);
+      if (need.sites === undefined || sites === undefined) continue;
+      const { names } = need.sites;
+      siteFiles.set(need.node, await this.#siteFiles.write(folder, names, sites));
+      for (const name of names) dueMs = Math.min(dueMs, sites.get(name)?.dueMs ?? nowMs);
     }
-    return { digest: digestOf(digestParts.join("\n")), renewals, dueMs, hasLeaving };
+    for (const node of siteFiles.keys()) {
+      if (!shown.some(({ need }) => need.node === node && need.wish.forSites)) {
+        siteFiles.delete(node);
+      }
+    }
+    const digest = digestOf(digestParts.join("\n"));
+    return { digest, renewals, dueMs, hasLeaving, sites: siteFiles };
   }
 }
 

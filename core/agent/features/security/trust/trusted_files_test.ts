@@ -78,7 +78,12 @@ class Hosts {
     const readers = new ReaderFiles({ files, processes: {} as Processes });
     const parts = { ...ports, logger, readers, host, data: own, systemd };
     const certificateOf = () => Promise.reject(new Error("None of these items has a Certificate"));
-    const trusted = new TrustedFiles({ ...parts, certificateOf, authorities: () => authorities });
+    const trusted = new TrustedFiles({
+      ...parts,
+      certificateOf,
+      siteCertificatesOf: certificateOf,
+      authorities: () => authorities,
+    });
     const provide = (...items: readonly TrustedItem[]) =>
       trusted.provide(items, () => () => Promise.resolve(this.holding));
     const path = (item: string, file: string) =>

@@ -37,20 +37,24 @@ export class TrustedFolders {
       mode: owner ? 0o711 : 0o700,
     });
     const above = this.#filesDirectory(item);
-    await this.#makeReadable(above);
+    await makeReadable(this.#files, above);
     for (const name of await this.#files.list(above)) {
       if (!names.includes(name)) await this.#removeTree(`${above}/${name}`);
     }
     const permissions = { uid, ...(owner && { owner }), mode: reader.mode };
     return await Promise.all(names.map(async (name) => {
       const path = `${above}/${name}`;
-      await this.#makeReadable(path);
+      await makeReadable(this.#files, path);
       return { path, permissions };
     }));
   }
 
+  pathOf(item: Pick<Item, "name">, name: string): string {
+    return `${this.#filesDirectory(item)}/${name}`;
+  }
+
   async certificate(item: Pick<Item, "name">, name: string): Promise<EndCertificate | undefined> {
-    const text = await this.read({ path: `${this.#filesDirectory(item)}/${name}` }, "certificate");
+    const text = await this.read({ path: this.pathOf(item, name) }, "certificate");
     return text === undefined ? undefined : parseEnd(text);
   }
 
@@ -86,12 +90,6 @@ export class TrustedFolders {
     return `${trustedDirectory(this.#data, name)}/files`;
   }
 
-  /** Creates a world-readable directory for the users in a container. Its parent keeps the host's other users out. */
-  async #makeReadable(path: string): Promise<void> {
-    await this.#files.makeDirectory(path, { parents: true, mode: 0o755 });
-    if ((await this.#files.stat(path))?.mode !== 0o755) await this.#files.setMode(path, 0o755);
-  }
-
   async #removeTree(path: string): Promise<void> {
     const found = await this.#files.stat(path);
     if (found === undefined) return;
@@ -99,4 +97,10 @@ export class TrustedFolders {
     for (const name of await this.#files.list(path)) await this.#removeTree(`${path}/${name}`);
     await this.#files.removeDirectory(path);
   }
+}
+
+/** Creates a world-readable directory for the users in a container. Its parent keeps the host's other users out. */
+export async function makeReadable(files: Files, path: string): Promise<void> {
+  await files.makeDirectory(path, { parents: true, mode: 0o755 });
+  if ((await files.stat(path))?.mode !== 0o755) await files.setMode(path, 0o755);
 }

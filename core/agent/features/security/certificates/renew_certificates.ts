@@ -1,0 +1,53 @@
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  mapConcurrently,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import type { ServicesContext } from "../../../services/services_context.ts";
+import { requireService } from "../../../services/state/service_state.ts";
+import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
+import type { CertificateController } from "./certificate_controller.ts";
+import {
+  certificateNodes,
+  type CertificateView,
+  expandSites,
+  viewEach,
+} from "./certificate_status.ts";
+
+const writesMax = 8;
+
+/**
+ * Handles `certificate renew`. `name` selects a Certificate node or the host name of a site, and defaults to all
+ * certificates of the service.
+ */
+export async function renewCertificates(
+  context: ServicesContext,
+  controller: Pick<CertificateController, "requestRenewal">,
+  ref: ServiceRef,
+  name: string | undefined,
+): Promise<CertificateView[]> {
+  const state = await requireService(context.store, ref, context.membership);
+  const all = await expandSites(context, certificateNodes(state));
+  const chosen = all.filter(({ node, site }) =>
+    name === undefined || name === node || name === site
+  );
+  if (chosen.length === 0) {
+    const known = new Set(all.flatMap(({ node, site }) => site ? [node, site] : [node]));
+    fail("TRUST_CERTIFICATE_UNKNOWN", {
+      what: `Service "${formatServiceRef(ref)}" has no certificate${name ? ` "${name}"` : ""}`,
+      fix: (name && didYouMean(name, [...known])) || "See: khutulun certificate list",
+    });
+  }
+  // A certificate that cannot be renewed now must not keep the other certificates from being renewed.
+  const errors: unknown[] = [];
+  await mapConcurrently(
+    chosen,
+    writesMax,
+    (each) => controller.requestRenewal(each).catch((error) => void errors.push(error)),
+  );
+  if (errors.length < chosen.length) await reconcileOnAllHosts(context, ref, "certificate");
+  if (errors.length > 0) throw errors[0];
+  return await viewEach(context, chosen);
+}

@@ -1,0 +1,126 @@
+import type { Clock, Files } from "../../../../ports/mod.ts";
+import { sha256 } from "../../../../store/mod.ts";
+import { sitesFolder, type TrustedNeeds } from "../../../services/state/trusted_ends.ts";
+import type { ReaderFiles } from "./reader_files.ts";
+import { type EndFolder, makeReadable } from "./trusted_folders.ts";
+
+/** The file of a removed site is kept this long, because the front's current configuration may still refer to it. */
+export const unusedFileMs = 10 * 60_000;
+
+/** A longer host name is replaced by its digest, because a file name has at most 255 bytes. */
+const nameCharactersMax = 200;
+
+/** A site's certificate, issuer chain and private key, as PEM. */
+type SitePem = Readonly<Record<"certificate" | "issuers" | "key", string>>;
+
+export interface SiteFilesSummary {
+  /** The host names that have a file. */
+  readonly names: ReadonlySet<string>;
+  /** Changes whenever one of these files changes. */
+  readonly digest: string;
+}
+
+interface SiteFilesParts {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly files: Files;
+  readonly readers: ReaderFiles;
+}
+
+/** Maintains the folder in which a front has one file for each host name, with the certificate chain and the key. */
+export class SiteFiles {
+  readonly #parts: SiteFilesParts;
+  /** When each file of a removed site was first found, by folder and file name. */
+  readonly #unusedSinceMs = new Map<string, ReadonlyMap<string, number>>();
+
+  constructor(parts: SiteFilesParts) {
+    this.#parts = parts;
+  }
+
+  /** Writes the changed files. A name without an entry in `certificates` keeps its file, if it has one. */
+  async write(
+    { path, permissions }: EndFolder,
+    names: readonly string[],
+    certificates: ReadonlyMap<string, SitePem>,
+  ): Promise<SiteFilesSummary> {
+    const { files, readers } = this.#parts;
+    const directory = `${path}/${sitesFolder}`;
+    await makeReadable(files, directory);
+    const texts = new Map<string, string>();
+    for (const [name, { certificate, issuers, key }] of certificates) {
+      texts.set(name, certificate + issuers + key);
+      const bytes = new TextEncoder().encode(texts.get(name));
+      await readers.put(`${directory}/${fileNameOf(name)}`, bytes, permissions, path);
+    }
+    await this.#removeUnused(directory, new Set(names.map(fileNameOf)));
+    return await this.summarize(path, names, texts);
+  }
+
+  /** Summarizes the existing files of `names`. The files in `known` are not read again. */
+  async summarize(
+    path: string,
+    names: readonly string[],
+    known: ReadonlyMap<string, string> = new Map(),
+  ): Promise<SiteFilesSummary> {
+    const { files } = this.#parts;
+    const directory = `${path}/${sitesFolder}`;
+    const existing = new Set(await files.list(directory));
+    const written = names.filter((name) => existing.has(fileNameOf(name)));
+    const texts: string[] = [];
+    for (const name of written) {
+      texts.push(known.get(name) ?? await files.readText(`${directory}/${fileNameOf(name)}`));
+    }
+    return { names: new Set(written), digest: sha256(texts.join("")) };
+  }
+
+  /** Removes the files of a node that no longer has `for_sites`. */
+  async remove(path: string): Promise<void> {
+    const { files } = this.#parts;
+    const directory = `${path}/${sitesFolder}`;
+    if (await files.stat(directory) === undefined) return;
+    for (const name of await files.list(directory)) await files.remove(`${directory}/${name}`);
+    await files.removeDirectory(directory);
+    this.#unusedSinceMs.delete(directory);
+  }
+
+  async #removeUnused(directory: string, used: ReadonlySet<string>): Promise<void> {
+    const { clock, files } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    const kept = new Map<string, number>();
+    for (const name of await files.list(directory)) {
+      if (used.has(name)) continue;
+      const sinceMs = this.#unusedSinceMs.get(directory)?.get(name) ?? nowMs;
+      if (nowMs - sinceMs < unusedFileMs) kept.set(name, sinceMs);
+      else await files.remove(`${directory}/${name}`);
+    }
+    if (kept.size > 0) this.#unusedSinceMs.set(directory, kept);
+    else this.#unusedSinceMs.delete(directory);
+  }
+}
+
+/**
+ * Adds `directory` and `sites` to the paths that rendered files see for each node with `for_sites`. A name without a
+ * file gets the path of the fallback certificate, so that a configuration never refers to a missing file.
+ *
+ * @param written The existing files, by Certificate node.
+ */
+export function withSitePaths(
+  needs: TrustedNeeds,
+  written: ReadonlyMap<string, SiteFilesSummary> | undefined,
+): TrustedNeeds {
+  const to = { ...needs.shown.to };
+  for (const { node, sites } of needs.certificates) {
+    if (sites === undefined) continue;
+    const { names, directory } = sites;
+    const pathOf = (name: string) =>
+      written?.get(node)?.names.has(name)
+        ? `${directory}/${fileNameOf(name)}`
+        : to[node].certificate;
+    const paths = Object.fromEntries(names.map((name) => [name, pathOf(name)]));
+    to[node] = { ...to[node], directory, sites: paths };
+  }
+  return { ...needs, shown: { ...needs.shown, to } };
+}
+
+function fileNameOf(name: string): string {
+  return `${name.length > nameCharactersMax ? sha256(name).slice("sha256:".length) : name}.pem`;
+}
