@@ -105,6 +105,7 @@ export async function enterCluster(
     runs: true,
     ejects: true,
     mirrors: true,
+    surges: true,
     confines: options.mode === "system" && options.systemd === "system" && !options.isRelocated,
     boot: options.boot,
     facts: options.facts,

@@ -44,6 +44,7 @@ export const operations = {
   options: get(`${service}/options`, "List the inputs of a service, and which nodes can be scaled"),
   history: get(`${service}/history`, "List the deploy requests of a service, oldest first"),
   rollback: post(`${service}/rollback`, "Roll back to an earlier deploy request"),
+  continueUpdate: post(`${service}/continue`, "Continue a held update"),
   restart: post(
     `${service}/restart`,
     "Restart instances of a service, one at a time for each node",

@@ -27,7 +27,7 @@ export interface ObservedService extends PlacedService {
    * The phase that the instance's host reports. It is `pending` until the host has seen the instance's current epoch.
    */
   readonly phaseOf: (instance: Instance) => Replica["phase"];
-  /** Whether the instance is draining before a stop or restart, and must get no new traffic. */
+  /** Whether the instance must get no new traffic: it is draining, or is a surge replica below its minimum uptime. */
   readonly isEnding?: (instance: Instance) => boolean;
   /** Flap damping. If absent, the reported phases take effect immediately. */
   readonly steadiness?: Pick<FlapDamper, "isServing">;
@@ -145,8 +145,10 @@ function groupReplicas(
     const serving = copies.flatMap(({ copy, ...end }) =>
       acceptsTraffic(service, end.target) ? copy : predecessorAt(service, end, moving) ?? []
     );
-    const running = copies.filter(({ target }) => target.want === "running");
-    all[node] = copies.map(({ copy }) => copy);
+    const running = copies.filter(({ target }) =>
+      target.want === "running" && !(target.surge && service.isEnding?.(target))
+    );
+    all[node] = copies.filter(({ target }) => target.surge === undefined).map(({ copy }) => copy);
     to[node] = serving.length > 0
       ? serving
       : running.map(({ copy }) => ({ ...copy, doubtful: true }));

@@ -18,7 +18,7 @@ export interface View {
   readonly self: ViewedSelf;
   /** The replicas that should get new traffic. */
   readonly to: ReplicasByNode;
-  /** All desired replicas, in any phase, for programs such as autoscalers. */
+  /** All desired replicas, in any phase, for programs such as autoscalers. Omits the surge replica of an update. */
   readonly all: ReplicasByNode;
   /** Only for a node with `serves_sites`: the sites of all namespaces, sorted by name and then longest path first. */
   readonly sites?: readonly ServedSite[];

@@ -27,6 +27,8 @@ export { type ControlRule, readControls } from "./policies/control.ts";
 export { arrangeHostPlan } from "./steps/arrange_host_plan.ts";
 export { planDigest, type WholePlan } from "./service/plan_digest.ts";
 export type { Claim, ClaimWanted, Instance, Move, Stopped, Want } from "./instances/instance.ts";
+export { isVisibleTo } from "./instances/instance.ts";
+export { hasLocalData, stopFirstWarning, surgeNodesOf, withNested } from "./instances/surges.ts";
 export { durationMs } from "./graph/values.ts";
 export { exclusiveWaitMs, fenceMs, isExclusive, whyNotExclusive } from "./runtime/exclusive.ts";
 export {

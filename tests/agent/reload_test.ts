@@ -8,7 +8,7 @@ import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 
 /** Returns a request for replicas of "web" and a load balancer whose file lists the replicas. */
-function requestOf(count: number, more: JsonObject = {}) {
+function requestOf(count: number, more: JsonObject = {}, others: readonly JsonObject[] = []) {
   const toAll = { "khutulun.leads_to": "all" };
   const balancer = {
     ...{ id: "balancer", name: "balancer", index: 0, count: 1, types: typed("Process") },
@@ -34,7 +34,7 @@ function requestOf(count: number, more: JsonObject = {}) {
   };
   const vertexes = [http, web, balancer];
   const copies = { name: "copies", types: typed("Redundancy"), targets: ["web"] };
-  const policies = [{ ...copies, properties: { min: 1, max: count } }];
+  const policies = [{ ...copies, properties: { min: 1, max: count } }, ...others];
   const graph = JSON.stringify({ format: 1, policies, outputs: {}, vertexes });
   const files = { "service.yaml": graph, "web.cfg.j2": "" };
   return { ref: helloRef, template: { upload: uploadOf({ ...files }) } };
@@ -83,6 +83,46 @@ Deno.test("replicas restart one at a time, each after the load balancer has relo
     assert.deepEqual(restarted, ["web-0", "web-1", "web-2"]);
     assert.equal(told, "web-0\nweb-1\nweb-2\n");
     assert.ok(host.machine.running().some(({ pid }) => pid === balancer));
+    await stop();
+  });
+});
+
+Deno.test("in a start-first update, the load balancer's loaded file lists only replicas that are not being stopped", async () => {
+  await IncludedPluginsHost.with(async (seeded) => {
+    const host = await seeded();
+    host.surroundings = { renderer };
+    const { agent, processes, stop } = await host.start();
+    const order = { name: "order", types: typed("Update"), targets: ["web"] };
+    const deploy = async (version: string) => {
+      const policies = [{ ...order, properties: { order: "start-first" } }];
+      const request = requestOf(1, { environment: { VERSION: version } }, policies);
+      return await follow(
+        agent.handlers,
+        (await agent.handlers.services.deploy(request)).generation,
+      );
+    };
+    await host.clock.run(deploy("one"));
+    await host.clock.advance(10_000);
+    const file = () =>
+      Object.entries(host.files()).find(([path]) => path.endsWith("balancer-0/web.cfg"))![1];
+    const events: string[] = [];
+    let [seen, loaded, isDone] = [processes.commandLines.length, file(), false];
+    const updated = deploy("two").finally(() => isDone = true);
+    while (!isDone) {
+      await host.clock.advance(20);
+      for (const line of processes.commandLines.slice(seen)) {
+        seen++;
+        const [, verb, instance] = line.match(/ (reload|restart|stop) .*\.(\w+-\d)/) ?? [];
+        if (verb === "reload") loaded = file();
+        else if (verb) events.push(`${verb} ${instance}, listed: ${loaded.trim()}`);
+      }
+    }
+    assert.equal((await updated)?.kind, "settled");
+    assert.deepEqual(events.slice(-2), [
+      "restart web-0, listed: web-1",
+      "stop web-1, listed: web-0",
+    ]);
+    assert.doesNotMatch(events.join(), /balancer/);
     await stop();
   });
 });

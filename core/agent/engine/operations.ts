@@ -33,6 +33,7 @@ import {
 } from "./deploy/folders.ts";
 import { hideHistoryInputs, readHistory } from "./deploy/history.ts";
 import {
+  continueOptions,
   deleteQuery,
   type DeployAnswer,
   deployAnswer,
@@ -57,7 +58,16 @@ export function engineHandlers(kernel: Kernel) {
   const { deployer, isolation, store, summaries } = kernel;
   return {
     services: isolation.guardAll({
-      ...bindMethods(deployer, "plan", "deploy", "delete", "restart", "stop", "start"),
+      ...bindMethods(
+        deployer,
+        "plan",
+        "deploy",
+        "delete",
+        "restart",
+        "stop",
+        "start",
+        "continueUpdate",
+      ),
       list: async (namespace?: string) => (await summaries.all(namespace)).map(({ view }) => view),
       async script(request: DeployRequest) {
         const { hosts, problems, hasSecretInputs } = await deployer.planFresh(request);
@@ -192,6 +202,14 @@ export const engineOperations = {
     ...changesService,
     handle: (agent, { path, body }, { by }) =>
       agent.services.rollback(refOf(path), { ...body, by }),
+  }),
+  continueUpdate: operation({
+    access: { role: "deployer", scope: "namespace" },
+    path: servicePath,
+    body: continueOptions,
+    ...changesService,
+    handle: (agent, { path, body }, { by }) =>
+      agent.services.continueUpdate(refOf(path), { ...body, by }),
   }),
   restart: operation({
     access: { role: "operator", scope: "namespace" },

@@ -55,7 +55,7 @@ const table: readonly Expectation[] = [
     limited: "own",
     operations:
       `deploy delete rollback exec restoreData exportData purgeData tryBackup restoreBackup run changeRun
-      missingChunks sendChunks
+      missingChunks sendChunks continueUpdate
       changeFolder register removePackage secrets setSecret revealSecret removeSecret`,
   },
   { allowed: "outsider deployer admin host", limited: "always", operations: "sendFile" },

@@ -11,6 +11,8 @@ export const planCodes = {
   PLAN_STAYS: "An instance stays on its host because no other host can take it",
   PLAN_NETWORK_SPANS: "An elastic network extends to several hosts, without encryption",
   PLAN_STOPPED: "An instance stays stopped until a command starts it",
+  PLAN_STOP_FIRST: "An update cannot start the new version before it stops the old version",
+  PLAN_HOLD: "An update cannot be held, because no replica would keep the old version",
   PLAN_INPUT_KEPT: "An input keeps the value that an instance of the service has set",
   PLAN_NO_PLUGIN: "No plugin is registered for a node type",
   PLAN_COUNT_TWICE: "A node template has both a count and a Redundancy policy",

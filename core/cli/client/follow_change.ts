@@ -17,7 +17,7 @@ import type { CliEnvironment } from "../environment.ts";
 import type { AgentFlags } from "./with_agent.ts";
 
 /**
- * Shows progress until a generation has settled, or until the remaining work waits for a host or a stopped instance.
+ * Shows progress until a generation has settled or is held, or until the remaining work waits for a host or a stopped instance.
  * Throws on failure or timeout. Prints new data-loss warnings and appends them to `problems`.
  */
 export async function followChange(
@@ -26,7 +26,7 @@ export async function followChange(
   ref: ServiceRef,
   { generation, problems }: { readonly generation: number; readonly problems: Problem[] },
   toLocalPaths: (problem: Problem) => Problem = (found) => found,
-): Promise<"settled" | "waiting" | "interrupted"> {
+): Promise<"settled" | "waiting" | "held" | "interrupted"> {
   const input = { path: { namespace: ref.namespace, name: ref.service }, query: { generation } };
   let last: Progress | undefined;
   const end = await showProgress(
@@ -51,9 +51,10 @@ export async function followChange(
   );
   if (end === "interrupted") return "interrupted";
   if (end === "done") {
-    if (last?.kind !== "settled" || last.done >= last.total) return "settled";
+    const isHeld = last?.phase === "held";
+    if (last?.kind !== "settled" || last.done >= last.total && !isHeld) return "settled";
     env.stderr.write(`${last.message}\n`);
-    return "waiting";
+    return isHeld ? "held" : "waiting";
   }
   fail("CLI_TIMEOUT", {
     what: `The change of service "${formatServiceRef(ref)}" is not complete after ${

@@ -27,6 +27,7 @@ export interface RolloutFlags {
   readonly pause?: number;
   readonly minUptime?: number;
   readonly rollback?: boolean;
+  readonly hold?: boolean;
 }
 
 /** The options of commands that change a service and wait for the change. */
@@ -98,6 +99,9 @@ export const rolloutFlags = {
     optional: true,
     brief: "Roll back automatically if a running instance fails during the change",
   },
+  hold: switchFlag(
+    "Pause after the first new replica, until service deploy --continue or service rollback",
+  ),
 } as const;
 export const serviceAliases = { n: "namespace" } as const;
 export const serviceOutputAliases = { n: "namespace", o: "output" } as const;

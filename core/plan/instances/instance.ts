@@ -45,6 +45,24 @@ export interface Instance {
    * another host becomes available.
    */
   readonly stranded?: true;
+  /**
+   * Set on the temporary replica of a start-first update, and on its ports and nested instances. Names the node that
+   * has the temporary replica.
+   */
+  readonly surge?: string;
+  /** The update is held, and the instance keeps its old version until a user continues the update. */
+  readonly onHold?: true;
+}
+
+/**
+ * Whether the addresses and attributes of `target` may become part of the configuration of `source`. A surge replica is
+ * visible only to its own parts, because any other instance would restart when the replica appears and disappears.
+ */
+export function isVisibleTo(
+  source: Pick<Instance, "surge"> | undefined,
+  target: Pick<Instance, "surge">,
+): boolean {
+  return target.surge === undefined || target.surge === source?.surge;
 }
 
 /** The author and time (RFC 3339) of a stop request. */

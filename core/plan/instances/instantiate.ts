@@ -21,6 +21,8 @@ export interface WantedInstance {
   readonly follows?: string;
   /** For an `each_host` node, the host that the instance belongs to. */
   readonly home?: string;
+  /** See `Instance.surge`. */
+  readonly surge?: string;
 }
 
 /** A node that has instances on the hosts of the instances that use it. */
@@ -45,12 +47,15 @@ export interface Wanted {
  * - A node that follows instances (a port) has one instance per using instance, with the same index.
  * - A node that runs inside another node has one instance per instance of the outer node.
  * - A node that follows hosts (a directory) is expanded after its users are placed.
+ *
+ * `surges` has the index of the surge replica of each node that gets one.
  */
 export function instantiate(
   index: CloutIndex,
   policies: PlacementPolicies,
   scale: Scale = {},
   known: ExistingReplicas = noExistingReplicas,
+  surges: ReadonlyMap<string, number> = new Map(),
 ): Wanted {
   const problems: Problem[] = scaleProblems(index, policies, scale);
   const byVertex = new Map<string, readonly WantedInstance[]>();
@@ -67,7 +72,10 @@ export function instantiate(
     else if (insideEdges(vertex).length > 0) inner.push(vertex);
     else if (policies.eachHost.has(vertex.name)) {
       byVertex.set(vertex.id, instancesOnHosts(vertex, policies, known));
-    } else byVertex.set(vertex.id, ownInstances(vertex, policies, scale[vertex.name]));
+    } else {
+      const own = ownInstances(vertex, policies, scale[vertex.name]);
+      byVertex.set(vertex.id, [...own, ...surgeInstances(vertex, surges.get(vertex.name))]);
+    }
     const isCounted = policies.redundancy.has(vertex.name) || policies.eachHost.has(vertex.name);
     if (isCounted && hasDerivedCount(vertex)) problems.push(cannotBeCounted(vertex));
   }
@@ -93,6 +101,12 @@ function ownInstances(
     index,
     isOptional: index >= redundancy.min,
   }));
+}
+
+function surgeInstances(vertex: Vertex, index: number | undefined): WantedInstance[] {
+  if (index === undefined) return [];
+  const { name } = vertex;
+  return [{ id: instanceId(name, index), vertex, index, isOptional: true, surge: name }];
 }
 
 /** Returns the minimum replica count of each node template that has a Redundancy policy or was scaled. */
@@ -151,8 +165,9 @@ function followTargets(
         problems.push(insideProblem(vertex, why));
         return [];
       }
-      return around.map(({ id, index, isOptional }) => ({
+      return around.map(({ id, index, isOptional, surge }) => ({
         ...{ id: instanceId(template, index), vertex, index, isOptional },
+        ...(surge !== undefined && { surge }),
         follows: id,
       }));
     });
@@ -181,8 +196,12 @@ function followInstances(
     if (templates.size > 1) problems.push(followsMany(vertex, [...templates]));
     const instances = byTemplate.get(vertex.name) ?? [];
     byTemplate.set(vertex.name, instances);
-    for (const { index, id, isOptional } of leaders) {
-      const own = { id: instanceId(vertex.name, index), index };
+    for (const { index, id, isOptional, surge } of leaders) {
+      const own = {
+        id: instanceId(vertex.name, index),
+        index,
+        ...(surge !== undefined && { surge }),
+      };
       instances.push({ ...own, vertex, isOptional, follows: id });
     }
   }

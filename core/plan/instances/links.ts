@@ -1,6 +1,6 @@
 import type { Clout, Edge } from "../../clout/mod.ts";
 import { isInside } from "../graph/inside.ts";
-import type { Instance } from "./instance.ts";
+import { type Instance, isVisibleTo } from "./instance.ts";
 import { followsOf } from "../graph/node_kinds.ts";
 
 /** A graph with its placed instances. */
@@ -22,10 +22,11 @@ export function targetsAllReplicas({ metadata }: Pick<Edge, "metadata">): boolea
  * removed too.
  */
 export function targetOf(
-  source: Pick<Instance, "host" | "index" | "links"> & Partial<Pick<Instance, "want">>,
+  source: Pick<Instance, "host" | "index" | "links"> & Partial<Pick<Instance, "want" | "surge">>,
   edge: Edge,
-  all: readonly Instance[],
+  replicas: readonly Instance[],
 ): Instance | undefined {
+  const all = replicas.filter((each) => isVisibleTo(source, each));
   const wanted = all.filter((each) => each.want !== "absent");
   const named = source.links?.[linkKey(edge)];
   if (source.want === "absent" && isInside(edge)) {
@@ -108,7 +109,7 @@ function chooseTarget(
     readonly withData: ReadonlySet<string>;
   },
 ): Instance | undefined {
-  const wanted = all.filter(({ want }) => want !== "absent");
+  const wanted = all.filter((each) => each.want !== "absent" && isVisibleTo(source, each));
   const serving = wanted.filter(serves);
   const open = !serves(source) || serving.length === 0 ? all : serving;
   const kept = wanted.find((each) =>

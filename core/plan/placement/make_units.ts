@@ -26,7 +26,7 @@ export interface UnitsInput {
   readonly policies: PlacementPolicies;
   readonly needs: ReadonlyMap<string, PlacementNeeds>;
   /** The existing instances, by id, excluding tombstones. */
-  readonly current: ReadonlyMap<string, Instance>;
+  readonly current: ReadonlyMap<string, Pick<Instance, "host" | "claims">>;
   /** The hosts to which instances are bound by their data, by instance id. */
   readonly dataOn?: ReadonlyMap<string, readonly string[]>;
 }

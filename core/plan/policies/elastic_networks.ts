@@ -217,7 +217,7 @@ export class ElasticNetworks {
   }
 }
 
-function hasArgument({ properties }: Vertex, pattern: RegExp): boolean {
+export function hasArgument({ properties }: Vertex, pattern: RegExp): boolean {
   const words = properties.get("podman_arguments");
   return Array.isArray(words) &&
     words.some((each) => typeof each === "string" && pattern.test(each));

@@ -7,6 +7,8 @@ import { durationMs } from "../graph/values.ts";
 
 /** The rolling update settings of a node. */
 export interface UpdateRule {
+  /** Whether a surge replica starts before any replica stops. Absent if the template leaves that to the default. */
+  readonly order?: "start-first" | "stop-first";
   /** The number of instances to update at once. Defaults to a quarter of the instances, and at least one. */
   readonly parallel?: number;
   /** The pause between one instance becoming ready and the update of the next instance. */
@@ -34,7 +36,7 @@ const defaults = { pauseMs: 0, minUptimeMs: 3_000, rollback: true };
  */
 export function readUpdateRules(
   clout: Clout,
-  given: Partial<Omit<UpdateRule, "min" | "isUptimeAsked">> = {},
+  given: Partial<Omit<UpdateRule, "min" | "isUptimeAsked" | "order">> = {},
 ): ReadonlyMap<string, UpdateRule> {
   const index = new CloutIndex(clout);
   const { redundancy } = readPolicies(index);
@@ -64,7 +66,9 @@ export function readUpdateRules(
 
 function readPolicy({ properties }: Policy): Partial<UpdateRule> {
   const parallel = properties.get("parallel");
+  const order = properties.get("order");
   return {
+    ...((order === "start-first" || order === "stop-first") && { order }),
     parallel: typeof parallel === "bigint" ? Math.max(1, Number(parallel)) : 1,
     pauseMs: durationMs(properties.get("pause")) ?? defaults.pauseMs,
     minUptimeMs: durationMs(properties.get("min_uptime")) ?? defaults.minUptimeMs,

@@ -2,7 +2,7 @@ import type { Problem } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { CurrentService } from "./current_service.ts";
 import { type HeldData, mayHoldData } from "../instances/held_data.ts";
-import type { Claim } from "../instances/instance.ts";
+import type { Claim, Instance } from "../instances/instance.ts";
 import type { Wanted, WantedInstance } from "../instances/instantiate.ts";
 import { isDownOrLeft } from "../placement/inventory.ts";
 import { place } from "../placement/placer.ts";
@@ -18,7 +18,7 @@ export interface WantedService extends Wanted {
 }
 
 /** An instance with its chosen host. */
-export interface PlacedInstance extends Pick<WantedInstance, "id" | "vertex" | "index"> {
+export interface PlacedInstance extends Pick<WantedInstance, "id" | "vertex" | "index" | "surge"> {
   readonly host: string;
   readonly claims: readonly Claim[];
   /** Messages about the claims that the instance takes over from other instances. */
@@ -27,11 +27,18 @@ export interface PlacedInstance extends Pick<WantedInstance, "id" | "vertex" | "
   readonly isStranded: boolean;
 }
 
-/** Chooses a host for each instance, except for host followers. */
+/**
+ * Chooses a host for each instance, except for host followers. `pinned` overrides the current place of instances, and
+ * binds further instances to a host.
+ */
 export function placeInstances(
   wanted: WantedService,
   input: ServicePlanInput,
   current: CurrentService,
+  pinned?: {
+    readonly places: ReadonlyMap<string, Pick<Instance, "host" | "claims">>;
+    readonly hosts: ReadonlyMap<string, readonly string[]>;
+  },
 ): { readonly placement: Placement; readonly placed: PlacedInstance[]; problems: Problem[] } {
   const { units, problems } = makeUnits({
     ref: input.ref,
@@ -39,8 +46,8 @@ export function placeInstances(
     instances: wanted.instances,
     policies: wanted.policies,
     needs: input.needs ?? new Map(),
-    current: current.instances,
-    dataOn: boundHosts(wanted, input, current),
+    current: pinned?.places ?? current.instances,
+    dataOn: new Map([...pinned?.hosts ?? [], ...boundHosts(wanted, input, current)]),
   });
   const placement = place(units, { isAsBefore: input.isAsBefore });
   return { placement, placed: placedInstances(wanted.instances, placement), problems };
@@ -83,9 +90,9 @@ function placedInstances(
       });
     }
   }
-  return instances.flatMap(({ id, vertex, index }) => {
+  return instances.flatMap(({ id, vertex, index, surge }) => {
     const place = found.get(id);
-    return place ? [{ id, vertex, index, ...place }] : [];
+    return place ? [{ id, vertex, index, ...(surge !== undefined && { surge }), ...place }] : [];
   });
 }
 

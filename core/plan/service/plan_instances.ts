@@ -69,7 +69,7 @@ export class InstancePlanner {
   }
 
   #instanceOf(
-    { id, vertex, index, host, claims, isStranded }: PlacedInstance,
+    { id, vertex, index, host, claims, isStranded, surge }: PlacedInstance,
     { plugin, digest }: PluginBinding,
     { before, movedFrom, isRestarted, restored, usesRestored }: Causes,
   ): Instance {
@@ -80,6 +80,7 @@ export class InstancePlanner {
     const moves = this.#input.moves?.has(id) ? this.#input.moves.get(id) : before?.moves;
     const stopped = isProgram(vertex) ? this.#stopOf(id) : undefined;
     const isStarted = before?.want === "stopped" && stopped === undefined;
+    const isOnHold = this.#input.onHold?.has(id) ?? before?.onHold;
     return {
       id,
       vertex: vertex.id,
@@ -96,6 +97,8 @@ export class InstancePlanner {
       ...(moves && !movedFrom && { moves }),
       ...(stopped && { stopped }),
       ...(isStranded && { stranded: true }),
+      ...(surge !== undefined && { surge }),
+      ...(isOnHold && { onHold: true }),
     };
   }
 
@@ -123,7 +126,8 @@ export class InstancePlanner {
     return { change: movedFrom ? "move" : reasons.length > 0 ? "update" : "unchanged", reasons };
   }
 
-  #whyNew({ vertex, host, isStranded }: PlacedInstance): string {
+  #whyNew({ vertex, host, isStranded, surge }: PlacedInstance): string {
+    if (surge !== undefined) return `temporary, until the update of "${surge}" is complete`;
     if (this.#policies.eachHost.has(vertex.name)) {
       return isStranded
         ? `new instance, one on each host; host "${

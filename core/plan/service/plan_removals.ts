@@ -45,7 +45,8 @@ class RemovalPlanner {
       if (this.#current.isRemoved(before)) continue;
       const handsOver = desired !== undefined && this.#mayServe(before) &&
         { handsOver: true as const };
-      const { stranded: _, restores, moves: _moves, stopped: _stopped, ...there } = before;
+      const { stranded: _, restores, moves: _moves, stopped: _stopped, onHold: _onHold, ...there } =
+        before;
       // Keep `restores`, because the host may not have completed the restore yet.
       const rests = desired === undefined && this.#mayRetain(before.vertex) &&
         { rests: true as const, ...(restores !== undefined && { restores }) };
@@ -53,8 +54,9 @@ class RemovalPlanner {
     }
   }
 
-  #whyUnwanted({ host }: Instance): string {
+  #whyUnwanted({ host, surge }: Instance): string {
     if (!this.#input.clout) return "the service is being deleted";
+    if (surge !== undefined) return `it was needed only for the update of "${surge}"`;
     return this.#current.hosts.get(host)?.isDraining
       ? `host "${this.#current.nameOf(host)}" is being drained`
       : "it is no longer needed";

@@ -13,6 +13,7 @@ import { InstancePlanner } from "./plan_instances.ts";
 import { planLinks } from "./plan_links.ts";
 import { graphProblems, placementProblems, stoppedProblems } from "./plan_problems.ts";
 import { planRemovals } from "./plan_removals.ts";
+import { planSurges } from "./plan_surges.ts";
 import { readPolicies } from "../policies/placement_policies.ts";
 import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
 
@@ -47,7 +48,7 @@ export function planService(input: ServicePlanInput): ServicePlan {
 }
 
 /**
- * Plans the desired instances: expand the graph, place the instances, add host followers, then resolve relationships.
+ * Plans the desired instances: expand the graph, place the instances, add surge replicas and host followers, then resolve relationships.
  */
 function planWanted(clout: Clout, input: ServicePlanInput, reported: CurrentService): Planned {
   const index = new CloutIndex(clout);
@@ -63,11 +64,13 @@ function planWanted(clout: Clout, input: ServicePlanInput, reported: CurrentServ
   const { placement, placed, problems: unitProblems } = placeInstances(wanted, input, current);
   const planner = new InstancePlanner(wanted, input, current);
   for (const each of placed) planner.add(each);
+  const surges = planSurges(wanted, planner.instances, input, current);
+  for (const each of surges.placed) planner.add(each);
   const followers = planFollowers(wanted.hostFollowers, planner, input, current, networks);
   const { instances, changes } = planLinks(
     clout,
     planner,
-    { followers, wanted: wanted.instances, held: current.held },
+    { followers, wanted: [...wanted.instances, ...surges.wanted], held: current.held },
     input.before,
   );
   return {
@@ -78,6 +81,7 @@ function planWanted(clout: Clout, input: ServicePlanInput, reported: CurrentServ
       ...unitProblems,
       ...planner.problems,
       ...placementProblems(placement, input, current),
+      ...surges.problems,
       ...networks.warnings(instances),
       ...stoppedProblems(instances, input),
     ],

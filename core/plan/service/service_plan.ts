@@ -137,4 +137,8 @@ export interface ServicePlanInput {
    * state.
    */
   readonly isAsBefore?: boolean;
+  /** The nodes that get a surge replica, if possible. Defaults to the nodes that have one. */
+  readonly surges?: ReadonlySet<string>;
+  /** The ids of the instances that a held update leaves on their old version. Defaults to those that are on hold. */
+  readonly onHold?: ReadonlySet<string>;
 }

@@ -36,6 +36,8 @@ export interface HostSpec {
   readonly mirrors?: true;
   /** Whether the agent can run the services of confined namespaces. Older agents omit the field, and ignore confinements. */
   readonly confines?: boolean;
+  /** The agent takes part in start-first and held updates. Older agents would restart the old replicas at once. */
+  readonly surges?: true;
   readonly boot: string;
   readonly facts: JsonObject;
 }

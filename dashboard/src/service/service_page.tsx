@@ -132,6 +132,12 @@ function Header(
             <StatusIcon state={worstOf(programs.map(({ state }) => state))} isNamed={false} />
             {isStopped ? "stopped" : formatProcessCount(ready, wanted.length)}
           </span>
+          {service.held && (
+            <span title={`Waiting: ${service.held.waiting.join(", ")}`}>
+              update held{service.held.canaries.length > 0 &&
+                `, new version on ${service.held.canaries.join(", ")}`}
+            </span>
+          )}
           <Sites urls={service.urls} />
           <Outputs service={service} />
           {service.changed && (

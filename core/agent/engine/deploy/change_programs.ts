@@ -59,19 +59,20 @@ function choosePrograms(
   names: readonly string[],
   verb: "stop" | "start",
 ): readonly Instance[] {
-  const programs = programsOf(state);
+  const programs = programsOf(state).filter(({ surge }) => surge === undefined);
   const ids = programs.map(({ id }) => id);
   const other = names.find((each) => !ids.includes(each));
   if (other === undefined) {
     return names.length === 0 ? programs : programs.filter(({ id }) => names.includes(id));
   }
-  if (!state.instances.some(({ id, want }) => id === other && want !== "absent")) {
-    refuseUnknown(state.ref, other, ids);
-  }
+  const named = state.instances.find(({ id, want }) => id === other && want !== "absent");
+  if (named === undefined) refuseUnknown(state.ref, other, ids);
   fail("AGENT_NOT_SUPPORTED", {
     what: `Cannot ${verb} ${other}`,
     where: { subject: other },
-    why: "It is not a program, but a resource that exists as long as an instance uses it",
+    why: named.surge === undefined
+      ? "It is not a program, but a resource that exists as long as an instance uses it"
+      : "It exists only until the update is complete or rolled back",
     fix: `Name a program: ${ids.join(", ")}`,
   });
 }

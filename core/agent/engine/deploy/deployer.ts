@@ -124,6 +124,13 @@ export class Deployer {
     return this.change(ref, { action: "restart" }, restart, origin);
   }
 
+  /** Ends the hold of an update, so that the remaining replicas are updated. */
+  continueUpdate(ref: ServiceRef, origin: PlannedChange & RequestedBy = {}): Promise<DeployAnswer> {
+    const release = ({ instances }: ServiceState) =>
+      instances.some(({ onHold }) => onHold) ? { updateAction: "release" } as const : undefined;
+    return this.change(ref, { action: "continue-update" }, release, origin);
+  }
+
   /** Stops the named programs, or all programs. They keep their placement until a user starts them. */
   stop(
     ref: ServiceRef,

@@ -49,10 +49,11 @@ import { type PlacementChange, type PlacementRequest, preparePlacement } from ".
 import { planLocalHost } from "./local_plan.ts";
 import { type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
+import { type PlacedDraft, planUpdate } from "./start_first.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
 
 /** A planned deploy that has not been written yet. */
-export interface Draft extends Compiled {
+export interface Draft extends Compiled, Pick<PlacedDraft, "restarting"> {
   readonly state: ServiceState;
   readonly template: PackageRef & { readonly entry: string };
   /** Template files that came with the request and must be stored first. */
@@ -81,7 +82,9 @@ export interface PreparedDraft {
 export type RequestSettings = Pick<ServiceSpec, "scale" | "update" | "rolledBack">;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
-export interface ServiceChange extends Omit<PlacementChange, "scale" | "isAsBefore"> {
+export interface ServiceChange
+  extends Omit<PlacementChange, "scale" | "isAsBefore" | "surges" | "onHold"> {
+  readonly updateAction?: PlacementRequest["updateAction"];
   readonly spec?: ServiceSpec;
   /** Inputs that instances have set keep their values, even if `spec` has other values. */
   readonly keepsProposedInputs?: boolean;
@@ -158,7 +161,13 @@ export class Drafter {
     const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins });
     const secrets = request.secrets && await planSecrets(this.#context, state, request.secrets);
     const change = { isAsBefore, restartReasons: secrets?.restarts };
-    const graph = await this.#graph(parts, clout, templateArtifacts, change);
+    // A new version replaces a held update. Scaling, or repeating the same request, leaves the hold in place.
+    const isNewVersion = !isAsBefore && (request.template ?? request.inputs) !== undefined;
+    const updateAction = request.hold ? "hold" : isNewVersion ? "release" : undefined;
+    const graph = {
+      ...await this.#graph(parts, clout, templateArtifacts, change),
+      updateAction,
+    } as const;
     return await this.#unlessRefused({ parts: { ...parts, secrets }, problems, graph });
   }
 
@@ -169,7 +178,8 @@ export class Drafter {
 
   async prepareChange(state: ServiceState, redraft: ServiceChange = {}): Promise<PreparedDraft> {
     const { catalog, snapshots } = this.#context;
-    const { spec = state.asked!.spec, keepsProposedInputs, suppose, ...change } = redraft;
+    const { spec = state.asked!.spec, keepsProposedInputs, suppose, updateAction, ...change } =
+      redraft;
     const { template, plugins } = spec;
     const resolver = await catalog.pinned(state.ref.namespace, plugins);
     const deployed = state.graph?.spec;
@@ -188,7 +198,7 @@ export class Drafter {
     if (clout === undefined) return { parts, problems };
     const templateArtifacts = await snapshots.artifactsOf(template);
     const graph = await this.#graph(parts, clout, templateArtifacts, { ...change, isAsBefore });
-    const supposed = { ...graph, ...(suppose && { suppose }) };
+    const supposed = { ...graph, updateAction, ...(suppose && { suppose }) };
     return await this.#unlessRefused({ parts, problems, graph: supposed });
   }
 
@@ -214,13 +224,29 @@ export class Drafter {
     { parts, problems: before, graph }: PreparedDraft,
     { isRequested = false } = {},
   ): Promise<Draft> {
-    const { clock, membership, snapshots, store } = this.#context;
-    const { state, secrets } = parts;
+    const { store } = this.#context;
+    const { state } = parts;
     const redactor = await inputRedactor(store, state, graph?.clout);
     if (graph === undefined) {
       const service = emptyPlan(state);
       return { ...parts, clout: undefined, service, hosts: [], problems: before, redactor };
     }
+    const placed = await planUpdate(store, graph, (choice) => {
+      const change = { ...graph.change, ...choice };
+      return this.#placeAndAsk(
+        { parts, problems: before, graph: { ...graph, change } },
+        isRequested,
+      );
+    });
+    return { ...parts, ...placed, clout: graph.clout, redactor };
+  }
+
+  async #placeAndAsk(
+    { parts, problems: before, graph }: Required<PreparedDraft>,
+    isRequested: boolean,
+  ): Promise<PlacedDraft> {
+    const { clock, membership, snapshots, store } = this.#context;
+    const { state, secrets } = parts;
     const { clout } = graph;
     const service = await this.place(graph);
     const provided = secrets?.changes.map(({ name }) => name);
@@ -242,7 +268,7 @@ export class Drafter {
     ];
     const hosts = hasErrors(problems) ? [] : await this.askHosts(parts, graph, service.instances);
     const hostProblems = uniqueProblems(hosts.flatMap((each) => each.problems));
-    return { ...parts, clout, service, hosts, problems: [...problems, ...hostProblems], redactor };
+    return { service, hosts, problems: [...problems, ...hostProblems] };
   }
 
   async #stored(ref: TemplateSource["ref"]): Promise<TemplateSource> {

@@ -19,6 +19,9 @@ import type { EngineContext } from "../engine_context.ts";
 
 import type { InventoryOptions } from "./inventory.ts";
 
+/** Starts or ends the hold of an update, or removes the surge replicas of a complete update. */
+export type UpdateAction = "hold" | "release" | "finish";
+
 /** The input of placement, except for the hosts. */
 type PlacementInput = Omit<ServicePlanInput, "hosts">;
 
@@ -36,6 +39,8 @@ export type PlacementChange = Pick<
   | "forget"
   | "scale"
   | "isAsBefore"
+  | "surges"
+  | "onHold"
 >;
 
 export interface PlacementRequest {
@@ -45,6 +50,7 @@ export interface PlacementRequest {
   readonly clout: Clout;
   readonly artifacts: ArtifactIndex;
   readonly change: PlacementChange;
+  readonly updateAction?: UpdateAction;
   /** For what-if plans: returns a hypothetical inventory to use instead of the real hosts. */
   readonly suppose?: (
     hosts: readonly HostInventory[],

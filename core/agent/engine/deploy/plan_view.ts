@@ -19,10 +19,11 @@ import type {
   SavedPlan,
   ShownHostPlan,
 } from "./requests.ts";
+import { withUpdateOrder } from "./start_first.ts";
 
 type Shown =
   & Pick<Draft, "service" | "hosts" | "problems" | "clout" | "redactor">
-  & Partial<Pick<Draft, "state" | "settings" | "secrets">>;
+  & Partial<Pick<Draft, "state" | "settings" | "secrets" | "restarting">>;
 
 /**
  * Converts a draft to the plan that clients see, with secret inputs redacted. The `SavedPlan` for applying it later
@@ -55,20 +56,21 @@ function withFiles({ files = {}, ...host }: HostPlan): ShownHostPlan {
 }
 
 function changesOf(
-  { service, hosts, clout, state, settings }: Shown,
+  { service, hosts, clout, state, settings, restarting }: Shown,
 ): readonly InstanceChange[] {
   const changes = withImpliedChanges(service, hosts, clout);
   if (clout === undefined || state === undefined) return changes;
   const serving = state.instances.filter((each) =>
     each.want === "running" && ["ready", "degraded"].includes(phaseOf(state, each))
   );
-  return markDowntime({
+  const marked = markDowntime({
     clout,
     rules: readUpdateRules(clout, settings?.update),
     serving,
     ...withCertificateChanges({ ...service, changes }, { before: state.graph?.spec.clout, clout }),
     hosts,
   });
+  return withUpdateOrder(marked, { service, restarting });
 }
 
 /** Returns the answer to a request that changes nothing. Throws if a saved plan expects changes. */

@@ -40,6 +40,8 @@ const requestFields = {
   update: turns.optional(),
   /** Overrides the Update policies and `update`, without keeping earlier inputs and counts. */
   turns: turns.optional(),
+  /** Pauses the update after the first replica of the new version, until the update is continued or rolled back. */
+  hold: z.boolean().optional(),
   /** Secrets of the service's namespace that the deploy stores first: name to value in base64. */
   secrets: z.record(dnsLabel, secretValue).optional(),
 };
@@ -233,6 +235,8 @@ export const restartOptions = z.strictObject({
   instances: z.array(z.string()).optional(),
   ...plannedFields,
 });
+
+export const continueOptions = z.strictObject(plannedFields);
 
 export const stopOptions = z.strictObject({ instances, ...plannedFields })
   .meta({ id: "StopOptions" });

@@ -50,12 +50,13 @@ export async function rollBackFailedUpdate(
       const previousParent = before?.spec.asked.parent;
       const parent = parentRolledBack(asked.spec.asked.parent, previousParent, askedNow(context));
       const spec = before && { ...before.spec, rolledBack };
-      return spec && { spec, keepsProposedInputs, parent, rollbackTo: previous };
+      return spec &&
+        { spec, keepsProposedInputs, parent, rollbackTo: previous, updateAction: "release" };
     }
     const revisions = notRestarted(state);
     if (revisions.size === 0) return undefined;
     rolledBack = { ...rolledBack, isRestart: true };
-    return { spec: { ...asked.spec, rolledBack }, revisions };
+    return { spec: { ...asked.spec, rolledBack }, revisions, updateAction: "release" };
   }, { isRolledBack: true, confirm: true });
   if (!changed) return undefined;
 
@@ -77,11 +78,16 @@ export async function rollBackTo(
   // A stale plan is the cause to report, even if no earlier request is left to roll back to.
   const base = current.graph?.generation ?? 0;
   if (options.plan && options.plan.baseGeneration < base) failStale(options.plan, base);
-  const { generation } = await earlierSpec(store, current, to);
+  // The replicas on hold run the rollback target, even if further requests have followed the held request.
+  const held = current.instances.some(({ onHold }) => onHold)
+    ? current.graph?.spec.previous
+    : undefined;
+  const { generation } = await earlierSpec(store, current, to ?? held);
   const change = async (state: ServiceState) => ({
     spec: (await earlierSpec(store, state, generation)).spec,
     keepsProposedInputs: true,
     rollbackTo: generation,
+    updateAction: "release" as const,
   });
   try {
     const cause = { action: "roll-back", to: generation } as const;

@@ -147,6 +147,11 @@ function pendingUptimeCheck(
   const mayBeBroken = previousStatus?.acted !== pass.generation &&
     (!previous || isServing(previous.phase));
   if (phase === "failed" && mayBeBroken) uptimeChecks.begin(id, rollingUpdate.request);
+  // A surge replica passes the check after every start, even if a newer request or a crash of the agent intervenes.
+  const isUnchecked = !isServing(previous?.phase) || previous?.trial !== undefined;
+  if (isUnchecked && rollingUpdate.isSurge(id)) {
+    uptimeChecks.require(id, rollingUpdate.request, pass.context.clock.monotonicMs());
+  }
   if (outdated !== undefined || !uptimeChecks.isPending(id, rollingUpdate.request)) {
     return undefined;
   }
@@ -154,6 +159,8 @@ function pendingUptimeCheck(
   const leftMs = rollingUpdate.uptimeLeftMs(id, pass.records.all("outdated"));
   if (leftMs > 0) pass.requeueAfter(leftMs);
   else uptimeChecks.end(id);
+  // The old replicas and the clients on this host wait for the status that this pass writes.
+  if (leftMs <= 0 && rollingUpdate.isSurge(id)) pass.requeueAfter(0);
   return leftMs > 0 ? rollingUpdate.request : undefined;
 }
 

@@ -82,7 +82,7 @@ export class InterimStatus {
   }
 
   async #follow({ id, epoch, revision }: Item, gate: "start" | "stop"): Promise<void> {
-    const { context: { clock }, watch } = this.#pass;
+    const { context: { clock }, rollingUpdate, watch } = this.#pass;
     const { signal } = this.#finished;
     const problem = await watch.wait(gate, [id], signal);
     if (problem !== undefined || signal.aborted) return;
@@ -91,7 +91,9 @@ export class InterimStatus {
     const phase = gate === "start" ? "ready" : "stopped";
     const attributes = { ...this.#pass.attributes.get(id), ...observation?.attributes };
     const since = formatRfc3339(clock.nowMs());
-    this.#updates.set(id, { id, phase, since, attributes, epoch, revision });
+    // A surge replica gets no traffic before it has passed its minimum-uptime check.
+    const trial = rollingUpdate.isSurge(id) && { trial: rollingUpdate.request };
+    this.#updates.set(id, { id, phase, since, attributes, epoch, revision, ...trial });
     await this.#write();
     this.#pass.notifyStatus();
   }

@@ -2,6 +2,7 @@
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
+import { runningPhases } from "../../services/state/service_state.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
@@ -13,6 +14,8 @@ import { delayRestart, recordFailure } from "./restarts/restarts.ts";
  */
 const fencePollMinMs = 1_000;
 const fencePollMaxMs = 15_000;
+
+const heldReason = { code: "WAIT_TURN", why: "the update is held" } as const;
 
 /** Plans, holding items that a feature blocks, such as instances whose data is missing. */
 export async function planRound(pass: PassState, snapshot: ServiceSnapshot) {
@@ -69,13 +72,26 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   scheduleFencePoll(pass, fenced.size > 0);
   const planned = await planWithoutIdle(pass, snapshot);
   const isReady = (id: string) => pass.isReady(id);
-  const changing = new Set([...itemsChanged(planned.plan.steps, planned.items)].filter(isReady));
-  const waiting = pass.rollingUpdate.waitingForTurn(changing, isReady);
-  if (waiting.size > 0 || serving.size > 0) pass.isWaitingForTurn = true;
+  const changed = [...itemsChanged(planned.plan.steps, planned.items)];
+  const onHold = new Set(changed.filter((id) => keepsOldVersion(pass, id)));
+  const changing = new Set(changed.filter((id) => isReady(id) || onHold.has(id)));
+  const forTurn = pass.rollingUpdate.waitingForTurn(changing, isReady);
+  // Only a new generation ends a hold, so a hold needs no polling.
+  if (forTurn.size > 0 || serving.size > 0) pass.isWaitingForTurn = true;
+  const waiting = new Map([...forTurn, ...[...onHold].map((id) => [id, heldReason] as const)]);
   if (waiting.size === 0) return planned;
   pass.hold(waiting, planned.items);
   for (const [id, why] of waiting) pass.records.of(id).outdated = why;
   return await planUnheld(pass, snapshot);
+}
+
+/**
+ * Whether a held update leaves an instance unchanged. The graph has only the new version, so an instance that the agent
+ * must start gets the new version. An instance that is unhealthy, or that its service manager restarts, does not.
+ */
+function keepsOldVersion({ records, rollingUpdate }: PassState, id: string): boolean {
+  return rollingUpdate.isOnHold(id) && !records.has(id, "failedChecks") &&
+    runningPhases.has(records.of(id).observation?.phase ?? "");
 }
 
 function scheduleFencePoll(pass: PassState, isFenced: boolean): void {

@@ -5,7 +5,8 @@ import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
 import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
-import { serviceProgress } from "../../services/state/service_state.ts";
+import { describeHold } from "../../services/state/held_update.ts";
+import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
 import { collectFindings, exitOf } from "./findings.ts";
 import { buildStatus, type Findings, type PhaseChange } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
@@ -13,6 +14,7 @@ import type { PassResult } from "./pass_types.ts";
 import type { Observation } from "./readiness.ts";
 import { rememberPass } from "./remember_pass.ts";
 import { rollBackIfFailed } from "./rolling_update/rollback_trigger.ts";
+import { areSurgesObsolete } from "./rolling_update/surge.ts";
 import { finishTombstones } from "./tombstones.ts";
 
 /** The delay before files are rendered again after a phase change. More changes usually follow in this time. */
@@ -64,14 +66,17 @@ export async function reportPass(
   await recordExternalRestarts(pass, status.spec);
   const isGone = await finish(status.spec);
   const rollback = signal.aborted ? undefined : await rollBackIfFailed(pass, findings);
-  const failed = [...records.all("problem").values(), ...(ledgerProblem ? [ledgerProblem] : [])];
-  const problems = pass.redact(rollback ? [rollback] : [...new Set(failed)]);
   const after = { ...state, observed: new Map([...state.observed, [host, status.spec]]) };
+  const unfinished = rollback || signal.aborted ? undefined : await finishIfComplete(pass, after);
+  const failed = [...records.all("problem").values(), ledgerProblem ?? [], unfinished ?? []].flat();
+  const problems = pass.redact(rollback ? [rollback] : [...new Set(failed)]);
   const { phase, total, done: doneAfter } = serviceProgress(after);
   const counts = { at, done: doneAfter, total };
   if (isGone || phase === "ready") {
     const message = isGone ? "Everything is deleted" : "Everything is ready";
     pass.publishProgress({ ...counts, kind: "settled", message, ...(isGone && { done: total }) });
+  } else if (phase === "held") {
+    pass.publishProgress({ ...counts, kind: "settled", phase, message: describeHold(after)! });
   } else if (problems.length > 0) {
     const [problem] = problems;
     pass.publishProgress({ ...counts, kind: "failed", message: problem.what, problem });
@@ -84,6 +89,19 @@ export async function reportPass(
   const intervals = items.flatMap(({ item }) => pass.watch.checkOf(item.id)?.intervalMs ?? []);
   const checkEveryMs = intervals.length > 0 ? Math.min(...intervals) : undefined;
   return { problems, checkEveryMs, isGone, hasUnreadyItem: hasUnreadyItem(pass) };
+}
+
+/** On the host of a surge replica, removes the surge replicas if the update is complete, and otherwise keeps polling. */
+async function finishIfComplete(
+  pass: PassState,
+  state: ServiceState,
+): Promise<Problem | undefined> {
+  const hasSurge = state.instances.some(({ host, surge, want }) =>
+    surge !== undefined && want === "running" && host === pass.context.host
+  );
+  if (!hasSurge || state.instances.some(({ onHold }) => onHold)) return undefined;
+  if (areSurgesObsolete(state)) return await pass.memory.finishUpdate(pass.generation);
+  pass.isWaitingForTurn = true;
 }
 
 /** Whether a local program has loaded its latest configuration, or is not running. */

@@ -29,6 +29,7 @@ import type { PassMemory, PassResult } from "./pass_types.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
 import { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
+import { finishUpdate } from "./rolling_update/surge.ts";
 import { isWantedOn } from "./tombstones.ts";
 
 export type ReconcilerDeployer = Pick<
@@ -63,6 +64,7 @@ export class ServiceReconciler {
     this.#memory = {
       rollBack: (generation, failed) =>
         rollBackFailedUpdate(context, deployer, ref, generation, failed),
+      finishUpdate: (generation) => finishUpdate(deployer, ref, generation),
       isDeploying: () => deployer.isUnderway(ref),
       deleteChildren: (state) => deployer.deleteChildren(state),
       pruneLastApplied: async () =>

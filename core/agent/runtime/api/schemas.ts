@@ -129,6 +129,8 @@ export const instanceSchema = z.strictObject(
       } satisfies ShapeOf<NonNullable<Instance["stopped"]>>,
     ).optional(),
     stranded: z.literal(true).optional(),
+    surge: z.string().optional(),
+    onHold: z.literal(true).optional(),
   } satisfies ShapeOf<Instance>,
 ).meta({ id: "Instance" });
 

@@ -194,6 +194,10 @@ function causeText(cause: GenerationCause, service: string): string {
       return `Starting ${service}`;
     case "place-again":
       return `Recomputed the placement of ${service}`;
+    case "continue-update":
+      return `Continuing the held update of ${service}`;
+    case "finish-update":
+      return `Removing the temporary replicas of ${service}`;
     case "stop-for-export":
       return `Stopping ${service} for a backup or export`;
     case "start-after-export":

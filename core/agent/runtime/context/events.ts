@@ -140,6 +140,8 @@ export type GenerationCause =
       | "stop"
       | "start"
       | "place-again"
+      | "continue-update"
+      | "finish-update"
       | "stop-for-export"
       | "start-after-export";
   }

@@ -1,7 +1,7 @@
 import type { Files } from "../../../ports/mod.ts";
 import { ignoreFileError } from "./listeners.ts";
 
-const tables = ["/proc/net/tcp", "/proc/net/tcp6"];
+const tables = ["net/tcp", "net/tcp6"];
 
 /** Socket states in `/proc/net/tcp`: LISTEN, and the closed states TIME_WAIT and CLOSE. */
 const listening = "0A";
@@ -13,14 +13,32 @@ export interface Connections {
   readonly isAnyOpen: boolean;
 }
 
-/** Returns the TCP connections to the given local ports. The result is empty on a host without `/proc/net/tcp`. */
+/** The TCP ports of a replica. */
+export interface ReplicaPorts {
+  readonly onHost: ReadonlySet<number>;
+  /**
+   * For a container with its own network: the main process of its unit, and its ports inside. The kernel forwards the
+   * published ports, so the host has no socket for their connections.
+   */
+  readonly container?: { readonly pid: number; readonly ports: ReadonlySet<number> };
+}
+
+/** Returns the TCP connections to a replica's ports. The result is empty on a host without `/proc/net/tcp`. */
 export async function connectionsTo(
-  ports: ReadonlySet<number>,
+  { onHost, container }: ReplicaPorts,
   files: Pick<Files, "readText">,
 ): Promise<Connections> {
   const read = (path: string) => files.readText(path).catch(ignoreFileError);
-  const texts = await Promise.all(tables.map(read));
-  const found = texts.flatMap((text) => parseConnections(text ?? "", ports));
+  const readTables = async (folder: string, ports: ReadonlySet<number>) =>
+    (await Promise.all(tables.map((table) => read(`${folder}/${table}`))))
+      .flatMap((text) => parseConnections(text ?? "", ports));
+  const found = await readTables("/proc", onHost);
+  if (container !== undefined) {
+    // The unit's main process is the container's monitor, and its child is in the container's network namespace.
+    const { pid, ports } = container;
+    const child = (await read(`/proc/${pid}/task/${pid}/children`))?.match(/\d+/)?.[0];
+    if (child !== undefined) found.push(...await readTables(`/proc/${child}`, ports));
+  }
   return {
     all: new Set(found.map(({ ends }) => ends)),
     isAnyOpen: found.some(({ isOpen }) => isOpen),

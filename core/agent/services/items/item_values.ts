@@ -11,6 +11,7 @@ import { labelOf } from "../../../mesh/mod.ts";
 import {
   type Instance,
   isInside,
+  isVisibleTo,
   isWorkload,
   partsOfInstanceId,
   targetsAllReplicas,
@@ -117,7 +118,9 @@ export class ItemValues {
     // Omit edges to all replicas, which would list all pairs, except for programs that run inside this item.
     const includesAllReplicas = side === "target" && isInside(link.edge);
     const relations = deep
-      ? this.outgoing(other).filter(({ edge }) => includesAllReplicas || !targetsAllReplicas(edge))
+      ? this.outgoing(other).filter(({ edge, target }) =>
+        (includesAllReplicas || !targetsAllReplicas(edge)) && isVisibleTo(other, target)
+      )
         .map((each) => this.relation(each, "source", plugin, false))
       : undefined;
     return {

@@ -2,6 +2,7 @@ import { compareStrings, type JsonObject } from "../../../base/mod.ts";
 import {
   type Instance,
   isInside,
+  isVisibleTo,
   type ResourceId,
   ruledProperties,
   runsAtDeploy,
@@ -111,7 +112,8 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
     capabilities: known.capabilities(instance),
     artifacts,
     relations: [
-      ...known.outgoing(instance).map((link) => known.relation(link, "source", plugin, true)),
+      ...known.outgoing(instance).filter(({ target }) => isVisibleTo(instance, target))
+        .map((link) => known.relation(link, "source", plugin, true)),
       ...known.incoming(instance).filter(({ edge }) => !targetsAllReplicas(edge))
         .map((link) => known.relation(link, "target", plugin, true)),
     ],

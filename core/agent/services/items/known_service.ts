@@ -1,6 +1,6 @@
 import type { KnownService, ObservedService } from "../../../mesh/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { isDraining, phaseOf, type ServiceState } from "../state/service_state.ts";
+import { isDraining, isUnprovenSurge, phaseOf, type ServiceState } from "../state/service_state.ts";
 import { valueToJson } from "../state/values.ts";
 import { instanceKey, wire } from "../state/wiring.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
@@ -16,7 +16,7 @@ export function observedService(
     ...{ clout, instances, addresses, attributes },
     relatedTo: (instance) => outgoing.get(instanceKey(instance)) ?? [],
     phaseOf: (instance) => phaseOf(state, instance) as ReturnType<ObservedService["phaseOf"]>,
-    isEnding: (instance) => isDraining(state, instance),
+    isEnding: (instance) => isDraining(state, instance) || isUnprovenSurge(state, instance),
     attributesOn: (host) =>
       new Map(state.observed.get(host)?.items.map(({ id, attributes }) => [id, attributes])),
   };

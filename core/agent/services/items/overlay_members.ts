@@ -1,7 +1,13 @@
 /** Describes the other hosts of an elastic network to the network's plugin. */
 import type { JsonObject } from "../../../base/mod.ts";
 import { type Instance, partsOfInstanceId, subnetClaim } from "../../../plan/mod.ts";
-import { isRemoved, observedHere, phaseOf, runningPhases } from "../state/service_state.ts";
+import {
+  isRemoved,
+  isUnprovenSurge,
+  observedHere,
+  phaseOf,
+  runningPhases,
+} from "../state/service_state.ts";
 import type { ItemValues } from "./item_values.ts";
 
 /** The claim with a container's offset in its host's block of addresses. */
@@ -39,7 +45,8 @@ export function overlayProperties(values: ItemValues, network: Instance): JsonOb
     observedHere(state, instance)?.attributes.exited === true;
   const running = new Set(
     members.filter(({ instance }) =>
-      state && runningPhases.has(phaseOf(state, instance)) && !hasExited(instance)
+      state && runningPhases.has(phaseOf(state, instance)) && !hasExited(instance) &&
+      !isUnprovenSurge(state, instance)
     ),
   );
   const runningNodes = new Set([...running].map(({ instance }) => instance.vertex));

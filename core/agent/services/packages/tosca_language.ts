@@ -9,7 +9,7 @@ import {
   withAllValues,
 } from "../../../clout/mod.ts";
 import { endpointsOf, isEndpointAttribute, readExternalAttribute } from "../../../mesh/mod.ts";
-import { externalNodeOf, type Instance } from "../../../plan/mod.ts";
+import { externalNodeOf, type Instance, isVisibleTo } from "../../../plan/mod.ts";
 import type { ArtifactFile, ProfileSource } from "../../../tosca/mod.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { hasFiles, isTlsPathsAttribute, ownPaths, pathFor } from "../state/trusted_ends.ts";
@@ -164,7 +164,9 @@ function readRelationship(
     return read === undefined ? undefined : jsonToValue(read);
   }
   const relatedTo = (each: Instance) => place.wiring.outgoing.get(instanceKey(each)) ?? [];
-  const links = relatedTo(instance).filter(({ edge }) => edgeKey(edge) === key);
+  const links = relatedTo(instance).filter(({ edge, target }) =>
+    edgeKey(edge) === key && isVisibleTo(instance, target)
+  );
   if (isEndpoint && name === "endpoints") {
     return endpointsOf({ ...place, relatedTo }, links);
   }
@@ -223,7 +225,9 @@ function instanceOf(vertex: string, place: EvaluationPlace): Instance | undefine
     frontier = frontier.flatMap((each) => [
       ...(wiring.outgoing.get(instanceKey(each)) ?? []).map((link) => link.target),
       ...(wiring.incoming.get(instanceKey(each)) ?? []).map((link) => link.source),
-    ]).filter((each) => !seen.has(instanceKey(each)));
+    ]).filter((each) => !seen.has(instanceKey(each)) && isVisibleTo(start, each));
   }
-  return instances.find((each) => each.vertex === vertex && each.want !== "absent");
+  return instances.find((each) =>
+    each.vertex === vertex && each.want !== "absent" && isVisibleTo(start, each)
+  );
 }

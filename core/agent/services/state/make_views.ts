@@ -8,6 +8,7 @@ import {
   stoppedBy,
 } from "../../../plan/mod.ts";
 import { failurePartsOf } from "./failure_parts.ts";
+import { describeHold, viewHold } from "./held_update.ts";
 import {
   isRemoved,
   observedHere,
@@ -26,9 +27,10 @@ export function viewService(state: ServiceState): ServiceView {
     const { at, by } = stoppedBy(each) ?? {};
     return at === undefined || by === undefined ? [] : [{ instance: each.id, at, by }];
   });
-  const wanted = state.instances.filter((each) => each.want !== "absent");
+  const wanted = state.instances.filter((each) => each.want !== "absent" && !each.surge);
+  const held = viewHold(state);
   const eachHost = viewEachHost(state);
-  const why = whyServiceWaits(state);
+  const why = whyServiceWaits(state) ?? describeHold(state);
   const urls = asked?.deleting ? [] : siteUrlsIn(state.graph?.spec.clout);
   const { parent } = asked?.asked ?? {};
   return {
@@ -43,6 +45,7 @@ export function viewService(state: ServiceState): ServiceView {
     ...(stopped.length > 0 && { stopped }),
     ...(eachHost.length > 0 && { eachHost }),
     ...(urls.length > 0 && { urls }),
+    ...(held && { held }),
     ...(why !== undefined && { why }),
   };
 }
@@ -98,6 +101,7 @@ function viewInstance(
     id: instance.id,
     ...(vertex && { node: vertex.name }),
     ...(isProgram(vertex) && { runs: true }),
+    ...(instance.surge !== undefined && { isSurge: true }),
     type: shortType(vertex?.types[0]),
     host: instance.host,
     want: instance.want,

@@ -145,7 +145,7 @@ export function isRemoved(state: ServiceState, instance: Instance): boolean {
 }
 
 interface ServiceProgress {
-  /** `ready`, `working`, `degraded`, `failed` or `deleting`. */
+  /** `ready`, `working`, `held`, `degraded`, `failed` or `deleting`. */
   readonly phase: string;
   readonly done: number;
   readonly total: number;
@@ -175,7 +175,14 @@ export function serviceProgress(state: ServiceState): ServiceProgress {
     };
   }
   if (phases.includes("failed")) return { phase: "failed", done, total };
-  if (done === total && acted && removing.length === 0) return { phase: "ready", done, total };
+  if (wanted.some(({ onHold }) => onHold)) {
+    const waiting = wanted.filter((each, at) =>
+      each.onHold && phases[at] === "ready" && whyOutdated(state, each)
+    );
+    if (acted && done + waiting.length === total) return { phase: "held", done, total };
+  } else if (
+    done === total && acted && removing.length === 0 && wanted.every(({ surge }) => !surge)
+  ) return { phase: "ready", done, total };
   const isDegraded = phases.includes("degraded") || phases.includes("lost");
   return { phase: isDegraded ? "degraded" : "working", done, total };
 }
@@ -245,6 +252,12 @@ export function instanceOfDrainEntry(ending: string): string {
 export function isOnTrial(state: ServiceState, instance: Instance): boolean {
   const trial = observedHere(state, instance)?.trial;
   return trial !== undefined && state.graph !== undefined && trial === trialOf(state.graph.spec);
+}
+
+/** Whether an instance is a surge replica that is not ready, or has not passed the minimum-uptime check yet. */
+export function isUnprovenSurge(state: ServiceState, instance: Instance): boolean {
+  return instance.surge !== undefined &&
+    (phaseOf(state, instance) !== "ready" || observedHere(state, instance)?.trial !== undefined);
 }
 
 /** Returns the request generation of the current or most recent update. */

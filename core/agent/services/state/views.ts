@@ -17,6 +17,8 @@ export const serviceFields = {
     .optional(),
   /** The URLs of the service's sites. */
   urls: texts.optional(),
+  /** Set while an update is held: the programs that run the new version, and those that wait for the update to continue. */
+  held: z.strictObject({ canaries: texts, waiting: texts }).optional(),
   /** The reason that the service is not ready. */
   why: z.string().optional(),
 };
@@ -39,6 +41,8 @@ export const instanceView = z.strictObject({
   node: z.string().optional(),
   /** The instance is a program, not a resource such as a port. */
   runs: z.literal(true).optional(),
+  /** The instance is the temporary replica of a start-first update, or belongs to that replica. */
+  isSurge: z.literal(true).optional(),
   type: z.string(),
   host: z.string(),
   want: z.string(),

@@ -129,7 +129,7 @@ class Applier implements ApplyResult {
     if (ended === "interrupted") return;
     this.done.push(ref);
     const name = `"${formatServiceRef(ref)}"`;
-    const state = ended === "waiting" ? "not fully ready" : "ready";
+    const state = ended === "waiting" ? "not fully ready" : ended === "held" ? "held" : "ready";
     this.#env.stderr.write(request ? `${name} is ${state}\n` : `Deleted ${name}\n`);
   }
 

@@ -29,6 +29,7 @@ export type DeployFlags =
     readonly confirm?: boolean;
     readonly dryRun?: boolean;
     readonly plan?: string;
+    readonly continue?: boolean;
   };
 
 export type UpdateFlags = PlannedFlags & InputFlags & ComposeFlags & RolloutFlags & {
@@ -48,6 +49,14 @@ export async function deployService(
   template?: string,
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
+  if (flags.continue) return await continueUpdate(env, flags, ref, template);
+  if (flags.hold && flags.plan !== undefined) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --hold together with --plan",
+      why: "A saved plan describes an update without a pause",
+      fix: "Name the template instead. To preview the held update, add --dry-run",
+    });
+  }
   const plan = flags.plan === undefined ? undefined : await readPlan(env, flags.plan, ref);
   if (plan && (template !== undefined || flags.input || flags.inputs)) {
     fail("CLI_USAGE", {
@@ -62,6 +71,35 @@ export async function deployService(
   return await sendDeploy(env, flags, { ref, body: { template: saved, inputs, secrets } }, plan);
 }
 
+async function continueUpdate(
+  env: CliEnvironment,
+  flags: DeployFlags,
+  ref: ServiceRef,
+  template: string | undefined,
+): Promise<number> {
+  const { dryRun, hold, input, inputs, plan } = flags;
+  const service = formatServiceRef(ref);
+  if (
+    template !== undefined || input || inputs || plan || hold ||
+    Object.keys(rolloutOptions(flags)).length > 0
+  ) {
+    fail("CLI_USAGE", {
+      what: "Cannot use a template, inputs, a plan or update options together with --continue",
+      why: "The held update continues with its own template, inputs and options",
+      fix: `Run: khutulun service deploy ${service} --continue`,
+    });
+  }
+  rejectComposeFlags(flags, undefined);
+  const request = { path: { namespace: ref.namespace, name: ref.service }, body: { dryRun } };
+  const response = withAgent(env, flags, (client) => client.call("continueUpdate", request));
+  if (dryRun) return await printDryRun(env, flags, ref, response);
+  const answer = await awaitResponse(env, ref, response);
+  return await reportChange(env, flags, ref, answer, {
+    unchanged: `No changes: "${service}" has no held update`,
+    undo: answer.changed ? undoCommand(ref, answer) : undefined,
+  });
+}
+
 async function sendDeploy(
   env: CliEnvironment,
   flags: Omit<DeployFlags, "plan">,
@@ -71,7 +109,10 @@ async function sendDeploy(
   const { ref, source, compose } = built;
   const turns = rolloutOptions(flags);
   const hasRolloutOptions = Object.keys(turns).length > 0;
-  const request = { ...built, body: { ...built.body, ...(hasRolloutOptions && { turns }) } };
+  const request = {
+    ...built,
+    body: { ...built.body, ...(hasRolloutOptions && { turns }), ...holdField(flags) },
+  };
   if (flags.dryRun) {
     return await printPlan(env, flags, await fetchPlan(env, flags, request), request);
   }
@@ -132,7 +173,7 @@ export async function updateService(
     await withAgent(env, flags, (client) => client.call("service", { path }));
     return await sendDeploy(env, flags, request);
   }
-  const body = { ...request.body, update: rolloutOptions(flags) };
+  const body = { ...request.body, update: rolloutOptions(flags), ...holdField(flags) };
   if (flags.dryRun) {
     return await printPlan(env, flags, await fetchPlan(env, flags, { ...request, body }), request);
   }
@@ -156,6 +197,11 @@ export async function updateService(
 /** Returns the request's `confirm` field only if it is set, because older agents reject the field. */
 export function confirmField({ confirm }: { readonly confirm?: boolean }): { confirm?: true } {
   return confirm ? { confirm } : {};
+}
+
+/** Returns the request's `hold` field only if it is set, because older agents reject the field. */
+function holdField({ hold }: RolloutFlags): { hold?: true } {
+  return hold ? { hold } : {};
 }
 
 /** Converts the rolling update flags to request fields, omitting flags that were not given. */
@@ -306,9 +352,20 @@ export async function awaitChange(
   const urls = (answer.urls ?? []).map((url) => `  ${url}\n`).join("");
   if (flags.output === "json" || flags.output === "yaml") {
     const { plan: _, request: _request, ...shown } = answer;
-    await printData(env, flags.output, { ...shown, problems });
+    await printData(env, flags.output, {
+      ...shown,
+      problems,
+      ...(ended === "held" && { held: true }),
+    });
   } else if (flags.output === "name") {
     env.stdout.write(`${formatServiceRef(ref)}\n`);
+  } else if (ended === "held") {
+    const service = formatServiceRef(ref);
+    env.stdout.write(
+      `"${service}" is held (generation ${answer.generation})\n` +
+        `To finish the update: khutulun service deploy ${service} --continue\n` +
+        `To undo it: khutulun service rollback ${service}\n`,
+    );
   } else if (!answer.changed) env.stdout.write(`${messages.unchanged}\n${urls}`);
   else if (ended === "not waited") env.stdout.write(`${messages.continues}\n${urls}`);
   else {

@@ -93,6 +93,7 @@ const deploy = command<DeployFlags, [string, string?]>({
         "Deploy a plan from service plan --save; fails if anything has changed since",
       ),
       ...rolloutFlags,
+      continue: switchFlag("Finish an update that --hold has paused"),
       confirm: confirmEmptyFlag,
       wait: waitFlag,
       timeout: timeoutFlag,

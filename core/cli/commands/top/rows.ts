@@ -33,7 +33,7 @@ export interface TopRows {
   readonly services: readonly ServiceRow[];
 }
 
-const phases = ["failed", "degraded", "working", "deleting"];
+const phases = ["failed", "degraded", "working", "held", "deleting"];
 const liveness = ["dead", "suspect", "left"];
 
 /**

@@ -94,6 +94,21 @@ PLAN_STOPPED:
     To start the instance, run `khutulun service start SERVICE INSTANCE`. If the instance should
     stay stopped, no action is needed.
 
+PLAN_STOP_FIRST:
+  cause: >-
+    A start-first update needs a temporary replica next to the old replicas. The node cannot have one, no host has room
+    or a free port for it, or an agent is too old. This is a warning: each replica restarts in place.
+  fix: >-
+    Remove the cause that the message names. To accept the restart without a warning, set `order: stop-first` in the
+    node's Update policy.
+
+PLAN_HOLD:
+  cause: >-
+    `--hold` runs the new version next to the old version. That needs a node that restarts, and that either is updated
+    start-first or has at least two ready replicas.
+  fix: >-
+    Set `order: start-first` in the node's Update policy, scale the node up first, or deploy without `--hold`.
+
 PLAN_INPUT_KEPT:
   cause: >-
     An instance changed this input through a Control policy, for example to scale its service. This

@@ -27,7 +27,7 @@ export function painter(env: CliEnvironment, output: TextOutput): Paint {
 export function styleOf(word: string): Style | undefined {
   if (/^(ready|ok|alive|settled)$/.test(word)) return "green";
   if (/^(failed|down|error)$/.test(word)) return "red";
-  if (/^(pending|starting|degraded|suspect|restarting|warning|deleting|unknown)$/.test(word)) {
+  if (/^(pending|starting|held|degraded|suspect|restarting|warning|deleting|unknown)$/.test(word)) {
     return "yellow";
   }
   return undefined;

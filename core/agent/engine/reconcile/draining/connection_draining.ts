@@ -19,7 +19,7 @@ import {
 import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
 import type { Clock, Files } from "../../../../ports/mod.ts";
 import type { ObservedSpec } from "../../../../store/mod.ts";
-import { connectionsTo } from "../../../services/claims/connections.ts";
+import { connectionsTo, type ReplicaPorts } from "../../../services/claims/connections.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import {
   clientsOfReplica,
@@ -43,6 +43,7 @@ import {
   frontAcknowledgements,
   type LocalClients,
 } from "./drain_acknowledgements.ts";
+import { replicaPorts } from "./replica_ports.ts";
 
 const defaultDrainTimeoutMs = 10_000;
 
@@ -162,7 +163,12 @@ export class ConnectionDrainer {
     if (replica === undefined || !stopsProgram(step)) return;
     const withinMs = Math.min(this.#leftMs(replica), connectionWaitMaxMs);
     const idle = this.#idleWaits.get(replica.id) ??
-      waitForConnectionsToClose(this.#portsOf(replica), this.#context, withinMs, signal);
+      waitForConnectionsToClose(
+        replicaPorts(this.#state, replica),
+        this.#context,
+        withinMs,
+        signal,
+      );
     this.#idleWaits.set(replica.id, idle);
     try {
       if (await idle || this.#leftMs(replica) <= 0) return;
@@ -299,17 +305,6 @@ export class ConnectionDrainer {
     return durationMs(node?.properties.get("drain_timeout")) ?? defaultDrainTimeoutMs;
   }
 
-  /** Returns the TCP ports that are claimed for a replica. */
-  #portsOf({ host, index, vertex }: Instance): ReadonlySet<number> {
-    const { graph, instances } = this.#state;
-    const edges = graph!.spec.clout.vertexes.get(vertex)?.edges ?? [];
-    const targets = new Set(edges.map(({ target }) => target));
-    const claims = instances.filter((each) =>
-      each.host === host && each.index === index && targets.has(each.vertex)
-    ).flatMap((each) => each.claims);
-    return new Set(claims.filter(({ kind }) => kind === "tcp").map(({ key }) => Number(key)));
-  }
-
   #localInstance(id: string): Instance | undefined {
     return this.#state.instances.find((each) => each.id === id && each.host === this.#context.host);
   }
@@ -324,7 +319,7 @@ function nodeOf({ id }: Pick<Instance, "id">): string {
  * to reload. Returns false on timeout.
  */
 export async function waitForConnectionsToClose(
-  ports: ReadonlySet<number>,
+  ports: ReplicaPorts,
   { clock, files }: { readonly clock: Clock; readonly files: Pick<Files, "readText"> },
   withinMs: number,
   signal: AbortSignal,

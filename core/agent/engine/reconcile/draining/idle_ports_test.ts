@@ -15,7 +15,9 @@ async function quietAfter(connections: (nowMs: number) => readonly string[]): Pr
       return Promise.resolve(["", ...now.map((each) => `0: ${each} 0 0`)].join("\n"));
     },
   };
-  await clock.run(waitForConnectionsToClose(new Set([80]), { clock, files }, 10_000, never));
+  await clock.run(
+    waitForConnectionsToClose({ onHost: new Set([80]) }, { clock, files }, 10_000, never),
+  );
   return clock.monotonicMs() - begunMs;
 }
 
@@ -28,4 +30,18 @@ Deno.test("waitForConnectionsToClose() returns when the port has no open or rece
   assert.equal(await quietAfter((nowMs) => [each(nowMs)]), 4_000 + idleAfterMs);
   assert.equal(await quietAfter(() => [old]), 10_000);
   assert.equal(await quietAfter((nowMs) => [`0:0050 0:${nowMs} 06`]), 10_000);
+});
+
+Deno.test("waitForConnectionsToClose() sees the connections in the network namespace of a container", async () => {
+  const clock = new VirtualClock();
+  const texts: Record<string, string> = {
+    "/proc/7/task/7/children": "9 ",
+    "/proc/9/net/tcp6": "\n0: 0:0050 0:0001 01 0 0",
+  };
+  const files = { readText: (path: string) => Promise.resolve(texts[path] ?? "") };
+  const isIdle = (inside: number) => {
+    const ports = { onHost: new Set([20_000]), container: { pid: 7, ports: new Set([inside]) } };
+    return clock.run(waitForConnectionsToClose(ports, { clock, files }, 2_000, never));
+  };
+  assert.deepEqual([await isIdle(80), await isIdle(81)], [false, true]);
 });

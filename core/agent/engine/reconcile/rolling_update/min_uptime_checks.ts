@@ -26,6 +26,12 @@ export class MinUptimeChecks {
     this.#crashLoops.started(id, nowMs, true);
   }
 
+  /** Begins a check of an instance that may be running already, with or without a known uptime. */
+  require(id: string, request: number, nowMs: number): void {
+    if (this.#crashLoops.uptimeMs(id, nowMs) === Infinity) this.#crashLoops.started(id, nowMs);
+    this.begin(id, request);
+  }
+
   end(id: string): void {
     this.#requests.delete(id);
   }

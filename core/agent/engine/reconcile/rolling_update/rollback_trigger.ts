@@ -5,7 +5,10 @@ import type { PassState } from "../pass_state.ts";
 /** How long an updated instance without a health check may be unready before the update is rolled back. */
 const defaultUnreadyTimeoutMs = 60_000;
 
-/** Rolls back an update if a changed instance fails or does not stay ready. Returns the problem that reports the rollback. */
+/**
+ * Rolls back an update if a changed instance fails or does not stay ready. Returns the problem that reports the rollback.
+ * The failure of an instance on hold says nothing about the new version.
+ */
 export async function rollBackIfFailed(
   pass: PassState,
   findings: Findings,
@@ -17,7 +20,7 @@ export async function rollBackIfFailed(
     [...records.all("problem")].find(([id]) =>
       (memory.uptimeChecks.isPending(id, rollingUpdate.request) ||
         rollingUpdate.hasOthersWaiting(id, outdated)) &&
-      rollingUpdate.ruleOf(id)?.rollback
+      rollingUpdate.ruleOf(id)?.rollback && !rollingUpdate.isOnHold(id)
     ) ?? unready ?? [];
   if (item === undefined || problem === undefined) return undefined;
   const hasPrevious = subject.state.graph!.spec.previous !== undefined;
@@ -40,7 +43,7 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
     const isUnready = busy === undefined && (phase === "degraded" || phase === "starting") &&
       (uptimeChecks.isPending(item, rollingUpdate.request) ||
         rollingUpdate.hasOthersWaiting(item, outdated, true)) &&
-      rollingUpdate.ruleOf(item)?.rollback;
+      rollingUpdate.ruleOf(item)?.rollback && !rollingUpdate.isOnHold(item);
     if (!isUnready) {
       unreadySince.delete(key);
       continue;

@@ -8,6 +8,7 @@ import type { WaitReason } from "../../../../base/mod.ts";
 import {
   followsOf,
   type Instance,
+  isProgram,
   readUpdateRules,
   rollingUpdateWait,
   type UpdateRule,
@@ -27,6 +28,7 @@ import {
 import type { EngineContext } from "../../engine_context.ts";
 import { isServing } from "../observations.ts";
 import type { MinUptimeChecks } from "./min_uptime_checks.ts";
+import { surgeWait } from "./surge.ts";
 
 /**
  * The range of the poll interval while an instance waits for its turn. Polling backs off, because it only covers lost
@@ -88,9 +90,20 @@ export class RollingUpdate {
     return instance && this.#rules.get(this.#nodeOf(instance));
   }
 
+  /** Whether a held update leaves a local instance on its old version. */
+  isOnHold(id: string): boolean {
+    return this.#localInstance(id)?.onHold === true;
+  }
+
+  /** Whether a local instance is a program of a surge replica. */
+  isSurge(id: string): boolean {
+    const { surge, vertex = "" } = this.#localInstance(id) ?? {};
+    return surge !== undefined && isProgram(this.#state.graph!.spec.clout.vertexes.get(vertex));
+  }
+
   /**
    * Returns which of the ready instances in `changing` must wait for their turn, and why. An instance whose turn has come counts as
-   * unavailable for the instances after it.
+   * unavailable for the instances after it. Instances on hold have no turn.
    */
   waitingForTurn(
     changing: ReadonlySet<string>,
@@ -100,7 +113,14 @@ export class RollingUpdate {
     for (const id of changing) {
       const rule = this.ruleOf(id);
       const self = this.#localInstance(id);
-      if (rule === undefined || self === undefined) continue;
+      if (rule === undefined || self === undefined || self.onHold) continue;
+      const surge = surgeWait(this.#state, self, {
+        host: this.#context.host,
+        changing,
+        isReadyHere,
+      });
+      if (surge !== undefined) waiting.set(id, surge);
+      if (surge !== undefined || self.surge !== undefined) continue;
       const peers = [self, ...this.#peersOf(self)].map((each) => ({
         id: each.id,
         index: each.index,
@@ -136,7 +156,7 @@ export class RollingUpdate {
     const rule = this.ruleOf(id);
     if (rule === undefined) return 0;
     const isWatched = rule.isUptimeAsked || this.hasOthersWaiting(id, outdatedHere, true) ||
-      this.#isReplacement(id) ||
+      this.#isReplacement(id) || this.isSurge(id) ||
       rule.rollback && this.#state.graph!.spec.previous !== undefined;
     return isWatched ? this.#uptimeLeftMs(id, rule) : 0;
   }
@@ -218,11 +238,11 @@ export class RollingUpdate {
     );
   }
 
-  /** Returns the other replicas of the same node, except stranded replicas. */
+  /** Returns the other replicas of the same node, except stranded replicas and the surge replica. */
   #peersOf(self: Instance): Instance[] {
     return this.#state.instances.filter((each) =>
       each !== self && each.want === "running" && this.#nodeOf(each) === this.#nodeOf(self) &&
-      !isStranded(this.#state, each)
+      !isStranded(this.#state, each) && each.surge === undefined
     );
   }
 

@@ -25,6 +25,9 @@ export async function buildClusterStatus(
   const closed = hosts.filter(({ drained, cordoned, lost }) => (drained || cordoned) && !lost)
     .map((host) => `Host "${host.name}" is ${host.drained ? "drained" : "cordoned"}`);
   const stopped = services.flatMap(describeStopped);
+  const held = services.filter(({ phase }) => phase === "held").map(({ ref }) =>
+    `The update of service "${formatServiceRef(ref)}" is held`
+  );
   const notes = [
     ...(heartbeatProblem
       ? [`Nothing can be changed: ${heartbeatProblem.why ?? heartbeatProblem.what}`]
@@ -37,6 +40,7 @@ export async function buildClusterStatus(
       `${service.ready} of ${service.wanted} instances are ready`
     ),
     ...stopped,
+    ...held,
   ];
   // Dead hosts are already listed in `causes`.
   const others = unavailable.filter(({ liveness, lost }) => liveness !== "dead" || lost).map(
@@ -52,7 +56,7 @@ export async function buildClusterStatus(
     services,
     notes,
     causes,
-    remarks: [...others, ...closed, ...versions, ...stopped],
+    remarks: [...others, ...closed, ...versions, ...stopped, ...held],
   };
 }
 
@@ -62,9 +66,9 @@ function describeUnavailable({ name, liveness, lost, restarting }: HostView): st
   return `Host "${name}" is ${livenessText(liveness, restarting)}`;
 }
 
-/** A service that a user has stopped counts as healthy. */
+/** A service that a user has stopped, or whose update a user has held, counts as healthy. */
 function isHealthy({ phase }: ServiceView): boolean {
-  return phase === "ready" || phase === "stopped";
+  return phase === "ready" || phase === "stopped" || phase === "held";
 }
 
 function describeStopped({ ref, stopped = [] }: ServiceView): string[] {

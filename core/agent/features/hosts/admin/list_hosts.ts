@@ -44,8 +44,16 @@ export async function listHosts(
 
 /** Removes the capability flags, which only other agents need. */
 function withoutCapabilities(host: HostSpec) {
-  const { brings: _b, contracts: _c, runs: _r, ejects: _e, mirrors: _m, confines: _n, ...spec } =
-    host;
+  const {
+    brings: _b,
+    contracts: _c,
+    runs: _r,
+    ejects: _e,
+    mirrors: _m,
+    confines: _n,
+    surges: _s,
+    ...spec
+  } = host;
   return spec;
 }
 

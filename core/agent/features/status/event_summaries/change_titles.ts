@@ -12,6 +12,7 @@ export interface ChangeTitles {
 
 /** Actions that continue the previous change instead of starting a new summary. */
 export const continuingActions: ReadonlySet<string> = new Set<Action>([
+  "finish-update",
   "finish-move",
   "cancel-move",
   "start-after-export",
@@ -23,6 +24,10 @@ export function changeTitles(ref: ServiceRef, data: JsonObject, isNew: boolean):
   switch (data.action as Action) {
     case "deploy":
       return both(`${service} was ${isNew ? "deployed" : "changed"}`);
+    case "continue-update":
+      return both(`The held update of ${service} was continued`);
+    case "finish-update":
+      return both(`${service} was changed`);
     case "delete":
       return { inProgress: `${service} is being deleted`, finished: `${service} was deleted` };
     case "restart":

@@ -10,6 +10,7 @@ import {
 import type { ObservedItem, StateEvent } from "../../../../store/mod.ts";
 import { because } from "../../../runtime/context/event_text.ts";
 import { failurePartsOf } from "../../../services/state/failure_parts.ts";
+import { describeHold } from "../../../services/state/held_update.ts";
 import { serviceStatus, viewEachHost } from "../../../services/state/make_views.ts";
 import { noticesOf } from "../../../services/state/notices.ts";
 import { rolledBackProblem } from "../../../services/state/rolled_back.ts";
@@ -126,6 +127,9 @@ function describeDeviations(state: ServiceState, instance: Instance): string[] {
   const attributes = observedItem(state, id)?.attributes ?? {};
   const { drop_ins: paths, as_found: found, path, idle_limits: idle } = attributes;
   return [
+    ...instance.surge === undefined || instance.want === "absent"
+      ? []
+      : [`${id} is temporary: it is removed when the update of "${instance.surge}" is complete`],
     ...Object.entries(idle ?? {}).map(([limit, why]) =>
       `The limit "${limit}" has no effect on host "${host}": ${why}`
     ),
@@ -194,6 +198,12 @@ function explainService(
   const unsettled = state.instances.filter((each) =>
     (!isAsWanted(state, each) || isOnTrial(state, each)) && !isLeftBehind(state, each)
   );
+  const hold = describeHold(state);
+  if (phase === "held") {
+    const fix = `To finish the update: khutulun service deploy ${subject} --continue. ` +
+      `To undo it: khutulun service rollback ${subject}`;
+    return { subject, phase, lines: [hold!], fix, events };
+  }
   const { rolledBack } = state.asked?.spec ?? {};
   if (rolledBack !== undefined && unsettled.length === 0) {
     const { what, why, fix } = rolledBackProblem(state.ref, rolledBack);
@@ -251,7 +261,7 @@ function explainService(
     subject,
     phase: phase === "ready" ? phaseWithExits(state) : phase,
     ...failureFields(state, unsettled[worst], chains[worst]),
-    lines: [...before, head, ...lines],
+    lines: [...before, head, ...lines, ...hold ? [hold] : []],
     ...(fix && { fix }),
     events,
     isLost,

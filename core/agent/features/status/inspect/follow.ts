@@ -18,6 +18,7 @@ import {
 } from "../../../services/state/service_state.ts";
 import { ephemeralVolumeWarnings } from "../../../services/state/ephemeral_volumes.ts";
 import { blockedInstances } from "../../../services/state/blocked_instances.ts";
+import { describeHold } from "../../../services/state/held_update.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { remoteFingerprints, remoteProgress } from "./remote_progress.ts";
 
@@ -144,6 +145,7 @@ function finalProgress(
   if (failed) return { at, kind: "failed", message: failed.what, problem: failed, done, total };
   if (!haveActed(state, generation)) return undefined;
   if (phase === "ready") return settled("Everything is ready");
+  if (phase === "held") return { ...settled(describeHold(state)!), phase };
   const waiting = blockedInstances(state);
   if (waiting.length === 0) return undefined;
   const degraded = state.instances.find((each) =>
@@ -178,7 +180,7 @@ function remoteFailure(
     if (want === "absent" || host === self || (observed?.acted ?? 0) < generation) continue;
     if (phaseOf(state, instance) !== "failed") continue;
     const rule = rules.get(state.graph!.spec.clout.vertexes.get(vertex)?.name ?? "");
-    if (rule?.rollback && triggersRollback(state, instance)) continue;
+    if (rule?.rollback && !instance.onHold && triggersRollback(state, instance)) continue;
     return problem("AGENT_INSTANCE_FAILED", {
       what: `Instance "${id}" has failed on host "${host}"`,
       where: { host, subject: id },

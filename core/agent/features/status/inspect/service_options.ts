@@ -51,7 +51,7 @@ async function readInputs(
 function scalableIn({ asked, graph, instances }: ServiceState): ServiceOptions["scalable"] {
   if (graph === undefined) return [];
   const { clout } = graph.spec;
-  const wanted = instances.filter(({ want }) => want !== "absent");
+  const wanted = instances.filter(({ surge, want }) => want !== "absent" && !surge);
   const counts = Map.groupBy(wanted, ({ vertex }) => clout.vertexes.get(vertex)?.name);
   return scalableNodes(clout, {
     scale: asked?.spec.scale,

@@ -11,7 +11,7 @@ import type { State } from "../../../services/state/views.ts";
 export type MetricsOverview = Pick<ClusterOverview, "hosts" | "services" | "causes">;
 
 const states: readonly State[] = ["ready", "waits", "failed", "stopped", "moved"];
-const phases = ["ready", "working", "degraded", "failed", "stopped", "deleting"];
+const phases = ["ready", "working", "held", "degraded", "failed", "stopped", "deleting"];
 const liveness = ["alive", "suspect", "dead", "left"];
 
 /**

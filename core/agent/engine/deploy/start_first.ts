@@ -1,0 +1,221 @@
+/**
+ * Decides which nodes of a draft get a surge replica, and which replicas a held update leaves on the old version.
+ *
+ * Only the hosts' steps show whether a replica restarts. So the draft is planned first, and planned again if the decision
+ * changes its instances.
+ */
+import { formatServiceRef, hasErrors, type Problem, problem } from "../../../base/mod.ts";
+import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
+import {
+  hasLocalData,
+  hasSites,
+  type HostPlan,
+  type Instance,
+  type InstanceChange,
+  isLongRunning,
+  isProgram,
+  outermost,
+  partsOfInstanceId,
+  readUpdateRules,
+  scheduleOf,
+  type ServicePlan,
+  stopFirstWarning,
+  surgeNodesOf,
+  withNested,
+} from "../../../plan/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+import { readHealthChecks } from "../../services/items/health.ts";
+import { stopsProgram } from "../../services/items/replica_clients.ts";
+import { isDraining, phaseOf, type ServiceState } from "../../services/state/service_state.ts";
+import type { PlacementChange, PlacementRequest } from "./placement.ts";
+
+export interface PlacedDraft {
+  readonly service: ServicePlan;
+  readonly hosts: readonly HostPlan[];
+  readonly problems: readonly Problem[];
+  /** The ready replicas that a new request restarts. */
+  readonly restarting?: ReadonlySet<string>;
+}
+
+type UpdateChoice = Pick<PlacementChange, "surges" | "onHold">;
+
+const upgradeFix = "Upgrade the agent with khutulun install";
+
+/** Plans a draft with the surge replicas and the hold that its change needs. */
+export async function planUpdate(
+  store: Store,
+  { state, clout, change, updateAction: action }: PlacementRequest,
+  plan: (choice: UpdateChoice) => Promise<PlacedDraft>,
+): Promise<PlacedDraft> {
+  const existing = surgeNodesOf(state.instances);
+  const { isAsBefore, restart, restartReasons, revisions } = change;
+  if (action === "finish" && isAsBefore) return await plan({ surges: new Set() });
+  const wasHeld = state.instances.some(({ onHold }) => onHold);
+  const isHolding = action === "hold" && !(isAsBefore && wasHeld);
+  const released = action === "release" || isHolding ? { onHold: new Set<string>() } : {};
+  const first = await plan(released);
+  const isNew = !isAsBefore || restart?.size || restartReasons?.size || revisions ||
+    "onHold" in released;
+  if (!isNew || hasErrors(first.problems)) return first;
+  const nodes = startFirstNodes(clout);
+  if (nodes.size === 0 && existing.size === 0 && !isHolding) return first;
+
+  const restarting = Map.groupBy(restartingIn(state, clout, first), (each) => rootOf(clout, each));
+  if (isHolding && isAsBefore && restarting.size === 0) return first;
+  const startFirst = nodes.intersection(new Set(restarting.keys()));
+  const older = startFirst.size > 0 || isHolding ? await olderAgentReason(store) : undefined;
+  // A surge replica stays while it is the only replica that serves.
+  const serving = [...existing].filter((node) => readyReplicas(state, node).length === 0);
+  const surges = new Set([...older ? [] : startFirst, ...serving]);
+  const isSame = surges.symmetricDifference(existing).size === 0;
+  let placed = isSame ? first : await plan({ ...released, surges });
+  if (isHolding && !hasErrors(placed.problems)) {
+    const surging = surgeNodesOf(placed.service.instances);
+    const onHold = chooseHeld(restarting, surging);
+    const why = older ?? whyNoHold(restarting, onHold, isAsBefore);
+    if (why !== undefined) {
+      const fix = older ? upgradeFix : undefined;
+      return { ...placed, problems: [...placed.problems, cannotHold(state, why, fix)] };
+    }
+    // The hold changes no step, so the hosts need not plan again.
+    const instances = placed.service.instances.map((each): Instance =>
+      each.want === "running" && onHold.ids.has(each.id) ? { ...each, onHold: true } : each
+    );
+    placed = { ...placed, service: { ...placed.service, instances } };
+  }
+  const warnings = older ? [...startFirst].map((n) => stopFirstWarning(n, older, upgradeFix)) : [];
+  const ids = new Set([...restarting.values()].flat().map(({ id }) => id));
+  return { ...placed, restarting: ids, problems: [...placed.problems, ...warnings] };
+}
+
+/** Adds to the change of each restarting replica that it waits for a surge replica or for the end of a hold. */
+export function withUpdateOrder(
+  changes: readonly InstanceChange[],
+  { service: { instances }, restarting }: Pick<PlacedDraft, "service" | "restarting">,
+): readonly InstanceChange[] {
+  return changes.map((each) => {
+    if (!restarting?.has(each.id)) return each;
+    const replica = instances.find(({ id, want }) => id === each.id && want === "running")!;
+    const surge = instances.find(({ surge, vertex, want }) =>
+      surge && vertex === replica.vertex && want === "running"
+    );
+    if (!surge && !replica.onHold) return each;
+    const when = replica.onHold ? "the update is continued" : `${surge!.id} serves the new version`;
+    const { away, ...rest } = each;
+    const reasons = [...each.reasons, `it restarts after ${when}`];
+    return { ...rest, change: "update", reasons, ...(away && !surge && { away }) };
+  });
+}
+
+/** Returns the outermost nodes that are updated start-first, by their Update policy or by default. */
+function startFirstNodes(clout: Clout): ReadonlySet<string> {
+  const [rules, checks] = [readUpdateRules(clout), readHealthChecks(clout)];
+  const candidates = [...clout.vertexes.values()].filter((each) =>
+    rules.get(each.name)?.order === "start-first" || hasSites(clout, each)
+  );
+  // A machine keeps data on its own disk, although it uses no directory.
+  const isStateless = (each: Vertex) =>
+    !hasLocalData(clout, each) &&
+    (hasType(each, "org.khutulun:1.0::Process") || hasTrait(each, "mountsFiles") ||
+      hasTrait(each, "groupsWorkloads"));
+  return new Set(
+    candidates.map((each) => outermost(clout, each).name).filter((node) => {
+      const members = withNested(clout, node);
+      const orders = members.flatMap(({ name }) => rules.get(name)?.order ?? []);
+      if (orders.length > 0) return !orders.includes("stop-first");
+      return members.some(({ name }) => checks.has(name)) && members.every(isStateless);
+    }),
+  );
+}
+
+/** Returns the ready programs that a plan restarts on their host, except for jobs and surge replicas. */
+function restartingIn(state: ServiceState, clout: Clout, { service, hosts }: PlacedDraft) {
+  const updated = new Set(
+    service.changes.flatMap(({ id, change }) => change === "update" ? id : []),
+  );
+  const ready = new Set(
+    state.instances.filter((each) => isReadyProgram(state, each))
+      .map(({ id, host }) => `${id} ${host}`),
+  );
+  return service.instances.filter(({ id, host, surge, vertex, want }) => {
+    const plan = hosts.find((each) => each.host === host);
+    if (!plan || want !== "running" || surge || !ready.has(`${id} ${host}`)) return false;
+    if (scheduleOf(clout.vertexes.get(vertex)) !== undefined) return false;
+    const steps = plan.steps.filter(({ item }) => item === id);
+    if (steps.some((each) => each.gate === "start" || stopsProgram(each) || isLongRunning(each))) {
+      return true;
+    }
+    // The remaining steps are unknown until an image or a value is available, or because the host did not answer.
+    const isIncomplete = plan.later.some(({ item }) => item === id) ||
+      plan.problems.some(({ code }) => code === "AGENT_HOST_UNKNOWN");
+    return isIncomplete && (updated.has(id) || steps.length > 0);
+  });
+}
+
+function isReadyProgram(state: ServiceState, instance: Instance): boolean {
+  return instance.want === "running" && phaseOf(state, instance) === "ready" &&
+    isProgram(state.graph?.spec.clout.vertexes.get(instance.vertex));
+}
+
+/** Returns the replicas of a node that receive traffic, except for the surge replica. */
+function readyReplicas(state: ServiceState, node: string): Instance[] {
+  return state.instances.filter((each) =>
+    partsOfInstanceId(each.id).node === node && !each.surge && isReadyProgram(state, each) &&
+    !isDraining(state, each)
+  );
+}
+
+function rootOf(clout: Clout, { vertex }: Instance): string {
+  return outermost(clout, clout.vertexes.get(vertex)!).name;
+}
+
+/**
+ * Returns the instances that keep the old version, and whether any node runs both versions. The canary of a node is its
+ * surge replica, or else its first restarting replica. A node with neither a surge replica nor a second replica has no canary.
+ */
+function chooseHeld(
+  restarting: ReadonlyMap<string, readonly Instance[]>,
+  surging: ReadonlySet<string>,
+): { readonly ids: ReadonlySet<string>; readonly hasCanary: boolean } {
+  const ids = new Set<string>();
+  let hasCanary = false;
+  for (const [node, instances] of restarting) {
+    const indexes = new Set(instances.map(({ index }) => index));
+    const canary = !surging.has(node) && indexes.size > 1 ? Math.min(...indexes) : undefined;
+    hasCanary ||= surging.has(node) || canary !== undefined;
+    for (const { id, index } of instances) if (index !== canary) ids.add(id);
+  }
+  return { ids, hasCanary };
+}
+
+function whyNoHold(
+  restarting: ReadonlyMap<string, unknown>,
+  { hasCanary }: { readonly hasCanary: boolean },
+  isAsBefore: boolean | undefined,
+): string | undefined {
+  if (isAsBefore) {
+    return "The template and inputs are deployed already, so a rollback could not end the hold";
+  }
+  if (restarting.size === 0) return "The change restarts no ready replica";
+  if (hasCanary) return undefined;
+  const nodes = [...restarting.keys()].map((node) => `"${node}"`).join(", ");
+  return `No replica of ${nodes} would keep the old version: only one ready replica restarts, and it restarts in place`;
+}
+
+function cannotHold({ ref }: ServiceState, why: string, fix?: string): Problem {
+  return problem("PLAN_HOLD", {
+    what: `Cannot hold the update of service "${formatServiceRef(ref)}"`,
+    why,
+    fix: fix ??
+      'Deploy without --hold. A canary needs "order: start-first" in an Update policy, or a second replica',
+  });
+}
+
+/** Names a host whose agent would ignore surge replicas and holds. Hosts that are down count, because they may return. */
+async function olderAgentReason(store: Store): Promise<string | undefined> {
+  const specs = await Promise.all((await store.hosts()).map((host) => store.host(host).read()));
+  const older = specs.find((spec) => spec !== undefined && !spec.surges);
+  return older &&
+    `The agent of host "${older.name}" has version ${older.version}, which has no start-first or held updates`;
+}

@@ -1,0 +1,78 @@
+/**
+ * Surge replicas. A start-first update runs one temporary extra replica of a node, so that the new version serves before any old
+ * replica stops. The surge replica of a node that runs inside another node is a replica of the outermost node.
+ */
+import { type Problem, problem } from "../../base/mod.ts";
+import type { Clout, Vertex } from "../../clout/mod.ts";
+import { outermost } from "../graph/inside.ts";
+import { followsOf, isExistingUnit, isWorkload } from "../graph/node_kinds.ts";
+import { hasArgument } from "../policies/elastic_networks.ts";
+import type { PlacementPolicies } from "../policies/placement_policies.ts";
+import { scheduleOf } from "../schedules/schedule.ts";
+import { mayHoldData } from "./held_data.ts";
+import type { Instance } from "./instance.ts";
+
+/** Container arguments that reserve a name, an address or a port without a claim. */
+const uniqueArguments = /^(--name|--ip6?|--mac-address|--publish|-p)(=|$)/;
+
+/** Returns the nodes that have a surge replica. */
+export function surgeNodesOf(instances: Iterable<Instance>): ReadonlySet<string> {
+  return new Set([...instances].flatMap(({ surge, want }) => want === "absent" ? [] : surge ?? []));
+}
+
+/** Returns the vertexes of a node and of the nodes that run inside it. */
+export function withNested(clout: Clout, node: string): Vertex[] {
+  return [...clout.vertexes.values()].filter((each) => outermost(clout, each).name === node);
+}
+
+/** Whether a node uses a directory with data on its host. */
+export function hasLocalData({ vertexes }: Clout, vertex: Vertex): boolean {
+  const used = new Set([vertex]);
+  for (const { edges } of used) {
+    for (const { target } of edges) {
+      const node = vertexes.get(target);
+      if (node !== undefined && followsOf(node) !== undefined) used.add(node);
+    }
+  }
+  return [...used].some(mayHoldData);
+}
+
+/** Returns the reason why a node cannot have a surge replica on any host, or `undefined` if it can have one. */
+export function whyNoSurge(
+  clout: Clout,
+  { eachHost }: PlacementPolicies,
+  node: string,
+): string | undefined {
+  if (eachHost.has(node)) return `"${node}" runs once on each host`;
+  for (const vertex of withNested(clout, node)) {
+    const why = obstacleOf(clout, vertex);
+    if (why !== undefined) return `"${vertex.name}" ${why}`;
+  }
+}
+
+function obstacleOf(clout: Clout, vertex: Vertex): string | undefined {
+  const { count, properties } = vertex;
+  if (isExistingUnit(vertex) || properties.has("replaces")) return "takes over an existing unit";
+  if (!isWorkload(vertex)) return "is not a workload";
+  if (properties.get("exclusive") === true) return "is exclusive";
+  if (scheduleOf(vertex) !== undefined) return "is a job";
+  if (hasLocalData(clout, vertex)) {
+    return 'uses a directory with data (its "content" is neither scratch nor shared)';
+  }
+  if (count > 1) return 'has a fixed "count" instead of a Redundancy policy';
+  if (hasArgument(vertex, uniqueArguments)) {
+    return "has a fixed name, address or port in its arguments";
+  }
+}
+
+/** Returns the warning that a node which should be updated start-first is updated stop-first. */
+export function stopFirstWarning(node: string, why: string | undefined, fix?: string): Problem {
+  const accept = `set "order: stop-first" in an Update policy for "${node}"`;
+  return problem("PLAN_STOP_FIRST", {
+    severity: "warning",
+    what: `Cannot start the new version of "${node}" first, so its replicas restart in place`,
+    where: { subject: node },
+    why,
+    fix: fix === undefined ? `To accept that, ${accept}` : `${fix}, or ${accept}`,
+  });
+}

@@ -1,0 +1,118 @@
+/** Places surge replicas after all other instances, so that a surge replica never moves or displaces an instance. */
+import { type Problem, sameJson } from "../../base/mod.ts";
+import { CloutIndex } from "../../clout/mod.ts";
+import type { Instance } from "../instances/instance.ts";
+import { instantiate, type WantedInstance } from "../instances/instantiate.ts";
+import { partsOfInstanceId } from "../instances/names.ts";
+import { stopFirstWarning, surgeNodesOf, whyNoSurge } from "../instances/surges.ts";
+import { placementFailure } from "../placement/placement_problems.ts";
+import type { CurrentService } from "./current_service.ts";
+import { type PlacedInstance, placeInstances, type WantedService } from "./place_instances.ts";
+import type { ServicePlanInput } from "./service_plan.ts";
+
+interface Surges {
+  readonly wanted: WantedInstance[];
+  readonly placed: PlacedInstance[];
+  /** A warning for each node that gets no surge replica. */
+  readonly problems: Problem[];
+}
+
+/** Plans the requested surge replicas. `planned` has the other instances, except for host followers. */
+export function planSurges(
+  service: WantedService,
+  planned: readonly Instance[],
+  input: ServicePlanInput,
+  current: CurrentService,
+): Surges {
+  const surges: Surges = { wanted: [], placed: [], problems: [] };
+  for (const node of input.surges ?? surgeNodesOf(current.instances.values())) {
+    const replicas = planned.filter((each) => nodeOf(each) === node && each.want === "running");
+    const model = replicas.find(({ stranded }) => !stranded) ?? replicas.at(0);
+    if (model === undefined) continue;
+    const why = whyNoSurge(service.clout, service.policies, node);
+    if (why !== undefined) {
+      surges.problems.push(stopFirstWarning(node, why));
+      continue;
+    }
+    const indexes = new Map([[node, surgeIndex(node, service, current)]]);
+    const index = new CloutIndex(service.clout);
+    const parts = instantiate(index, service.policies, input.scale, current, indexes).instances
+      .filter(({ surge }) => surge === node);
+    const instances = [...service.instances, ...surges.wanted, ...parts];
+    const others = [...planned, ...surges.placed];
+    const found = placeSurge({ ...service, instances }, { parts, others, model }, input, current);
+    if ("why" in found) {
+      surges.problems.push(
+        stopFirstWarning(node, `No host can run a further replica. ${found.why}`),
+      );
+      continue;
+    }
+    surges.wanted.push(...parts);
+    surges.placed.push(...found);
+  }
+  return surges;
+}
+
+/** Returns the index of a node's existing surge replica, or else an index that no replica has, not even a removed one. */
+function surgeIndex(node: string, service: WantedService, current: CurrentService): number {
+  const wanted = service.instances.filter((each) => nodeOf(each) === node);
+  const known = [...current.instances.values(), ...current.tombstones]
+    .filter((each) => nodeOf(each) === node);
+  const kept = known.find(({ index, surge, want }) =>
+    surge !== undefined && want !== "absent" && index >= wanted.length
+  );
+  return kept?.index ??
+    [...wanted, ...known].reduce((next, { index }) => Math.max(next, index + 1), 0);
+}
+
+/**
+ * Tries the surge replica's current host, then the host of the replica `model`, then any host. The host of `model` already
+ * has the node's image, networks and open ports, and is the only choice if a policy ties the node to other nodes.
+ */
+function placeSurge(
+  service: WantedService,
+  { parts, others, model }: {
+    readonly parts: readonly WantedInstance[];
+    readonly others: readonly Pick<Instance, "id" | "host" | "claims">[];
+    readonly model: Instance;
+  },
+  input: ServicePlanInput,
+  current: CurrentService,
+): PlacedInstance[] | { readonly why: string } {
+  const [{ id }] = parts;
+  const existing = parts.flatMap((each) => current.instances.get(each.id) ?? []);
+  const places = new Map([...others, ...existing].map((each) => [each.id, each]));
+  const isTied = service.policies.colocation.some(({ strictness, templates }) =>
+    strictness === "strict" && templates.includes(nodeOf(model))
+  );
+  const hosts = new Set([
+    existing[0]?.host ?? model.host,
+    model.host,
+    ...isTied ? [] : [undefined],
+  ]);
+  let why = "Other instances would have to move";
+  for (const host of hosts) {
+    const pinned = { places, hosts: new Map(host === undefined ? [] : [[id, [host]]]) };
+    const { placement, placed } = placeInstances(service, input, current, pinned);
+    const refused = [...placement.refused, ...placement.staying].find(({ unit }) =>
+      unit.members.some((each) => each.id === id)
+    );
+    if (refused !== undefined) {
+      const reasons = refused.reasons.filter((each) =>
+        (host ?? each.host.host.id) === each.host.host.id
+      );
+      why = placementFailure({ ...refused, reasons }).why!;
+      continue;
+    }
+    const byId = new Map(placed.map((each) => [each.id, each]));
+    const isUndisturbed = others.every(({ id, host, claims }) =>
+      byId.get(id)?.host === host && sameJson(byId.get(id)!.claims, claims)
+    );
+    if (isUndisturbed) return parts.map((each) => byId.get(each.id)!);
+  }
+  return { why };
+}
+
+function nodeOf({ id }: Pick<Instance, "id">): string {
+  return partsOfInstanceId(id).node;
+}
