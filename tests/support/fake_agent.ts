@@ -348,6 +348,7 @@ export function fakeAgent(
       rollback: (_ref, { to = 1, dryRun = false }) =>
         Promise.resolve({ generation: 3, changed: !dryRun, request: to, plan, problems: [] }),
       restart: (_ref, _instances, planned) => Promise.resolve(changeTo(3, planned)),
+      continueUpdate: (_ref, planned) => Promise.resolve(changeTo(3, planned)),
       stop: (_ref, planned) => Promise.resolve(changeTo(3, planned)),
       start: (_ref, planned) => Promise.resolve(changeTo(4, planned)),
       move: () => Promise.resolve({ generation: 3, changed: true, problems: [] }),
