@@ -63,6 +63,8 @@ export interface UserFiles {
   /** Reads `length` bytes from `offset`, or fewer at the end of the file. */
   readPart(path: string, offset: number, length: number): Promise<Uint8Array>;
   write(path: string, text: string): Promise<void>;
+  /** Writes a new file, and creates its parent folders. Fails if the path exists. */
+  create(path: string, bytes: Uint8Array, options: { readonly executable: boolean }): Promise<void>;
   /** Starts an atomic write of a file that only this user can read. */
   begin(path: string): Promise<PendingFile>;
   list(path: string): Promise<string[]>;
@@ -142,6 +144,12 @@ export interface DashboardOptions {
   readonly proxy?: string;
   /** Called when a browser has used its login URL. */
   readonly onEntered: () => void;
+  /** If set, browsers sign in with this password instead of a login URL. `pepper` is a secret for signing sessions. */
+  readonly login?: {
+    readonly password: string;
+    readonly pepper: string;
+    readonly clock: Pick<CliEnvironment, "nowMs" | "monotonicMs">;
+  };
 }
 
 export interface DashboardServer {

@@ -1,5 +1,5 @@
 /** Wiring for `khutulun dashboard`: a local HTTP server that forwards browser requests to the agent. */
-import { BrowserProxy, loopbackSite, proxiedSite } from "../api/browser/mod.ts";
+import { BrowserProxy, loopbackSite, PasswordSignIn, proxiedSite } from "../api/browser/mod.ts";
 import type { Connection } from "../api/mod.ts";
 import { formatEndpoint } from "../base/mod.ts";
 import type { DashboardOptions, DashboardServer } from "../cli/mod.ts";
@@ -8,10 +8,10 @@ import { serveBrowsers } from "../platform/http/mod.ts";
 /** The length of a login token, which makes the token unguessable. */
 const tokenBytes = 16;
 
-/** Serves the agent behind `connection` to browsers that have used a login URL. */
+/** Serves the agent behind `connection` to browsers that have signed in. */
 export function serveDashboard(
   connection: Connection,
-  { at, proxy, onEntered }: DashboardOptions,
+  { at, proxy, onEntered, login }: DashboardOptions,
 ): DashboardServer {
   const server = serveBrowsers(
     at ?? { host: randomLoopbackAddress(), port: 0 },
@@ -20,7 +20,8 @@ export function serveDashboard(
   const place = formatEndpoint(server.local);
   const site = proxy === undefined ? loopbackSite(`http://${place}`) : proxiedSite(proxy, place);
   const newWord = () => crypto.getRandomValues(new Uint8Array(tokenBytes)).toHex();
-  const door = new BrowserProxy({ connection, site, newWord, onEntered });
+  const passwords = login && new PasswordSignIn(login);
+  const door = new BrowserProxy({ connection, site, newWord, onEntered, passwords });
   return { local: server.local, invite: () => door.invite(), close: () => server.close() };
 }
 

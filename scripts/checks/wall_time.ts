@@ -16,6 +16,11 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     files: ["core/platform/clock.ts", "main.ts"],
   },
   {
+    why:
+      "A dashboard session expires after 30 days, also across restarts. A clock jump only changes its length",
+    files: ["core/api/browser/password_sign_in.ts"],
+  },
+  {
     why: "A WebAssembly plugin may request the time; no built-in plugin does",
     files: ["core/platform/extism/wasi_shim.ts"],
   },

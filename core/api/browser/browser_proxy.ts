@@ -5,11 +5,14 @@ import { compressed } from "../server/compress.ts";
 import { readBytes } from "../server/read_body.ts";
 import { checkDashboardRequest } from "./dashboard_requests.ts";
 import { keepOpen } from "./keep_open.ts";
-import { acceptsHtml, problemResponse, redirectPage } from "./problem_page.ts";
+import { type PasswordSignIn, sessionSecondsMax } from "./password_sign_in.ts";
+import { acceptsHtml, problemResponse, redirectPage, signInPage } from "./problem_page.ts";
 import type { Site } from "./site.ts";
 
 /** The maximum request body size, enough for a saved plan of a large cluster. */
 const bodyBytesMax = 32 * 1024 * 1024;
+
+const signInBytesMax = 4 * 1024;
 
 /** The request headers that are forwarded to the agent. Cookies are never forwarded. */
 const forwardedHeaders = [
@@ -26,9 +29,11 @@ export interface BrowserProxyOptions {
   readonly newWord: () => string;
   /** Called after a browser has used its sign-in token. */
   readonly onEntered?: () => void;
+  /** If set, browsers sign in with a password instead of a token. */
+  readonly passwords?: PasswordSignIn;
 }
 
-/** An authenticating proxy: signs a browser in with a one-time token, then forwards its requests to the agent. */
+/** An authenticating proxy: signs a browser in with a one-time token or a password, then forwards its requests to the agent. */
 export class BrowserProxy {
   readonly #cookie: { readonly name: string; readonly value: string; readonly rest: string };
   /** The currently valid sign-in token. */
@@ -65,6 +70,11 @@ export class BrowserProxy {
     this.#checkSite(request);
     const [, first, token, last] = pathname.split("/");
     const isSignedIn = this.#isSignedIn(request);
+    const { passwords } = this.options;
+    if (passwords && request.method === "POST" && pathname === "/sign-in") {
+      return await this.#signInWithPassword(request, passwords);
+    }
+    if (passwords && !isSignedIn) return requirePassword(request, pathname + search);
     if (first === "enter") {
       return isSignedIn
         ? redirectPage("/")
@@ -122,9 +132,31 @@ export class BrowserProxy {
     return new Response(null, { status: 303, headers });
   }
 
+  async #signInWithPassword(request: Request, passwords: PasswordSignIn): Promise<Response> {
+    const body = await readBytes(request, signInBytesMax);
+    const form = new URLSearchParams(new TextDecoder().decode(body));
+    // The proxy appends the client's address. Earlier entries come from the client.
+    const client = (request.headers.get("x-forwarded-for") ?? "").split(",").at(-1)!.trim();
+    const session = passwords.signIn(form.get("password") ?? "", client);
+    // Only the path is used, so that the form cannot redirect to another site.
+    const { url } = this.options.site;
+    const target = URL.parse(form.get("next") ?? "/", url);
+    const next = target?.origin === url ? target.pathname + target.search : "/";
+    if (session === undefined) return signInPage(next, "The password is wrong.");
+    const { name, rest } = this.#cookie;
+    const cookie = `${name}=${session}; Max-Age=${sessionSecondsMax}; ${rest}`;
+    return new Response(null, {
+      status: 303,
+      headers: { location: url + next, "set-cookie": cookie },
+    });
+  }
+
   #isSignedIn({ headers }: Request): boolean {
     const { name, value } = this.#cookie;
-    return (headers.get("cookie") ?? "").split("; ").includes(`${name}=${value}`);
+    const { passwords } = this.options;
+    return (headers.get("cookie") ?? "").split("; ")
+      .filter((each) => each.startsWith(`${name}=`)).map((each) => each.slice(name.length + 1))
+      .some((session) => passwords ? passwords.isValid(session) : session === value);
   }
 
   async #forward(request: Request, pathname: string, search: string): Promise<Response> {
@@ -156,6 +188,15 @@ export class BrowserProxy {
     const content = isStream && response.body ? keepOpen(response.body) : response.body;
     return new Response(content, { status: response.status, headers: responseHeaders });
   }
+}
+
+/** Returns the sign-in form for a navigation, and rejects any other request. */
+function requirePassword(request: Request, next: string): Response {
+  if (acceptsHtml(request)) return signInPage(next === "/sign-in" ? "/" : next);
+  fail("API_SIGN_IN_REFUSED", {
+    what: "This browser is not signed in",
+    fix: "Reload the page, and enter the dashboard's password",
+  });
 }
 
 function failNotSignedIn(): never {

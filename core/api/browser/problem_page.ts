@@ -36,6 +36,26 @@ export function redirectPage(next: string): Response {
   return textPage("<p>Opening the dashboard…", { status: 200, next: `0;url=${next}` });
 }
 
+/** Returns the password form. `next` is the path that opens after the sign-in. */
+export function signInPage(next: string, error?: string): Response {
+  const lines = [
+    "<h1>Sign in to Khutulun</h1>",
+    ...(error === undefined ? [] : [`<p role="alert">${escape(error)}`]),
+    '<form method="post" action="/sign-in">',
+    `<input type="hidden" name="next" value="${escape(next)}">`,
+    '<label>Password <input type="password" name="password" autocomplete="current-password" required autofocus></label>',
+    "<button>Sign in</button></form>",
+  ];
+  const page = textPage(lines.join("\n"), { status: 403 });
+  // With `no-referrer`, a browser sends the form with `Origin: null`, which the CSRF check rejects.
+  page.headers.set("referrer-policy", "same-origin");
+  page.headers.set(
+    "content-security-policy",
+    `${headers["content-security-policy"]}; form-action 'self'; frame-ancestors 'none'`,
+  );
+  return page;
+}
+
 /** Whether the request is a browser navigation that expects HTML. */
 export function acceptsHtml({ headers, method }: Request): boolean {
   return method === "GET" && (headers.get("accept") ?? "").includes("text/html");

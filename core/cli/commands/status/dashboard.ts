@@ -2,6 +2,7 @@ import type { Connection } from "../../../api/mod.ts";
 import { fail } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
 import type { CliEnvironment, DashboardOptions, SshSession } from "../../environment.ts";
+import { readLogin } from "./dashboard_login.ts";
 import { type AgentFlags, untilInterrupted, withAgent } from "../../client/with_agent.ts";
 
 export interface DashboardFlags extends AgentFlags {
@@ -9,6 +10,7 @@ export interface DashboardFlags extends AgentFlags {
   readonly open: boolean;
   readonly listen?: string;
   readonly behindProxy?: string;
+  readonly passwordFile?: string;
 }
 
 /** The default port behind a proxy or an SSH tunnel. */
@@ -17,6 +19,7 @@ const defaultPort = 8_321;
 /** Serves the dashboard to the user's browser until Ctrl-C. */
 export async function openDashboard(env: CliEnvironment, flags: DashboardFlags): Promise<void> {
   const options = listenOptions(flags);
+  const login = await readLogin(env, flags);
   const { host, cluster, role, context } = await withAgent(
     env,
     flags,
@@ -29,9 +32,13 @@ export async function openDashboard(env: CliEnvironment, flags: DashboardFlags):
     if (flags.listen !== undefined && !isReadOnly) refuseFullAccess(env, flags);
     const printNextUrl = () =>
       flags.listen !== undefined && printUrl(env, "For another device:", server.invite());
-    const server = await env.serveDashboard(connection, { ...options, onEntered: printNextUrl });
+    const server = await env.serveDashboard(connection, {
+      ...options,
+      ...(login && { login }),
+      onEntered: printNextUrl,
+    });
     try {
-      const address = server.invite();
+      const address = login ? options.proxy! : server.invite();
       printUrl(env, `Dashboard of cluster "${cluster.name}":`, address);
       const session = await env.sshSession();
       env.stderr.write(formatHint(env, flags, address, session));
@@ -95,10 +102,11 @@ async function checkPages(connection: Connection, host: string): Promise<void> {
 
 function formatHint(
   env: CliEnvironment,
-  { open, port, listen }: DashboardFlags,
+  { open, port, listen, passwordFile }: DashboardFlags,
   address: string,
   session: SshSession | undefined,
 ): string {
+  if (passwordFile !== undefined) return "Browsers sign in with the password\n";
   if (listen !== undefined) return "Each URL logs in one device. Press Ctrl-C to stop\n";
   const isOpened = open && env.openBrowser(address);
   if (isOpened) return "The dashboard opens in your browser. Press Ctrl-C to stop\n";

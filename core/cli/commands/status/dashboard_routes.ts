@@ -7,7 +7,7 @@ export const dashboardCommand = command<DashboardFlags, []>({
   details:
     "The printed URL logs in one browser. Over SSH, from your machine: ssh -L 8321:127.0.0.1:8321 HOST " +
     "khutulun dashboard --port 8321. For a phone or a screen on a wall, use a read-only context with --listen " +
-    "and --behind-proxy; each device gets its own URL.",
+    "and --behind-proxy; each device gets its own URL. To run the dashboard as a service, deploy library/dashboard.",
   load: async () => (await import("./dashboard.ts")).openDashboard,
   parameters: {
     flags: {
@@ -35,6 +35,10 @@ export const dashboardCommand = command<DashboardFlags, []>({
         placeholder: "URL",
         brief: "Address at which browsers reach the TLS proxy, as https://wall.example.org",
       },
+      passwordFile: textFlag(
+        "FILE",
+        "Behind a proxy, let browsers sign in with the password in this file instead of a URL",
+      ),
     },
   },
 });

@@ -96,6 +96,42 @@ Deno.test("dashboard --listen requires a read-only context and a proxy, and prin
   }
 });
 
+Deno.test("dashboard --password-file prints no sign-in URL, and needs a long password and a read-only context", async () => {
+  const context = {
+    ...{ format: 1, name: "wall", cluster: { id: "1" }, endpoints: [] },
+    ...{ authority: "", certificate: "", privateKey: "key" },
+  };
+  const world = {
+    contexts: {
+      wall: serveInMemory(fakeAgent(), { readPage, caller: reader }),
+      admin: serveInMemory(fakeAgent(), { readPage }),
+    },
+    contextFiles: { wall: JSON.stringify(context), admin: JSON.stringify(context) },
+    files: { long: "sixteen letters!\n", short: "fifteen letters\n" },
+  };
+  const proxied = "--listen 10.0.0.5 --behind-proxy https://wall.example.org";
+  const start = (line: string) => run(line.split(" "), world);
+  const { stdout, served } = await start(
+    `--context wall dashboard ${proxied} --password-file long`,
+  );
+  assert.equal(stdout, "https://wall.example.org\n");
+  assert.deepEqual([served[0].login?.password, served[0].login?.pepper], [
+    "sixteen letters!",
+    "key",
+  ]);
+  for (
+    const [line, code] of [
+      [`--context wall dashboard ${proxied} --password-file short`, "CLI_FILE"],
+      [`--context wall dashboard ${proxied} --password-file missing`, "CLI_FILE"],
+      [`--context admin dashboard ${proxied} --password-file long`, "CLI_USAGE"],
+      ["--context wall dashboard --password-file long", "CLI_USAGE"],
+    ]
+  ) {
+    const { stderr, served } = await start(line);
+    assert.deepEqual([stderr.includes(code), served.length], [true, 0], line);
+  }
+});
+
 Deno.test("dashboard fails with advice to upgrade if the agent is too old to have a dashboard", async () => {
   const { code, stdout, stderr } = await run(["dashboard"], {
     connection: serveInMemory(fakeAgent()),

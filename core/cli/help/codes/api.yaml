@@ -99,10 +99,11 @@ API_CONNECTION_LOST:
 API_SIGN_IN_REFUSED:
   cause: >-
     Each address that `khutulun dashboard` prints signs in one browser, until the command ends. This
-    browser did not use such an address, or the address was already used or has expired.
+    browser did not use such an address, or the address was already used or has expired. If the
+    dashboard has a password, the session has ended, or the client sent too many wrong passwords.
   fix: >-
-    Run `khutulun dashboard` again, and open the complete address that the command prints. See
-    operate/dashboard.md in the manual.
+    Run `khutulun dashboard` again, and open the complete address that the command prints. If the
+    dashboard has a password, reload the page and sign in. See operate/dashboard.md in the manual.
 
 API_SITE_REFUSED:
   cause: >-
