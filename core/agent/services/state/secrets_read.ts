@@ -77,13 +77,35 @@ export async function missingSecrets(
   const wanted = secretsNamedIn(clout);
   if (wanted.size === 0) return [];
   const names = [...provided, ...(await store.secrets(namespace)).map(({ name }) => name)];
-  return [...wanted].filter(([name]) => !names.includes(name)).map(([name, vertex]) =>
-    problem("TRUST_SECRET_UNKNOWN", {
+  return [...wanted].filter(([name]) => !names.includes(name)).map(([name, vertex]) => {
+    const command = (secretCommandOf(clout, vertex, name) ?? defaultSecretCommand)
+      .replaceAll("{name}", () => name).replaceAll("{namespace}", namespace);
+    const similar = didYouMean(name, names);
+    return problem("TRUST_SECRET_UNKNOWN", {
       what: `Cannot run "${vertex}": there is no secret "${name}" in namespace "${namespace}"`,
-      fix: didYouMean(name, names) ??
-        `Set it: khutulun secret set ${name} --namespace ${namespace} < FILE`,
-    })
-  );
+      fix: similar === undefined ? `Set it: ${command}` : `${similar} If not, set it: ${command}`,
+    });
+  });
+}
+
+const defaultSecretCommand = "khutulun secret set {name} --namespace {namespace} < FILE";
+
+/**
+ * Returns the template's command for creating a secret. The node metadata `khutulun.secret_commands` maps the variables
+ * of the node's secrets to such commands.
+ */
+function secretCommandOf(clout: Clout, id: string, secret: string): string | undefined {
+  const vertex = clout.vertexes.get(id);
+  const commands = vertex?.metadata.get("khutulun.secret_commands");
+  if (!vertex || !(commands instanceof Map)) return undefined;
+  for (const [variable, command] of commands) {
+    const isForSecret = properties.some((property) => {
+      const secrets = vertex.properties.get(property);
+      return secrets instanceof Map && secrets.get(variable) === secret;
+    });
+    if (isForSecret && typeof command === "string") return command;
+  }
+  return undefined;
 }
 
 /** Returns the services that read a secret. */

@@ -7,12 +7,14 @@ import { awaitWrite, readFile } from "../../files/user_files.ts";
 import type { OutputFlags, WatchFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
 import { type Listing, printRows } from "../../render/output.ts";
+import { parseSecretPath, storeAsSecret } from "./context_secret.ts";
 import { checkNotWidened, explainUnknownRole, type GrantFlags, grantOf } from "./context_grant.ts";
 
 export type ContextCreateFlags = AgentFlags & GrantFlags & {
   readonly ttl: number;
   readonly to?: string;
   readonly pem?: string;
+  readonly secret?: string;
 };
 
 /** A context, with the access level and expiry from its certificate. */
@@ -35,14 +37,16 @@ export async function createContext(
 ): Promise<void> {
   const { pem, to, ttl } = flags;
   checkName(name);
-  if (pem !== undefined && to !== undefined) {
+  const targets = (["pem", "secret", "to"] as const).filter((each) => flags[each] !== undefined);
+  if (targets.length > 1) {
     fail("CLI_USAGE", {
-      what: "Cannot use --pem and --to together",
+      what: `Cannot use --${targets[0]} and --${targets[1]} together`,
       fix: "Use only one of these options",
     });
   }
+  const stored = flags.secret === undefined ? undefined : parseSecretPath(flags.secret);
   const grant = grantOf(flags);
-  // The private key never leaves this machine: the agent receives only a certificate signing request.
+  // The agent receives only a certificate signing request. The private key leaves this machine only with --secret.
   const { request, privateKey } = await env.makeContextKey(name, grant);
   const body = { request, ttlMs: ttl };
   const answer = await withAgent(env, flags, async (client) => {
@@ -50,6 +54,7 @@ export async function createContext(
     return await client.call("createContext", { body }).catch(explainUnknownRole(grant));
   });
   const context: Context = { format: 1, name, ...answer, privateKey };
+  if (stored) return await storeAsSecret(env, flags, stored, context, grant);
   const secret = `Keep ${pem === undefined ? "it" : "them"} secret: ` +
     `${pem === undefined ? "it gives" : "they give"} ${formatAccess({ role: grant.role })} ` +
     `access to ${

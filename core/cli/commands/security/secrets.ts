@@ -8,7 +8,7 @@ import { type Listing, printData, printRows } from "../../render/output.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
-import { withAgent } from "../../client/with_agent.ts";
+import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
 export type SecretFlags = QueryFlags & NamespaceFlags;
 
@@ -64,8 +64,13 @@ async function printSecret(
   view: SecretView,
 ): Promise<void> {
   await printRows(env, flags.output, [view], listing);
+  if (flags.output === "table" || flags.output === "wide") printOutdated(env, flags, view);
+}
+
+/** Prints the commands that restart the instances that have an earlier value of a secret. */
+export function printOutdated(env: CliEnvironment, flags: AgentFlags, view: SecretView): void {
   const { namespace, outdated } = view;
-  if (outdated === undefined || (flags.output !== "table" && flags.output !== "wide")) return;
+  if (outdated === undefined) return;
   const commands = outdated.map(({ service, instances }) => {
     const name = formatServiceRef({ namespace, service });
     return `  ${commandLine(env, flags, "service", "restart", name, ...instances)}\n`;

@@ -125,7 +125,8 @@ export const contextRoutes = group({
       details:
         "Without --to, the context is added to the contexts of this user. With --to, copy the file to the " +
         "other machine as safely as a private key, and add it there: khutulun context add FILE. With --pem, " +
-        "other programs such as Prometheus and curl can use it; existing files are replaced.",
+        "other programs such as Prometheus and curl can use it; existing files are replaced. With --secret, " +
+        "a service of the cluster can use it, and the key is not written to this machine.",
       load: async () => (await import("./contexts.ts")).createContext,
       parameters: {
         flags: {
@@ -135,6 +136,10 @@ export const contextRoutes = group({
           pem: textFlag(
             "DIRECTORY",
             "Write ca.pem, cert.pem and key.pem there, for another program",
+          ),
+          secret: textFlag(
+            "SECRET",
+            "Store the context as this secret (NAME or NAMESPACE/NAME), for a service",
           ),
           role: {
             kind: "enum",

@@ -173,6 +173,27 @@ Deno.test("context create --pem writes PEM files instead of adding a context", a
   assert.deepEqual([both.code, both.written.size], [2, 0]);
 });
 
+Deno.test("context create --secret stores the context in the cluster, and writes no file", async () => {
+  const real = serveInMemory(fakeAgent());
+  const stored = new Map<string, string>();
+  const connection: typeof real = {
+    ...real,
+    fetch(path, init) {
+      if (path.includes("/secret/")) stored.set(path, atob(JSON.parse(String(init.body)).base64));
+      return real.fetch(path, init);
+    },
+    close() {},
+  };
+  const words = ["context", "create", "wall", "--read-only", "--secret"];
+  const { code, written } = await runInMemory([...words, "ops/wall"], { connection });
+  assert.deepEqual([code, written.size, [...stored.keys()]], [0, 0, ["/v1/secret/ops/wall"]]);
+  assert.equal(JSON.parse([...stored.values()][0]).privateKey, "key");
+  for (const rest of [["a/b/c"], [""], ["wall", "--to", "file"]]) {
+    const refused = await runInMemory([...words, ...rest], { connection });
+    assert.deepEqual([refused.code, stored.size], [2, 1], rest.join(" "));
+  }
+});
+
 Deno.test("context add rejects an invalid file, and context create rejects reserved names and paths", async () => {
   const files = { "c.json": "{}", "d.json": "no json" };
   for (const file of Object.keys(files)) {
