@@ -181,6 +181,17 @@ export function packageNames(kind: "template" | "profile" | "plugin") {
   };
 }
 
+/** Completes the templates of the library, as `library/NAME`. */
+export async function libraryNames(this: CliContext): Candidates {
+  const { libraryTemplates } = await import("../files/library.ts");
+  return (await libraryTemplates(this.env)).map(({ name }) => name);
+}
+
+/** Completes the templates that can be deployed by name: registered templates and the library. */
+export async function templateNames(this: CliContext): Candidates {
+  return [...await packageNames("template").call(this), ...await libraryNames.call(this)];
+}
+
 /** Fetches completion candidates from the agent. Any failure, including a timeout, yields no candidates. */
 async function fetchCandidates<T = string>(
   context: CliContext,

@@ -36,10 +36,10 @@ export async function requireLibraryTemplate(
   const similar = nearest(name.slice(libraryPrefix.length), names);
   fail("CLI_FILE", {
     what: `There is no template "${name}"`,
-    why: `The library has these templates: ${names.join(", ")}`,
+    why: `The library has only these templates: ${names.join(", ")}`,
     fix: similar !== undefined
       ? `Did you mean "${libraryPrefix}${similar}"?`
-      : "To see their descriptions: khutulun template list",
+      : "To see their descriptions: khutulun template list --library",
   });
 }
 

@@ -1,4 +1,4 @@
-import { packageNames, serviceNames } from "../completion/live_names.ts";
+import { serviceNames, templateNames } from "../completion/live_names.ts";
 import { composeFlags } from "./compose_flags.ts";
 import {
   inputFlag,
@@ -55,11 +55,11 @@ export const nameAndTemplate = {
   kind: "tuple",
   parameters: [serviceParameter, {
     parse: String,
-    proposeCompletions: packageNames("template"),
+    proposeCompletions: templateNames,
     optional: true,
     placeholder: "TEMPLATE",
     brief:
-      "Registered template, template file, compose file or folder (default: the current template)",
+      "Registered template, library/NAME, template file, compose file or folder (default: the current template)",
   }],
 } as const;
 export const dryRunFlag = switchFlag("Show the plan, and change nothing");

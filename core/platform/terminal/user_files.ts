@@ -35,6 +35,16 @@ export const userFiles = {
 
   write: (path: string, text: string): Promise<void> => Deno.writeTextFile(path, text),
 
+  /** Writes a new file, and creates its parent folders. Fails if the path exists. */
+  async create(
+    path: string,
+    bytes: Uint8Array,
+    { executable }: { readonly executable: boolean },
+  ): Promise<void> {
+    await Deno.mkdir(path.slice(0, path.lastIndexOf("/") + 1) || ".", { recursive: true });
+    await Deno.writeFile(path, bytes, { createNew: true, mode: executable ? 0o755 : 0o644 });
+  },
+
   /** Starts an atomic write of a private file. The data goes to `PATH.part`, which `finish()` renames. */
   async begin(path: string) {
     if ((await Deno.stat(path).catch(() => undefined))?.isDirectory) {

@@ -4,6 +4,7 @@ import { HostTrust } from "../../../core/agent/features/security/trust/host_trus
 import { type Agent, toscaLanguage } from "../../../core/agent/mod.ts";
 import { Client, type Connection } from "../../../core/api/mod.ts";
 import type { Caller } from "../../../core/api/server/mod.ts";
+import type { CliEnvironment } from "../../../core/cli/mod.ts";
 // Loaded ahead, because virtual time would pass while the CLI loads the module.
 import "../../../core/import/mod.ts";
 import { readEmbedded } from "../../../core/platform/embedded/mod.ts";
@@ -21,6 +22,8 @@ type RunOptions = FakeCliOptions & { readonly caller?: Caller };
 export class ComposeHost {
   /** The user's files, by path. */
   readonly files: Record<string, string> = {};
+  /** The library of the executable, by name. */
+  library: Awaited<ReturnType<CliEnvironment["library"]>> = new Map();
   /** Everything that commands have printed. */
   output = "";
 
@@ -68,7 +71,12 @@ export class ComposeHost {
         return served.fetch(address, init);
       },
     };
-    const running = runInMemory(line.split(" "), { files: this.files, connection, ...world });
+    const running = runInMemory(line.split(" "), {
+      files: this.files,
+      library: () => Promise.resolve(this.library),
+      connection,
+      ...world,
+    });
     const result = await clock.run(running.finally(release));
     this.output += result.stdout + result.stderr;
     return result;

@@ -111,6 +111,12 @@ export async function runInMemory(
         files.set(path, text);
         return Promise.resolve(void written.set(path, text));
       },
+      create: (path, bytes) => {
+        if (files.has(path)) return Promise.reject(new Error(`EEXIST: ${path}`));
+        const text = new TextDecoder().decode(bytes);
+        files.set(path, text);
+        return Promise.resolve(void written.set(path, text));
+      },
       begin: (path) => {
         let text = "";
         return Promise.resolve({

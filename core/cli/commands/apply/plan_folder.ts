@@ -3,7 +3,7 @@ import { fail, mapConcurrently, type Problem, type ServiceRef } from "../../../b
 import type { SourcedRequest } from "../../client/deploy_request.ts";
 import { composeRequest } from "../../compose/upload_compose.ts";
 import type { CliEnvironment } from "../../environment.ts";
-import { type SourceUpload, uploadTemplate } from "../../files/upload.ts";
+import { type SourceUpload, uploadLibraryTemplate, uploadTemplate } from "../../files/upload.ts";
 import { sendPreUploads } from "../../client/with_upload.ts";
 import { compareService, mayPlan } from "./compare_service.ts";
 import type { DesiredFolder, DesiredService } from "./read_folder.ts";
@@ -134,7 +134,7 @@ async function buildRequests(
   const sources = new Map<string, SourceUpload>();
   const requests = new Map<DesiredService, SourcedRequest>();
   for (const each of wanted) {
-    const { ref, template, isRegistered, compose, inputs: variables, scale } = each;
+    const { ref, template, isRegistered, builtIn, compose, inputs: variables, scale } = each;
     if (compose) {
       const request = await composeRequest(env, ref, template, { ...compose, variables }, "key");
       if (client) await sendPreUploads(env, client, request.source, ref.namespace);
@@ -142,7 +142,8 @@ async function buildRequests(
       continue;
     }
     if (!isRegistered && !sources.has(template)) {
-      sources.set(template, await uploadTemplate(env, template));
+      const upload = builtIn ? uploadLibraryTemplate(builtIn) : uploadTemplate(env, template);
+      sources.set(template, await upload);
     }
     const source = sources.get(template);
     if (client && source) await sendPreUploads(env, client, source, ref.namespace);

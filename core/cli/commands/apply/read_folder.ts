@@ -12,11 +12,13 @@ import {
   parentOf,
   type Problem,
   problem,
+  ProblemError,
   type ServiceRef,
   type SourcePosition,
 } from "../../../base/mod.ts";
 import { positionOf, stringOf, toJson, type YamlMap, type YamlNode } from "../../../yaml/mod.ts";
 import { isCompose } from "../../compose/find_compose.ts";
+import { findInLibrary, isLibraryName, type LibraryTemplate } from "../../files/library.ts";
 import { isUrl } from "../../files/remote_files.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { readYamlFile } from "../../files/user_files.ts";
@@ -26,9 +28,11 @@ import { composeKeys, readComposeKeys } from "./read_compose_keys.ts";
 /** The desired state of one service, as described in a `services.yaml`. */
 export interface DesiredService {
   readonly ref: ServiceRef;
-  /** A path, a URL, or the name of a registered template. */
+  /** A path, a URL, `library/NAME`, or the name of a registered template. */
   readonly template: string;
   readonly isRegistered: boolean;
+  /** Set if `template` names a template of the library. */
+  readonly builtIn?: LibraryTemplate;
   /** Set if `template` is a compose file or a folder with one. `inputs` are then its variables. */
   readonly compose?: ComposeFlags;
   readonly inputs: JsonObject;
@@ -140,7 +144,17 @@ class FolderReader {
     const resolve = (path: string) => normalPath(joinPath(parentOf(file), path)) || ".";
     const path = isUrl(word) || word.startsWith("/") ? word : resolve(word);
     const exists = isUrl(word) || await this.#env.files.stat(path) !== undefined;
-    if (!exists && /\/|\.ya?ml$/.test(word)) {
+    let builtIn: LibraryTemplate | undefined;
+    try {
+      builtIn = await findInLibrary(this.#env, word, path);
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error;
+      return void this.problems.push({
+        ...error.problem,
+        where: { position: positionOf(written) },
+      });
+    }
+    if (!exists && !builtIn && /\/|\.ya?ml$/.test(word)) {
       const fix = `Write the path relative to ${file}`;
       return this.#addProblem(positionOf(written), `There is no file or folder "${path}"`, fix);
     }
@@ -162,8 +176,9 @@ class FolderReader {
     const inputs = described.get("inputs");
     this.services.set(name, {
       ref,
-      template: exists ? path : word,
-      isRegistered: !exists,
+      template: !exists ? word : isLibraryName(path) ? `./${path}` : path,
+      isRegistered: !exists && !builtIn,
+      ...(builtIn && { builtIn }),
       ...(compose && { compose }),
       inputs: inputs && this.#map(inputs, "inputs") ? toJson(inputs) as JsonObject : {},
       scale: this.#scale(described.get("scale")),

@@ -3,7 +3,7 @@ import type { AddedHost } from "../../../api/mod.ts";
 import { command } from "../../parser/command.ts";
 import { composeProjectFlags } from "../../parser/compose_flags.ts";
 import type { RehearseFlags } from "./rehearse.ts";
-import { hostNames, packageNames } from "../../completion/live_names.ts";
+import { hostNames, templateNames } from "../../completion/live_names.ts";
 import {
   inputFlag,
   inputsFlag,
@@ -56,7 +56,7 @@ export const rehearseCommand = command<RehearseFlags, []>({
         kind: "parsed",
         parse: String,
         optional: true,
-        proposeCompletions: packageNames("template"),
+        proposeCompletions: templateNames,
         placeholder: "TEMPLATE",
         brief: "Deploy this template first: a registered one, a file, a compose file or a folder",
       },

@@ -1,6 +1,6 @@
-import { commonNamespace, defaultNamespace } from "../../../base/mod.ts";
+import { commonNamespace, defaultNamespace, fail } from "../../../base/mod.ts";
 import type { PackageView } from "../../../api/mod.ts";
-import type { NamespaceFlags, OutputFlags } from "../../parser/flags.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../../parser/flags.ts";
 import { painter, tableColumnsMax } from "../../render/terminal/style.ts";
 import { type Listing, printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
@@ -9,6 +9,7 @@ import { ago } from "../../render/times.ts";
 import { contextNamespace } from "../../client/context_namespace.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
+import { isLibraryName } from "../../files/library.ts";
 import { uploadFolder, uploadPlugin, uploadTemplate } from "../../files/upload.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 import { withSources } from "../../client/with_upload.ts";
@@ -16,6 +17,8 @@ import { withSources } from "../../client/with_upload.ts";
 export type PackageKind = "template" | "profile" | "plugin";
 
 export type PackageFlags = AgentFlags & NamespaceFlags & OutputFlags;
+
+export type TemplateListFlags = PackageFlags & WatchFlags & { readonly library?: boolean };
 
 export type RegisterFlags = PackageFlags & { readonly name?: string };
 
@@ -73,8 +76,27 @@ export function listPackages(kind: PackageKind) {
   };
 }
 
+/** Lists the registered templates, followed by the library. The formats for scripts contain only one of the two lists. */
+export async function listTemplates(env: CliEnvironment, flags: TemplateListFlags): Promise<void> {
+  const { listLibrary } = await import("./library.ts");
+  if (flags.library) {
+    if (!flags.watch) return await listLibrary(env, flags);
+    fail("CLI_USAGE", {
+      what: "Cannot use --library and --watch together",
+      why: "The library is part of the executable, and does not change",
+    });
+  }
+  await listPackages("template")(env, flags);
+  if (flags.watch || (flags.output !== "table" && flags.output !== "wide")) return;
+  env.stdout.write("\n");
+  await listLibrary(env, flags);
+}
+
 export function showPackage(kind: PackageKind) {
   return async (env: CliEnvironment, flags: PackageFlags, name: string): Promise<void> => {
+    if (kind === "template" && isLibraryName(name)) {
+      return await (await import("./library.ts")).showLibraryTemplate(env, flags, name);
+    }
     const path = { kind, namespace: await namespaceOf(env, kind, flags), name };
     const detail = await withAgent(env, flags, (client) => client.call("package", { path }));
     if (flags.output === "json" || flags.output === "yaml") {
@@ -108,6 +130,12 @@ export function removePackage(kind: PackageKind) {
     flags: AgentFlags & NamespaceFlags,
     name: string,
   ): Promise<void> => {
+    if (kind === "template" && isLibraryName(name)) {
+      fail("CLI_USAGE", {
+        what: `Cannot remove "${name}"`,
+        why: "The library is part of the executable. Only registered templates can be removed",
+      });
+    }
     const path = { kind, namespace: await namespaceOf(env, kind, flags), name };
     await withAgent(env, flags, (client) => client.call("removePackage", { path }));
     env.stdout.write(`Removed ${kind} "${name}"\n`);
@@ -116,7 +144,7 @@ export function removePackage(kind: PackageKind) {
 
 function listing(env: CliEnvironment, kind: PackageKind): Listing<PackageView> {
   return {
-    plural: `${kind}s`,
+    plural: kind === "template" ? "registered templates" : `${kind}s`,
     name: (row) => row.name,
     columns: [
       { title: kind.toUpperCase(), of: (row) => row.name },

@@ -12,7 +12,8 @@ const path = {
   parameters: [{
     parse: String,
     placeholder: "PATH",
-    brief: "Template, archive or compose file: a file, folder or URL, or - for standard input",
+    brief:
+      "Template, archive or compose file: a file, folder, URL or library/NAME, or - for standard input",
   }],
 } as const;
 
