@@ -196,7 +196,8 @@ volumes: [./vars.prod:/a:ro, ./overridden:/b:ro, ./included.vars:/c:ro, ./secret
       "Dockerfile": `FROM a/b:1\nCOPY ${name} /`,
       "compose.yaml": `${web("build: .")}secrets: { pw: { file: pw.txt } }`,
     }, options);
-    deepEqual([built.node.web.artifacts, built.noteKeys], [undefined, ["differs build"]]);
+    const exclude = ["compose.yaml", "pw.txt", "vars.prod"];
+    deepEqual(built.node.web.artifacts!.context, { type: "Folder", file: ".", properties: { exclude } });
   }
 });
 
