@@ -50,6 +50,12 @@ const env: CliEnvironment = {
     const { downloadLarge } = await import("./core/platform/mod.ts");
     return await downloadLarge(url, limits);
   },
+  async runProgram(...given) {
+    return await (await import("./core/platform/mod.ts")).runProgram(...given);
+  },
+  async withScratch(parent, work) {
+    return await (await import("./core/platform/mod.ts")).withScratch(parent, work);
+  },
   directory: () => Deno.cwd(),
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),

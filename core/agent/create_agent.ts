@@ -29,6 +29,7 @@ import { announceRestart } from "./runtime/fencing/announce_restart.ts";
 import type { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { claimReviewController, listenersController } from "./services/claims/claim_controllers.ts";
 import { builtInController } from "./services/packages/built_in.ts";
+import { pruneController } from "./services/packages/package_pruner.ts";
 import type { Language } from "./services/packages/language.ts";
 import { createServicesContext } from "./services/services_context.ts";
 
@@ -143,6 +144,7 @@ async function runAgent(
     kernel.summaries.controller(),
     kernel.siteWatcher.controller(),
     builtInController(kernel),
+    pruneController(kernel),
     listenersController(kernel),
     claimReviewController(kernel, kernel.deployer),
     driftController(kernel, new HostCheckPlugins(kernel, ports.pluginRuntime)),

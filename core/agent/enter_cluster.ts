@@ -106,6 +106,7 @@ export async function enterCluster(
     ejects: true,
     mirrors: true,
     surges: true,
+    folders: true,
     confines: options.mode === "system" && options.systemd === "system" && !options.isRelocated,
     boot: options.boot,
     facts: options.facts,

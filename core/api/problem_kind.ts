@@ -75,6 +75,8 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   AGENT_ADOPT: "not-found",
   AGENT_NO_SUCH_HOST: "not-found",
   AGENT_HOST_ALIVE: "conflict",
+  AGENT_PACKED_IMAGE: "input",
+  CLI_IMAGE: "failed",
   AGENT_HOST_OLDER: "conflict",
   AGENT_HOST_USED: "conflict",
   AGENT_NAME_AMBIGUOUS: "input",

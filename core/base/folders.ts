@@ -29,14 +29,14 @@ export const folderIndexName = ".khutulun-folders";
 export interface FolderIndex {
   /** Digests by `folderKey`. */
   readonly folders: Readonly<Record<string, string>>;
-  /** The images that came with the template, by node. */
-  readonly images?: Readonly<Record<string, PackedImage>>;
+  /** The images that came with the template, by the name of their node template. */
+  readonly images?: Readonly<Record<string, readonly PackedImage[]>>;
 }
 
 export interface PackedImage {
   /** The key of the image's OCI layout in `folders`. */
   readonly folder: string;
-  /** The `imageSource` of the node when the image was taken. */
+  /** The digest of `imageSourceOf` for the node when the image was taken. */
   readonly source: string;
   /** As in the image's configuration, such as `amd64`. */
   readonly architecture: string;

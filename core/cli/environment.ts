@@ -84,6 +84,22 @@ export interface LargeContent {
   readonly readPart: (offset: number, length: number) => Promise<Uint8Array>;
 }
 
+/** A local program that has exited. The content is its standard output. */
+export interface ProgramRun extends LargeContent {
+  readonly exit: number;
+}
+
+/** A temporary directory. The methods take paths inside the directory, and create missing parents. */
+export interface Scratch {
+  /** The absolute path. */
+  readonly path: string;
+  makeDirectory(path: string): void;
+  append(path: string, bytes: Uint8Array, mode: number): void;
+  link(path: string, target: string): void;
+  /** Moves a directory out of the temporary directory, and replaces an existing `to`. */
+  publish(path: string, to: string): void;
+}
+
 /** The options of `khutulun seed`. */
 export interface SeedOptions {
   readonly root?: string;
@@ -208,6 +224,17 @@ export interface CliEnvironment {
     url: string,
     limits: { readonly timeoutMs: number; readonly bytesMax: number },
   ): Promise<LargeContent | { readonly failure: string }>;
+  /**
+   * Runs a local program. `onOutput` receives its standard error, and with `showsStdout` its standard output too. Returns `undefined`
+   * if the program is not installed.
+   */
+  runProgram(
+    argv: readonly string[],
+    onOutput: (bytes: Uint8Array) => void,
+    options?: { readonly showsStdout: boolean },
+  ): Promise<ProgramRun | undefined>;
+  /** Runs `work` with a temporary directory, in `parent` if given. The directory is removed afterwards, even after Ctrl-C. */
+  withScratch<T>(parent: string | undefined, work: (scratch: Scratch) => Promise<T>): Promise<T>;
   /** Wall-clock time, for display. It may jump. */
   nowMs(): number;
   /** Monotonic time in milliseconds, for measuring durations. */

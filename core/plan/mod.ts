@@ -158,3 +158,4 @@ export type { PlacementNeeds } from "./placement/make_units.ts";
 export { hostZone, toLocal } from "./schedules/time_zone.ts";
 export { withStorage } from "./graph/storage.ts";
 export { isElastic, subnetClaim } from "./policies/elastic_networks.ts";
+export { kernelArchitecture } from "./graph/machines.ts";

@@ -19,3 +19,4 @@ export { PidFileWatch, type PidFileWatchOptions } from "./processes/pid_file_wat
 export { SystemProcesses } from "./processes/system_processes.ts";
 export { systemRandom } from "./random.ts";
 export { networkTransports } from "./network/transport.ts";
+export { runProgram, withScratch } from "./terminal/local_work.ts";

@@ -38,7 +38,7 @@ export interface FakeWork {
  * One agent process's access to the processes of its machine.
  *
  * Commands are simulated: `systemctl` drives the fake service manager; `install -d`, `mkdir`, `rmdir` and `rm` change
- * the disk; `loginctl` always succeeds. Tests supply other commands. Any other command fails with `not-found`.
+ * the disk; `loginctl` and `sync` always succeed. Tests supply other commands. Any other command fails with `not-found`.
  */
 export class FakeProcesses implements Processes {
   readonly #machine: FakeMachine;
@@ -224,6 +224,7 @@ const managerCommands: Readonly<Record<string, FakeCommand>> = {
 };
 
 const diskCommands: Readonly<Record<string, FakeCommand>> = {
+  sync: () => ({}),
   true: () => ({}),
   false: () => ({ exit: 1 }),
   mkdir: (argv, machine) => makeDirectories(argv, machine),

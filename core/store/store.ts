@@ -264,6 +264,10 @@ export interface Packages {
   ): Promise<(PackageRef & { facts: JsonObject; registered: string })[]>;
   /** Reads a package's files and verifies the digest. */
   files(ref: PackageRef): Promise<ReadonlyMap<string, PackageFile>>;
+  /** Reads one small file of a package without verifying it. Returns `undefined` if the package has no such file. */
+  file(ref: PackageRef, path: string): Promise<Uint8Array | undefined>;
+  /** Removes the uploaded large files that no package has used for a day. */
+  removeUnusedFiles(): Promise<void>;
   /** Stores one chunk of a large file's upload. Returns the number of bytes received so far. */
   takePart(part: FilePart): Promise<number>;
   /** Returns a large file whose upload is complete. */

@@ -31,6 +31,7 @@ export {
 export {
   type ArchiveMember,
   type ArchiveSource,
+  listTar,
   openArchive,
   openArchiveFrom,
   type OpenedArchive,

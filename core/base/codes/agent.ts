@@ -77,6 +77,7 @@ export const agentCodes = {
   AGENT_REBOOT: "Hosts cannot be rebooted, or the rolling reboot has stopped",
   AGENT_REBOOT_CONFLICT: "A rolling reboot is already in progress",
   AGENT_REBOOT_UNKNOWN: "No rolling reboot is in progress",
+  AGENT_PACKED_IMAGE: "An image that came with a template does not fit the inputs or a host",
   AGENT_HOST_OLDER: "A host's agent is too old for this request",
   AGENT_HOST_USED: "The host cannot be removed while it has instances",
   AGENT_CONFINEMENT: "A namespace cannot be confined, or its confinement refuses a command",

@@ -2,6 +2,7 @@
 export const cliCodes = {
   CLI_USAGE: "The command line is invalid",
   CLI_FILE: "A file named on the command line cannot be used",
+  CLI_IMAGE: "An image cannot be taken from the local podman or Docker",
   CLI_PRUNE_MANY: "Pruning would delete all services of a folder or file, or most of them",
   CLI_FOLDER_CONFLICT: "The service is managed by khutulun apply from another folder",
   CLI_TIMEOUT: "The change was not complete within --timeout",

@@ -1,10 +1,17 @@
-import { fail, type Json, type JsonObject, ProblemError, type ServiceRef } from "../../base/mod.ts";
+import {
+  fail,
+  hasErrors,
+  type Json,
+  type JsonObject,
+  ProblemError,
+  type ServiceRef,
+} from "../../base/mod.ts";
 import type { DeployRequest } from "../../api/mod.ts";
 import type { YamlMap, YamlNode } from "../../yaml/mod.ts";
 import type { ComposeReview } from "../compose/differences.ts";
 import { isCompose } from "../compose/find_compose.ts";
 import { type ComposeFlags, rejectComposeFlags } from "../parser/compose_flags.ts";
-import type { InputFlags } from "../parser/flags.ts";
+import { type ImageFlags, type InputFlags } from "../parser/flags.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "../files/upload.ts";
 import { readYamlFile } from "../files/user_files.ts";
@@ -23,6 +30,35 @@ export async function buildRequest(
   env: CliEnvironment,
   ref: ServiceRef,
   template: string | undefined,
+  flags: InputFlags & ComposeFlags & ImageFlags,
+): Promise<SourcedRequest> {
+  const { withImages, platform } = flags;
+  if (platform !== undefined && !withImages) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --platform without --with-images",
+      fix: "Add --with-images",
+    });
+  }
+  const request = await requestWithoutImages(env, ref, template, flags);
+  // An unsupported compose setting ends the command, so nothing is built for it.
+  if (!withImages || hasErrors(request.compose?.problems ?? [])) return request;
+  if (request.source === undefined) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --with-images without the template's files",
+      why: "A registered or deployed template keeps the images that it came with",
+      fix: "Give the path of the template or the compose file",
+    });
+  }
+  const { addImages } = await import("../images/add_images.ts");
+  const { inputs = {} } = request.body;
+  const source = await addImages(env, request.source, { service: ref.service, inputs, platform });
+  return { ...request, source, body: { ...request.body, template: { upload: source.upload } } };
+}
+
+async function requestWithoutImages(
+  env: CliEnvironment,
+  ref: ServiceRef,
+  template: string | undefined,
   flags: InputFlags & ComposeFlags,
 ): Promise<SourcedRequest> {
   const inputs = await readInputs(env, flags);
@@ -36,7 +72,8 @@ export async function buildRequest(
   const asked = Object.keys(inputs).length > 0 ? { inputs } : {};
   if (template === undefined) return { ref, body: asked };
   if (source === undefined) return { ref, body: { ...asked, template: { name: template } } };
-  return { ref, body: { ...asked, template: { upload: source.upload } }, source };
+  const { upload, secrets } = source;
+  return { ref, body: { ...asked, template: { upload }, ...(secrets && { secrets }) }, source };
 }
 
 /** Template inputs, with the YAML nodes of the inputs that came from a file. */

@@ -15,6 +15,9 @@ export const largeBytesMin = 8 * 1024 * 1024;
 /** The chunk size for reading and sending large files. */
 export const chunkBytes = 4 * 1024 * 1024;
 
+/** The manifest that marks the folder of a packed template. */
+export const packName = "khutulun-pack.json";
+
 /** A file's bytes, or a reader for a large file. */
 export type Content = Uint8Array | LargeContent;
 
@@ -88,11 +91,15 @@ export async function digestOf({ sizeBytes, readPart }: LargeContent): Promise<s
   return `sha256:${hash.digest("hex")}`;
 }
 
-function largeContent(bytes: Uint8Array): LargeContent {
+export function largeContent(bytes: Uint8Array): LargeContent {
   return {
     sizeBytes: bytes.length,
     readPart: (offset, length) => Promise.resolve(bytes.subarray(offset, offset + length)),
   };
+}
+
+export function readAll({ sizeBytes, readPart }: LargeContent): Promise<Uint8Array> {
+  return readPart(0, sizeBytes);
 }
 
 function sizeOf(content: Content): number {

@@ -10,36 +10,24 @@ import {
   normalPath,
   parentOf,
   privateFilesName,
-  type Problem,
   shellQuote,
 } from "../../base/mod.ts";
-import type { Upload } from "../../api/mod.ts";
 import {
   checkContents,
   type Content,
-  largeBytesMin,
   type PackedFile,
   packFiles,
-  type PreUpload,
+  packName,
 } from "./pack_upload.ts";
 import { archiveBytesMax, isPackage, openPackage, readFolder, unpackPackage } from "./archives.ts";
 import { findInLibrary, isScript, libraryEntry, type LibraryTemplate } from "./library.ts";
 import { isUrl, RemoteFiles } from "./remote_files.ts";
 import type { CliEnvironment } from "../environment.ts";
-import type { ChunkedFolder } from "../folders/chunk_folder.ts";
 import type { LocalFolder } from "../folders/find_folders.ts";
+import { contentOf, prefixPositions, type SourceUpload } from "./source_upload.ts";
 import { noSuchPath, readFile } from "./user_files.ts";
 
-/** Files prepared for upload to the agent. */
-export interface SourceUpload {
-  readonly upload: Upload;
-  /** Large files that must be sent before the request. */
-  readonly ahead: readonly PreUpload[];
-  /** The folders whose chunks must be sent before the request. */
-  readonly folders?: readonly ChunkedFolder[];
-  /** Maps a problem's positions from paths inside the package to the user's local paths. */
-  readonly toLocalPaths: (problem: Problem) => Problem;
-}
+export type { SourceUpload };
 
 /** Whether a template argument is a path rather than the name of a registered template. */
 export async function isPath(env: CliEnvironment, word: string): Promise<boolean> {
@@ -55,6 +43,9 @@ export async function isPath(env: CliEnvironment, word: string): Promise<boolean
 export async function uploadTemplate(env: CliEnvironment, path: string): Promise<SourceUpload> {
   const builtIn = await findInLibrary(env, path);
   if (builtIn) return await uploadLibraryTemplate(builtIn);
+  if (!isUrl(path) && await env.files.stat(joinPath(path, packName))) {
+    return await (await import("./packed_template.ts")).uploadPacked(env, path);
+  }
   const remote = new RemoteFiles(env);
   if (await isPackage(env, path)) {
     const archive = await openPackage(env, remote, path);
@@ -185,14 +176,6 @@ async function packContents(
     new Map([...contents].map(([path, content]) => [path, { content, executable: false }])),
   );
   return { upload: { files, entry }, ahead, toLocalPaths: (problem) => problem };
-}
-
-/** Reads a file into memory, or returns a chunked reader if the file is large. */
-export async function contentOf(env: CliEnvironment, path: string): Promise<Content> {
-  const sizeBytes = (await env.files.stat(path))?.sizeBytes ?? 0;
-  if (sizeBytes < largeBytesMin || /\.ya?ml$/i.test(path)) return await readFile(env, path);
-  const readPart = (offset: number, length: number) => env.files.readPart(path, offset, length);
-  return { sizeBytes, readPart };
 }
 
 /** Limits an archive's unpacked size, because archives are unpacked in memory. */
@@ -338,21 +321,6 @@ async function packFolder(
     ahead,
     ...(folders.length > 0 && { folders: folders.map(({ content }) => content) }),
     toLocalPaths: prefixPositions(files, prefix),
-  };
-}
-
-/** Returns a function that adds a prefix to a problem's positions in the uploaded files. */
-function prefixPositions(files: Upload["files"], prefix: string): SourceUpload["toLocalPaths"] {
-  return function addPrefix(problem): Problem {
-    const position = problem.where?.position;
-    const isOurs = position !== undefined && Object.hasOwn(files, position.file);
-    return {
-      ...problem,
-      ...(isOurs && {
-        where: { ...problem.where, position: { ...position, file: prefix + position.file } },
-      }),
-      ...(problem.cause && { cause: addPrefix(problem.cause) }),
-    };
   };
 }
 

@@ -17,6 +17,8 @@ export interface ChunkedFolder {
   readonly name: string;
   readonly digest: string;
   readonly chunks: ReadonlyMap<string, Chunk>;
+  /** The files that the chunks were made from. Absent for a folder of a packed template. */
+  readonly local?: { readonly entries: readonly FolderEntry[]; readonly readPart: ReadPart };
 }
 
 export type ReadPart = (path: string, offset: number, length: number) => Promise<Uint8Array>;
@@ -93,7 +95,7 @@ export async function chunkFolder(
     lists.push(addList(order.slice(start, index + 1)));
     start = index + 1;
   }
-  return { name, digest: addList(lists), chunks };
+  return { name, digest: addList(lists), chunks, local: { entries, readPart } };
 }
 
 export function digestOf(bytes: Uint8Array): string {

@@ -1,4 +1,4 @@
-import { isDnsLabel, parseDurationMs } from "../../base/mod.ts";
+import { fail, isDnsLabel, parseDurationMs } from "../../base/mod.ts";
 import { namespaceNames } from "../completion/live_names.ts";
 import { type OutputFormat, outputFormats } from "../render/output.ts";
 import type { AgentFlags } from "../client/with_agent.ts";
@@ -156,3 +156,27 @@ export type QueryFlags = AgentFlags & OutputFlags;
 export function argument(placeholder: string, brief: string) {
   return { kind: "tuple", parameters: [{ parse: String, placeholder, brief }] } as const;
 }
+
+export interface ImageFlags {
+  readonly withImages?: boolean;
+  readonly platform?: string;
+}
+
+export const platformFlag = {
+  kind: "parsed",
+  parse(text: string): string {
+    if (/^linux\/[a-z0-9]+(\/[a-z0-9]+)?$/.test(text)) return text;
+    fail("CLI_USAGE", {
+      what: `Invalid platform "${text}"`,
+      fix: "Write, for example, linux/amd64 or linux/arm64",
+    });
+  },
+  optional: true,
+  placeholder: "PLATFORM",
+  brief: "Pull and build images for this platform, such as linux/arm64",
+} as const;
+
+export const imageFlags = {
+  withImages: switchFlag("Send each container's image from the local podman or Docker"),
+  platform: platformFlag,
+} as const;

@@ -21,6 +21,10 @@ const architectures: Readonly<Record<string, string>> = {
   x64: "x86_64",
 };
 
+export function kernelArchitecture(name: string): string {
+  return architectures[name] ?? name;
+}
+
 type WithCapabilities = Pick<Vertex, "capabilities" | "types">;
 
 function isMachine({ types }: Pick<Vertex, "types">): boolean {
@@ -88,7 +92,7 @@ const words: Readonly<Record<string, string>> = {
 };
 
 function isSame(property: string, has: string, wanted: string): boolean {
-  if (property === "architecture") return has === (architectures[wanted] ?? wanted);
+  if (property === "architecture") return has === kernelArchitecture(wanted);
   if (property !== "version") return has === wanted;
   const bare = (version: string) => version.replace(/(\.0+)+$/, "").replaceAll(/\b0+(?=\d)/g, "");
   return bare(has) === bare(wanted);

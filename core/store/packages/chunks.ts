@@ -1,4 +1,4 @@
-import { assert, fail, folderLimits } from "../../base/mod.ts";
+import { assert, fail, folderLimits, ProblemError } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { listNames, makeDurableDirectory, removeIfThere } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
@@ -84,6 +84,19 @@ export class Chunks {
       if (data.length > folderLimits.chunksMax) failInvalid(folder);
     }
     return { data, lists: [folder, ...lists] };
+  }
+
+  /** Returns the chunks that a folder refers to. Lost or invalid lists are skipped, so that one damaged folder blocks no pruning. */
+  async reachableFrom(namespace: string, folder: string): Promise<string[]> {
+    const read = (digest: string): Promise<string[]> =>
+      this.#readList(namespace, digest).catch((error) => {
+        const code = error instanceof ProblemError && error.problem.code;
+        if (code !== "STATE_PACKAGE_MISSING" && code !== "STATE_PACKAGE_DAMAGED") throw error;
+        return [];
+      });
+    const found = [folder];
+    for (const list of await read(folder)) found.push(list, ...await read(list));
+    return found;
   }
 
   /** Fails unless a folder is complete. Call it after storing the package that refers to the folder; see `remove`. */

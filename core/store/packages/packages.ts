@@ -1,5 +1,5 @@
 import { compareStrings, fail, type JsonObject, ProblemError } from "../../base/mod.ts";
-import type { FileInfo } from "../../ports/mod.ts";
+import { type FileInfo, ifMissing } from "../../ports/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { makeDurableDirectory, parentOf, removeTree } from "../files/directories.ts";
 import { plainCodec } from "../documents/serialization.ts";
@@ -148,6 +148,16 @@ export class DirectoryPackages implements Packages {
       }
       return found;
     });
+  }
+
+  file(ref: PackageRef, path: string): Promise<Uint8Array | undefined> {
+    const read = () =>
+      this.#context.files.readBytes(this.path(ref, path)).catch(ifMissing(undefined));
+    return guarded(this.#context, `read ${describe(ref)}`, read);
+  }
+
+  removeUnusedFiles(): Promise<void> {
+    return guarded(this.#context, "remove unused files", () => this.#sent.removeUnused());
   }
 
   takePart(part: FilePart): Promise<number> {

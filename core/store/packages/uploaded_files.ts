@@ -129,8 +129,12 @@ export class UploadedFiles {
   }
 
   async #begin(): Promise<void> {
-    const { files, observedAge: knownSince } = this.#context;
     await makeDurableDirectory(this.#context, this.#directory);
+    await this.removeUnused();
+  }
+
+  async removeUnused(): Promise<void> {
+    const { files, observedAge: knownSince } = this.#context;
     for (const name of await listAndSweep(this.#context, this.#directory)) {
       const path = `${this.#directory}/${name}`;
       // A receipt stays as long as its file.

@@ -34,6 +34,8 @@ export interface HostSpec {
   readonly ejects?: true;
   /** The agent takes part in a restore of the state. Older agents do not. */
   readonly mirrors?: true;
+  /** The agent can unpack Folder artifacts. */
+  readonly folders?: true;
   /** Whether the agent can run the services of confined namespaces. Older agents omit the field, and ignore confinements. */
   readonly confines?: boolean;
   /** The agent takes part in start-first and held updates. Older agents would restart the old replicas at once. */

@@ -14,3 +14,7 @@ export {
   unpackArchive,
 } from "./open.ts";
 export type { ArchiveMember, ArchiveSource } from "./source.ts";
+
+/** Lists the files of a tar archive by position. The reader is imported on demand. */
+export const listTar: typeof import("./tar.ts").listTar = async (source) =>
+  (await import("./tar.ts")).listTar(source);

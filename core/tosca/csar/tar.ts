@@ -197,3 +197,18 @@ function linkTarget({ name, type, linkName }: TarHeader): string {
   }
   return target;
 }
+
+/** Returns the position of each file in an uncompressed tar archive, without reading the files. Links are resolved. */
+export async function listTar(
+  source: ArchiveSource,
+): Promise<ReadonlyMap<string, { readonly offset: number; readonly sizeBytes: number }>> {
+  const files = new Map<string, { offset: number; sizeBytes: number }>();
+  const links: Link[] = [];
+  for await (const { header, offset } of headersOf(new SourceStream(source))) {
+    const path = joinPath("", header.name);
+    if ("12".includes(header.type)) links.push({ path, target: linkTarget(header) });
+    else if (header.type === "0") files.set(path, { offset, sizeBytes: header.sizeBytes });
+  }
+  for (const { path, target } of links) if (files.has(target)) files.set(path, files.get(target)!);
+  return files;
+}

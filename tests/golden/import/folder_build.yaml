@@ -10,14 +10,13 @@ service_template:
     site:
       type: Container
       properties:
-        # differs: the image is pulled instead of built: Khutulun builds only from a Dockerfile and
-        # the files beside it, with args and target
-        # Build it on the hosts that run it: podman build --tag docker.io/example/site folder_build
-        image: docker.io/example/site
         restart: "no"
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+      artifacts:
+        containerfile: { type: File, file: folder_build/Dockerfile }
+        context: { type: Folder, file: folder_build, properties: { exclude: [compose.yaml] } }
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -26,15 +25,13 @@ service_template:
     tool:
       type: Container
       properties:
-        # lost: the image is not built: Khutulun builds only from a Dockerfile and the files beside
-        # it, with args and target
-        # Build it on the hosts that run it: podman build --tag localhost/folder-build-tool --file folder_build/tool/Containerfile.tool folder_build/tool
-        image: localhost/folder-build-tool:latest
-        pull: never
         restart: "no"
         may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+      artifacts:
+        containerfile: { type: File, file: folder_build/tool/Containerfile.tool }
+        context: { type: Folder, file: folder_build/tool }
       requirements:
         - network: net

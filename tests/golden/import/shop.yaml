@@ -24,7 +24,7 @@ service_template:
           type: Containerfile
           file: shop/backend/Dockerfile
           properties: { target: server, arguments: { VERSION: "7" } }
-        app: { type: File, file: shop/backend/app.py }
+        context: { type: Folder, file: shop/backend }
       requirements:
         - network: net
         - dependency: db

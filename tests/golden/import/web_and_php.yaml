@@ -41,7 +41,9 @@ service_template:
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
-      artifacts: { containerfile: { type: File, file: web_and_php/docker/php/Dockerfile } }
+      artifacts:
+        containerfile: { type: File, file: web_and_php/docker/php/Dockerfile }
+        context: { type: Folder, file: web_and_php/docker/php }
       requirements:
         - network: net
         - directory: { node: files, relationship: { properties: { inside: /var/www/html } } }

@@ -44,7 +44,11 @@ export class ComposeHost {
         const { cluster } = parseData(host.files()[`${config}/agent.yaml`]) as { cluster: string };
         const owner = { own, cluster, host: hostName, address: "10.0.0.1" };
         const trust = await host.clock.run(HostTrust.seed(host.ports().ports, owner));
-        Object.assign(host.options, { trust, isRelocated: false });
+        Object.assign(host.options, {
+          trust,
+          isRelocated: false,
+          facts: { architecture: "x86_64" },
+        });
         const { agent, stop } = await host.start();
         try {
           await host.clock.advance(1_000);

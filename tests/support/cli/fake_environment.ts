@@ -41,6 +41,7 @@ export interface FakeCliOptions {
   readonly interrupt?: (press: () => void) => void;
   /** Called after each write to stdout, with all output so far. */
   readonly onStdout?: (text: string) => void;
+  readonly runProgram?: CliEnvironment["runProgram"];
   readonly seed?: CliEnvironment["seed"];
   readonly install?: CliEnvironment["install"];
   readonly installNames?: CliEnvironment["installNames"];
@@ -165,6 +166,8 @@ export async function runInMemory(
         Promise.resolve(bytes.subarray(offset, offset + length));
       return Promise.resolve({ sizeBytes: bytes.length, readPart });
     },
+    runProgram: world.runProgram ?? (() => Promise.resolve(undefined)),
+    withScratch: () => Promise.reject(new Error("no temporary directory in this test")),
     nowMs: world.nowMs ?? (() => Date.parse("2026-01-02T03:05:05.000Z")),
     monotonicMs: () => 0,
     onInterrupt: (callback) => {

@@ -20,6 +20,7 @@ import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { withPackedImages } from "./packed_folders.ts";
 
 const profile = "org.khutulun:1.0::";
 const privateType = `${profile}PrivateFile`;
@@ -59,9 +60,14 @@ export async function compileRequest(
     const completed = compiled.value && !hasErrors(compiled.problems) &&
       withStorage(withPrivateArtifacts(flatten(compiled.value), request.files, deployed?.clout));
     if (!completed) return { problems: compiled.problems };
+    const packed = withPackedImages(completed.value, request.files);
     const redactor = new Redactor(secretInputValues([compiled.value]));
-    const problems = [...compiled.problems, ...redactor.view(completed.problems)];
-    return { clout: hasErrors(problems) ? undefined : completed.value, problems };
+    const problems = [
+      ...compiled.problems,
+      ...redactor.view(completed.problems),
+      ...packed.problems,
+    ];
+    return { clout: hasErrors(problems) ? undefined : packed.value, problems };
   };
   const { clout, problems } = await compile(known);
   const earlier = clout && deployed &&

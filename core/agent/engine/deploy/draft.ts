@@ -44,6 +44,7 @@ import {
 } from "./find_template.ts";
 import { takeInventory } from "./inventory.ts";
 import { withLocalClients } from "./local_clients.ts";
+import { folderProblems } from "./packed_folders.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placement.ts";
 import { planLocalHost } from "./local_plan.ts";
@@ -263,6 +264,7 @@ export class Drafter {
     const problems = [
       ...[...before, ...missing, ...secrets?.problems ?? [], ...remote.problems],
       ...[...earlier, ...sources, ...service.problems, ...sites],
+      ...await folderProblems(store, graph, service.instances),
       ...emptiedData(state, clout, service.instances),
       ...clockChangeProblems(clout, clock.nowMs(), hostZone()),
     ];

@@ -16,6 +16,7 @@ import {
   type WriteEffect,
 } from "../../../plan/mod.ts";
 import { temporaryOf } from "../execute/effects.ts";
+import { foldersNamedIn } from "../../services/items/artifact_names.ts";
 
 /**
  * Renders host plans as a POSIX shell script with the agent's steps in order. Readiness waits become comments, because
@@ -28,6 +29,11 @@ export function renderScript(plans: readonly HostPlan[], hasSecretInputs = false
   const advice =
     `Replace each ${redactedText} with the value of its secret input, then delete this line`;
   const lines = ["#!/bin/sh", ...isRedacted ? [`echo ${quote(advice)} >&2; exit 1`] : []];
+  if (plans.some(({ steps }) => steps.some((step) => foldersNamedIn(step.do).length > 0))) {
+    const why =
+      "This script is only for reading: its steps need a Folder, which only an agent can unpack";
+    lines.push(`echo ${quote(why)} >&2; exit 1`);
+  }
   for (const plan of plans) {
     lines.push(`# Service "${formatServiceRef(plan.ref)}" on host "${plan.host}"`, "set -eu", "");
     for (const step of plan.steps) lines.push(...renderStep(plan, step), "");

@@ -41,6 +41,7 @@ export async function writeDraft(
   const { state, service } = draft;
   if (draft.upload) {
     const { namespace, kind, name, entry } = draft.template;
+    await requireFolders(store, namespace, draft.upload);
     await store.packages.put({ namespace, kind, name }, draft.upload, { entry });
     await requireFolders(store, namespace, draft.upload);
   }

@@ -7,16 +7,19 @@ const schema: z.ZodType<FolderIndex> = z.object({
   folders: z.record(z.string().refine(isFolderKey), z.string().regex(/^sha256:[0-9a-f]{64}$/)),
   images: z.record(
     z.string(),
-    z.object({ folder: z.string(), source: z.string(), architecture: z.string() }),
+    z.array(z.object({ folder: z.string(), source: z.string(), architecture: z.string() })),
   ).optional(),
 });
 
 /** Returns the folders and images of a package. */
 export function folderIndexOf(files: PackageFiles): FolderIndex {
-  const file = files.get(folderIndexName);
-  if (file === undefined) return { folders: {} };
+  return parseFolderIndex(files.get(folderIndexName)?.bytes);
+}
+
+export function parseFolderIndex(bytes: Uint8Array | undefined): FolderIndex {
+  if (bytes === undefined) return { folders: {} };
   try {
-    return schema.parse(JSON.parse(new TextDecoder().decode(file.bytes)));
+    return schema.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
     fail("AGENT_UPLOAD_INVALID", {
       what: "Cannot use the uploaded files",
@@ -26,7 +29,10 @@ export function folderIndexOf(files: PackageFiles): FolderIndex {
   }
 }
 
-/** Fails unless all chunks of a package's folders have been uploaded. */
+/**
+ * Fails unless all chunks of a package's folders have been uploaded. Call it before storing the package, so that no incomplete
+ * package is stored, and again afterwards, because the pruner may have removed a chunk in between.
+ */
 export async function requireFolders(
   { chunks }: Pick<Store, "chunks">,
   namespace: string,

@@ -56,6 +56,7 @@ export class PackageHandler {
     const reach = kind === "plugin"
       ? await this.#gainedPermissions(files, name, before)
       : undefined;
+    await requireFolders(this.context.store, target.namespace, files);
     const ref = await packages.put(target, files, validated.facts);
     await requireFolders(this.context.store, ref.namespace, files);
     const changed = before?.digest !== ref.digest;

@@ -11,6 +11,7 @@ import {
   watchFlag,
   type WatchFlags,
 } from "../../parser/flags.ts";
+import { pack } from "./pack_routes.ts";
 import { authorRoutes } from "./plugin_routes.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
@@ -69,6 +70,7 @@ export function packageRoutes(kind: PackageKind) {
         load: async () => (await actions()).showPackage(kind),
         parameters: { flags, aliases, positional: name },
       }),
+      ...(kind === "template" ? { pack } : {}),
       remove: command<AgentFlags & NamespaceFlags, [string]>({
         brief: `Remove an unused ${kind}`,
         load: async () => (await actions()).removePackage(kind),

@@ -5,7 +5,12 @@ import { printDryRun } from "./dry_run.ts";
 import { fetchPlan, printPlan, reviewCompose } from "./plan.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { type ComposeFlags, rejectComposeFlags } from "../../parser/compose_flags.ts";
-import type { InputFlags, OutputFlags, WaitFlags } from "../../parser/flags.ts";
+import {
+  type ImageFlags,
+  type InputFlags,
+  type OutputFlags,
+  type WaitFlags,
+} from "../../parser/flags.ts";
 import { followChange } from "../../client/follow_change.ts";
 import { formatValue, printData } from "../../render/output.ts";
 import { formatSecretChanges } from "../../render/plan.ts";
@@ -22,6 +27,7 @@ export type DeployFlags =
   & ServiceFlags
   & InputFlags
   & ComposeFlags
+  & ImageFlags
   & OutputFlags
   & WaitFlags
   & RolloutFlags
@@ -32,7 +38,7 @@ export type DeployFlags =
     readonly continue?: boolean;
   };
 
-export type UpdateFlags = PlannedFlags & InputFlags & ComposeFlags & RolloutFlags & {
+export type UpdateFlags = PlannedFlags & InputFlags & ComposeFlags & ImageFlags & RolloutFlags & {
   readonly confirm?: boolean;
 };
 
@@ -58,7 +64,7 @@ export async function deployService(
     });
   }
   const plan = flags.plan === undefined ? undefined : await readPlan(env, flags.plan, ref);
-  if (plan && (template !== undefined || flags.input || flags.inputs)) {
+  if (plan && (template !== undefined || flags.input || flags.inputs || flags.withImages)) {
     fail("CLI_USAGE", {
       what: "Cannot use a template or inputs together with --plan",
       why: "The plan contains its own template and inputs",

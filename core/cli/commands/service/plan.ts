@@ -1,7 +1,7 @@
 import { formatServiceRef, hasErrors } from "../../../base/mod.ts";
 import { exitCodeOf, type PlanView, ProblemsError } from "../../../api/mod.ts";
 import type { ComposeFlags } from "../../parser/compose_flags.ts";
-import type { InputFlags, OutputFlags } from "../../parser/flags.ts";
+import { type ImageFlags, type InputFlags, type OutputFlags } from "../../parser/flags.ts";
 import { painter } from "../../render/terminal/style.ts";
 import { formatDifferences } from "../../render/notes.ts";
 import { printData } from "../../render/output.ts";
@@ -14,7 +14,7 @@ import type { CliEnvironment } from "../../environment.ts";
 import { awaitWrite } from "../../files/user_files.ts";
 import { explainRejectedSecrets, withSources } from "../../client/with_upload.ts";
 
-export type PlanFlags = ServiceFlags & InputFlags & ComposeFlags & OutputFlags & {
+export type PlanFlags = ServiceFlags & InputFlags & ComposeFlags & ImageFlags & OutputFlags & {
   readonly save?: string;
 };
 

@@ -18,6 +18,7 @@ import {
   serviceNames,
 } from "../../completion/live_names.ts";
 import {
+  imageFlags,
   inputFlag,
   type InputFlags,
   inputsFlag,
@@ -63,6 +64,7 @@ const plan = command<PlanFlags, [string, string?]>({
   parameters: {
     flags: {
       ...templateFlags,
+      ...imageFlags,
       save: textFlag("FILE", "Save the plan to a file for service deploy --plan"),
     },
     aliases: templateAliases,
@@ -87,6 +89,7 @@ const deploy = command<DeployFlags, [string, string?]>({
   parameters: {
     flags: {
       ...templateFlags,
+      ...imageFlags,
       dryRun: dryRunFlag,
       plan: textFlag(
         "FILE",
@@ -116,6 +119,7 @@ const update = command<UpdateFlags, [string, string?]>({
   parameters: {
     flags: {
       ...templateFlags,
+      ...imageFlags,
       dryRun: dryRunFlag,
       ...rolloutFlags,
       confirm: confirmEmptyFlag,

@@ -660,6 +660,14 @@ AGENT_REBOOT_UNKNOWN:
     No action is needed. To start a rolling reboot, run `khutulun host reboot --needed`. See
     operate/reboot.md in the manual.
 
+AGENT_PACKED_IMAGE:
+  cause: >-
+    The template came with images, from `--with-images` or `template pack`. One of them is for
+    another architecture than its host, or was taken with inputs that select another image.
+  fix: >-
+    Take the images again with the inputs of the deploy, and with `--platform` if the hosts have
+    another architecture than your machine. See operate/air-gapped.md in the manual.
+
 AGENT_HOST_OLDER:
   cause: >-
     The request needs a feature that the Khutulun version on the named host lacks, so the request

@@ -18,6 +18,14 @@ CLI_FILE:
     Check the path, permissions and contents of the file that the message names. Relative paths
     start at the current directory, and text files must be UTF-8.
 
+CLI_IMAGE:
+  cause: >-
+    `--with-images` and `template pack` take each container's image from the podman or Docker of the
+    user who runs the command. Neither is installed, or a pull, a build or an export failed.
+  fix: >-
+    Correct the error that podman or Docker printed. An export needs free space in `TMPDIR`, or else
+    in `/var/tmp`. To choose the program, set `KHUTULUN_IMAGE_TOOL` to `podman` or `docker`.
+
 CLI_PRUNE_MANY:
   cause: >-
     `khutulun apply --prune` found that many deployed services are missing from the folder. An

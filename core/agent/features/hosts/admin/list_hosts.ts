@@ -50,8 +50,9 @@ function withoutCapabilities(host: HostSpec) {
     runs: _r,
     ejects: _e,
     mirrors: _m,
-    confines: _n,
     surges: _s,
+    folders: _f,
+    confines: _n,
     ...spec
   } = host;
   return spec;

@@ -2,6 +2,7 @@ import { type JsonObject, type ServiceRef, stableJson } from "../../../../base/m
 import { type Clout, type Value, valueMapToJson, type Vertex } from "../../../../clout/mod.ts";
 import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
 import { sha256, type Store } from "../../../../store/mod.ts";
+import { indexKeyOf } from "../../../services/items/artifact_names.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { firstRun } from "./next_run.ts";
 import { readJobs, runsOf } from "./run_records.ts";
@@ -25,7 +26,9 @@ export function jobVersion(
   const program = new Map(
     [...properties].filter(([name, value]) => !unversionedProperties.has(name) && !isEmpty(value)),
   );
-  const files = [...artifacts].map(([name, { file }]) => [name, digestOf(file) ?? file]);
+  const files = [...artifacts].map((
+    [name, artifact],
+  ) => [name, digestOf(indexKeyOf(name, artifact)) ?? artifact.file]);
   const text = stableJson([valueMapToJson(program), files]);
   return sha256(text).slice("sha256:".length).slice(0, digestLength);
 }

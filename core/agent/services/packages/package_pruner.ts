@@ -1,0 +1,102 @@
+/**
+ * Garbage collection of template versions, uploaded files and the chunks of folders.
+ *
+ * A template version is unused if its name refers to another version, and no graph or retained request needs it. A chunk is unused
+ * if no stored package lists it. Both are removed only after a grace period, because deploys and saved plans upload before they write.
+ */
+import { commonNamespace, folderIndexName } from "../../../base/mod.ts";
+import type { PackageRef, Store } from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import type { Controller } from "../../runtime/controllers/controller.ts";
+import { leaderOrder, liveHosts } from "../../runtime/controllers/leader_order.ts";
+import { parseFolderIndex } from "./folder_index.ts";
+import { substitutesIn } from "./substitutes.ts";
+
+const hourMs = 60 * 60 * 1_000;
+const intervalMs = 6 * hourMs;
+const versionGraceMs = 5 * hourMs;
+const chunkGraceMs = 23 * hourMs;
+
+export function pruneController(
+  { clock, host, membership, store }: Pick<AgentContext, "clock" | "host" | "membership" | "store">,
+): Controller {
+  /** The time of the first sweep that found an entry unused. Each sweep replaces the map. */
+  let unusedSince = new Map<string, number>();
+  return {
+    name: "prune-packages",
+    action: "remove unused template files",
+    initialDelay: { ms: hourMs },
+    interval: { ms: intervalMs },
+    async reconcile(_, signal): Promise<void> {
+      const before = unusedSince;
+      unusedSince = new Map();
+      if (leaderOrder("prune-packages", liveHosts(membership))[0] !== host) return;
+      const nowMs = clock.monotonicMs();
+      const isDue = (key: string, graceMs: number): boolean => {
+        unusedSince.set(key, before.get(key) ?? nowMs);
+        return nowMs - unusedSince.get(key)! >= graceMs;
+      };
+      for (const ref of await unusedVersions(store)) {
+        if (signal.aborted) return;
+        // A deploy of the same files may have made the version current again.
+        if (isDue(keyOf(ref), versionGraceMs) && !await isCurrent(store, ref)) {
+          await store.packages.remove(ref);
+        }
+      }
+      await store.packages.removeUnusedFiles();
+      for (const namespace of await store.chunks.namespaces()) {
+        if (signal.aborted) return;
+        const used = await usedChunks(store, namespace);
+        const due = (await store.chunks.list(namespace))
+          .filter((digest) => !used.has(digest) && isDue(`${namespace} ${digest}`, chunkGraceMs));
+        await store.chunks.remove(namespace, due, () => usedChunks(store, namespace));
+      }
+    },
+  };
+}
+
+/** Any read error ends the sweep, because the unread document may need a version. */
+async function unusedVersions(store: Store): Promise<PackageRef[]> {
+  const needed = new Set<string>();
+  for (const service of await store.services()) {
+    const asked = store.asked(service);
+    for (const generation of await asked.history()) {
+      const request = await asked.at(generation);
+      if (request) needed.add(keyOf(request.spec.template));
+    }
+    const graph = await store.graph(service).listed();
+    for (const { ref } of graph ? substitutesIn(graph.spec.clout) : []) needed.add(keyOf(ref));
+  }
+  const unused: PackageRef[] = [];
+  for (const namespace of new Set([...await store.namespaces(), commonNamespace])) {
+    for (const { kind, name, digest } of await store.packages.list(namespace, "template")) {
+      const ref = { namespace, kind, name, digest };
+      if (!needed.has(keyOf(ref)) && !await isCurrent(store, ref)) unused.push(ref);
+    }
+  }
+  return unused;
+}
+
+async function usedChunks({ chunks, packages }: Store, namespace: string): Promise<Set<string>> {
+  const folders = new Set<string>();
+  for (const kind of ["template", "profile"] as const) {
+    for (const ref of await packages.list(namespace, kind)) {
+      const index = parseFolderIndex(await packages.file(ref, folderIndexName));
+      for (const digest of Object.values(index.folders)) folders.add(digest);
+    }
+  }
+  const used = new Set<string>();
+  for (const folder of folders) {
+    for (const digest of await chunks.reachableFrom(namespace, folder)) used.add(digest);
+  }
+  return used;
+}
+
+/** A name without a current version belongs to an interrupted registration, which may still complete. */
+async function isCurrent({ packages }: Store, ref: PackageRef): Promise<boolean> {
+  return ((await packages.current(ref))?.digest ?? ref.digest) === ref.digest;
+}
+
+function keyOf({ namespace, name, digest }: PackageRef): string {
+  return `${namespace}/${name}@${digest}`;
+}
