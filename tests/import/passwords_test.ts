@@ -197,7 +197,11 @@ volumes: [./vars.prod:/a:ro, ./overridden:/b:ro, ./included.vars:/c:ro, ./secret
       "compose.yaml": `${web("build: .")}secrets: { pw: { file: pw.txt } }`,
     }, options);
     const exclude = ["compose.yaml", "pw.txt", "vars.prod"];
-    deepEqual(built.node.web.artifacts!.context, { type: "Folder", file: ".", properties: { exclude } });
+    deepEqual(built.node.web.artifacts!.context, {
+      type: "Folder",
+      file: ".",
+      properties: { exclude },
+    });
   }
 });
 
