@@ -11,7 +11,7 @@ import type { YamlMap, YamlNode } from "../../yaml/mod.ts";
 import type { ComposeReview } from "../compose/differences.ts";
 import { isCompose } from "../compose/find_compose.ts";
 import { type ComposeFlags, rejectComposeFlags } from "../parser/compose_flags.ts";
-import { type ImageFlags, type InputFlags } from "../parser/flags.ts";
+import type { ImageFlags, InputFlags } from "../parser/flags.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "../files/upload.ts";
 import { readYamlFile } from "../files/user_files.ts";

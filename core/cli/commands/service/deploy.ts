@@ -5,12 +5,7 @@ import { printDryRun } from "./dry_run.ts";
 import { fetchPlan, printPlan, reviewCompose } from "./plan.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { type ComposeFlags, rejectComposeFlags } from "../../parser/compose_flags.ts";
-import {
-  type ImageFlags,
-  type InputFlags,
-  type OutputFlags,
-  type WaitFlags,
-} from "../../parser/flags.ts";
+import type { ImageFlags, InputFlags, OutputFlags, WaitFlags } from "../../parser/flags.ts";
 import { followChange } from "../../client/follow_change.ts";
 import { formatValue, printData } from "../../render/output.ts";
 import { formatSecretChanges } from "../../render/plan.ts";

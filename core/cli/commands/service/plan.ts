@@ -1,7 +1,7 @@
 import { formatServiceRef, hasErrors } from "../../../base/mod.ts";
 import { exitCodeOf, type PlanView, ProblemsError } from "../../../api/mod.ts";
 import type { ComposeFlags } from "../../parser/compose_flags.ts";
-import { type ImageFlags, type InputFlags, type OutputFlags } from "../../parser/flags.ts";
+import type { ImageFlags, InputFlags, OutputFlags } from "../../parser/flags.ts";
 import { painter } from "../../render/terminal/style.ts";
 import { formatDifferences } from "../../render/notes.ts";
 import { printData } from "../../render/output.ts";
