@@ -20,7 +20,7 @@ TIMEOUT_SECONDS = 4
 GRACE_SECONDS = 60
 
 config = yaml.safe_load(Path(os.environ["PATRONICTL_CONFIG_FILE"]).read_text())
-# The unit's private /tmp is empty after each start.
+# The file is in the unit's private /tmp, and is removed at each start.
 last_success = Path("/tmp/replicated")
 
 

@@ -11,6 +11,9 @@ if [ -d /usr/lib/postgresql ]; then
   export PATRONI_POSTGRESQL_BIN_DIR="/usr/lib/postgresql/$version/bin"
 fi
 
+# A restarted member must catch up before it is ready again (see member.py).
+rm -f /tmp/replicated
+
 # A reload that arrives before Patroni has installed its handler must not stop Patroni.
 trap '' HUP
 exec patroni "$PATRONICTL_CONFIG_FILE"
