@@ -93,6 +93,8 @@ service_template:
           SuccessExitStatus: "143"
           # HAProxy derives its connection limit from this number.
           LimitNOFILE: "65536"
+          # HAProxy logs this line for every backend at every reload. systemd ignores the filter before version 253.
+          LogFilterPatterns: "~Proxy [^ ]+ stopped"
       artifacts:
         config:
           type: RenderedFile

@@ -2,6 +2,8 @@
 response, and an upgrade request gets a tunnel that echoes lines.
   web.py TEXT
 """
+import base64
+import hashlib
 import http.server
 import os
 import sys
@@ -34,7 +36,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
     do_POST = do_GET
 
     def echo(self):
+        key = self.headers["Sec-WebSocket-Key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"  # RFC 6455, section 1.3
         self.send_response(101)
+        self.send_header("Sec-WebSocket-Accept", base64.b64encode(hashlib.sha1(key.encode()).digest()).decode())
         self.send_header("Connection", "Upgrade")
         self.send_header("Upgrade", "websocket")
         self.end_headers()
