@@ -3,6 +3,9 @@ import { deepEqual, doesNotMatch, equal, match, notDeepEqual, ok } from "node:as
 import { createHash } from "node:crypto";
 import { gzipSync } from "fflate";
 import { packTar } from "modern-tar";
+import type { AgentContext } from "../../core/agent/runtime/context/agent_context.ts";
+import { pruneController } from "../../core/agent/services/packages/package_pruner.ts";
+import { openStore } from "../../core/store/mod.ts";
 // Loaded ahead, because virtual time would pass while the CLI loads the modules.
 import "../../core/cli/folders/send_folders.ts";
 import { layoutOf } from "../../core/cli/images/oci_layout.ts";
@@ -89,7 +92,7 @@ secrets: { key: { file: key.txt } }
     });
     const deploy = async () => {
       const { stderr } = await cluster.succeed("service deploy shop shop");
-      await cluster.host.clock.advance(60_000);
+      await cluster.host.clock.advance(10_000);
       return stderr;
     };
     const runs = async () =>
@@ -144,6 +147,25 @@ service_template:
 Deno.test("chunks are removed after the history has dropped their last request", async () => {
   await ComposeHost.with(async (cluster) => {
     const { clock } = cluster.host;
+    const writer = { host: "test", boot: "test" };
+    const { ports } = cluster.host.ports();
+    const store = await clock.run(openStore({ ...ports, root: "/state", writer }));
+    // Only the pruner's clock jumps, because simulating the heartbeats of days is slow.
+    let nowMs = 0;
+    const membership = { list: () => [{ id: "test", liveness: "alive" }] };
+    const pruner = pruneController(
+      {
+        clock: { monotonicMs: () => nowMs },
+        host: "test",
+        membership,
+        store,
+      } as unknown as AgentContext,
+    );
+    const sweep = async (hours: number) => {
+      for (const endMs = nowMs + hours * hourMs; nowMs < endMs; nowMs += 6 * hourMs) {
+        await clock.run(pruner.reconcile(undefined, new AbortController().signal));
+      }
+    };
     cluster.files["site/service.yaml"] = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.1 } ]
 service_template:
@@ -164,15 +186,16 @@ service_template:
     await deploy("first page");
     await deploy("planned page", "plan");
     await deploy("second page");
+    await sweep(24);
     deepEqual(stored(), ["first", "second", "planned"]);
-    await clock.advance(38 * hourMs);
+    await sweep(24);
     deepEqual(stored(), ["first", "second"]);
     await cluster.succeed("service rollback site");
     match(cluster.filesWith("first page").join("\n"), /\/folder-[0-9a-f]{8}\/index\.html$/m);
 
     await cluster.succeed("service delete site");
     await deploy("second page");
-    await clock.advance(38 * hourMs);
+    await sweep(48);
     deepEqual(stored(), ["second"]);
     equal(chunksOf(cluster).length, 3);
   });

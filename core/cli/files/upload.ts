@@ -265,6 +265,8 @@ async function filesNamedIn(bytes: Uint8Array, file: string): Promise<Set<string
     if (node.kind === "list") node.items.forEach((item) => visit(item, isFilePlace));
     else if (node.kind === "map") {
       for (const { key, value } of node.entries) {
+        // The patterns of a Folder name files that must not be uploaded.
+        if (isFilePlace && stringOf(key) === "exclude" && value.kind === "list") continue;
         visit(value, isFilePlace || fileKeys.has(stringOf(key) ?? ""));
       }
     } else if (isFilePlace && typeof node.value === "string" && isRelative(node.value)) {

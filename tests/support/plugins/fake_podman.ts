@@ -55,6 +55,11 @@ export class FakePodman {
     const directory = this.shared ? path.slice("/state".length) : path;
     const manifest = `${directory}/manifest`;
     if (verb === "load") {
+      // A layout from the CLI has only the standard files.
+      const index = `${path}/index.json`;
+      if (!disk.find(manifest) && machine.disk.find(index)) {
+        return this.#bring([words[2]], new TextDecoder().decode(machine.disk.readBytes(index)));
+      }
       if (!disk.find(manifest)) return { exit: 125, stderr: "Error: no such file or directory\n" };
       return this.#bring([words[2]], new TextDecoder().decode(disk.readBytes(manifest)));
     }
