@@ -2,7 +2,9 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import type { DeployAnswer } from "../../core/agent/mod.ts";
 import { ProblemError } from "../../core/base/mod.ts";
+import { SeededRandom } from "../../core/sim/mod.ts";
 import { openStore, type SiteHolderSpec } from "../../core/store/mod.ts";
+import { backUpState, restoreState } from "../support/cluster/state_backup.ts";
 import {
   deploySites,
   parseRef,
@@ -178,4 +180,24 @@ Deno.test("an invalid site is refused with the position of its port", async () =
     match(found.why!, why);
   }
   deepEqual(await it.claims(), []);
+});
+
+Deno.test("after a restore of the state, the claims follow the changes since the backup", async () => {
+  await using it = await started();
+  const { cluster } = it.web;
+  await deploySites(it.web, "front", siteFrontTemplate("alpha"));
+  await it.deploy("shop", "a.example.org");
+  await cluster.clock.advance(40_000);
+  const backup = backUpState(cluster);
+  await it.deploy("shop", "b.example.org");
+  await it.deploy("team/wiki", "a.example.org");
+  await cluster.clock.advance(40_000);
+  const routes = routesOn(it.web);
+  const lost = it.web.watchRequests(() => routesOn(it.web)!["a.example.org"] ?? []);
+  await cluster.stopAgent("alpha");
+  await restoreState({ ...cluster, random: new SeededRandom(1) }, backup);
+  await cluster.startAgent("alpha");
+  await cluster.clock.advance(20_000);
+  deepEqual([routesOn(it.web), lost], [routes, []]);
+  equal((await it.deploy("blog", "a.example.org/blog")).length, 1);
 });

@@ -59,7 +59,7 @@ async function scaleDownMs(web: WebCluster): Promise<number> {
 Deno.test("a rolling update and a scale-down lose no request", async () => {
   const web = await started(siteTemplate([site], { replicas: 3 }));
   const lost = watch(web);
-  const template = siteTemplate([site], { replicas: 3, version: 2 });
+  const template = siteTemplate([site], { replicas: 3, version: 2, order: "stop-first" });
   const { plan } = await deploySites(web, "shop", template, 60_000);
   const texts = plan!.hosts.flatMap(({ steps }) => steps.map(({ why }) => why)).join("\n");
   match(texts, /once the front on alpha, the front on bravo no longer use it/);
@@ -80,9 +80,23 @@ Deno.test("the only replica stays listed until its successor is ready, also if a
   await web.cluster.close();
 });
 
+Deno.test("a start-first update of the only replica loses no request", async () => {
+  const web = await started(siteTemplate([site]));
+  web.startMs = 2_000;
+  const lost = watch(web);
+  await deploySites(web, "shop", siteTemplate([site], { version: 2 }), 60_000);
+  deepEqual([[...web.servers().values()].map(({ env }) => env.VERSION), lost()], [["2"], []]);
+  await web.cluster.close();
+});
+
 Deno.test("an update that adds a site loses no request to that site", async () => {
   const web = await started(siteTemplate([], { replicas: 3 }));
-  await deploySites(web, "shop", siteTemplate([site], { replicas: 3, version: 2 }), 0);
+  await deploySites(
+    web,
+    "shop",
+    siteTemplate([site], { replicas: 3, version: 2, order: "stop-first" }),
+    0,
+  );
   while (fronts.some((host) => !routesOn(web, host)?.[site])) await web.cluster.clock.advance(100);
   const lost = watch(web);
   await web.cluster.clock.advance(60_000);

@@ -15,12 +15,13 @@ interface SiteOptions {
   readonly hosts?: readonly string[];
   /** Another value restarts the replicas. */
   readonly version?: number;
+  readonly order?: "stop-first";
 }
 
 /** Web servers with sites. The Port is on line 5. */
 export function siteTemplate(
   sites: readonly string[],
-  { replicas = 1, port = "", hosts, version = 1 }: SiteOptions = {},
+  { replicas = 1, port = "", hosts, version = 1, order }: SiteOptions = {},
 ): string {
   return `${head}
   node_templates:
@@ -37,7 +38,7 @@ export function siteTemplate(
   policies:
     - copies: { type: Redundancy, targets: [ web ], properties: { min: 1, max: ${replicas} } }
     - apart: { type: Scattering, targets: [ web ] }
-    - turns: { type: Update, targets: [ web ], properties: { order: stop-first } }
+    - turns: { type: Update, targets: [ web ], properties: { ${order ? `order: ${order}` : ""} } }
     - well: { type: HealthCheck, targets: [ web ], properties: { path: /, interval: 1 s, start: 20 s } }
     ${
     hosts
