@@ -6,6 +6,9 @@ import { Settings, stopScript } from "./texts";
 /**
  * Shell code that atomically creates a disk or a root file system, using the script's `fill FOLDER` function. Existing
  * storage is replaced only if it is scratch, because data may have been restored since the step was planned.
+ *
+ * `remove_scratch` deletes the scratch storage of a removed replica, because the directory stays while the host has
+ * other replicas. Storage outside the agent's data directory stays, because another host may already use it.
  */
 export const storageScript = `${stopScript}
 make_storage() {
@@ -28,6 +31,17 @@ make_storage() {
   fi
   mv -T "$place.new" "$place"
   sync --file-system "$place"
+}
+
+remove_scratch() {
+  [ "$content" = scratch ] || return 0
+  case $place in
+    "$(dirname "$folder")"/*)
+      # Without this file, a partly deleted folder is created again instead of being booted.
+      rm -f "$place/image"
+      rm -rf --one-file-system "$place" "$place.lock"
+      ;;
+  esac
 }
 `;
 

@@ -11,7 +11,7 @@ export const script = `#!/bin/sh
 # run start    defines and starts the machine, and prints its console until it ends
 # run stop     presses its power button, and pulls its plug when the time is over
 # run clear    removes what a start has made for its own time
-# run remove   takes it out of libvirt; the disk stays
+# run remove   removes the domain from libvirt, and deletes the disk if it is scratch
 ${scriptHead}${storageScript}
 export LC_ALL=C LIBVIRT_DEFAULT_URI=qemu:///system LIBVIRT_AUTOSTART=0 PATH=$PATH:/usr/sbin
 pidfile=/run/libvirt/qemu/$machine.pid
@@ -155,9 +155,11 @@ case $1 in
     ;;
   remove)
     reach_libvirt
-    virsh list --all --name | grep -qxF "$machine" || exit 0
-    virsh destroy "$machine" >/dev/null 2>&1 || :
-    virsh undefine --managed-save --snapshots-metadata --keep-nvram "$machine" >/dev/null
+    if virsh list --all --name | grep -qxF "$machine"; then
+      virsh destroy "$machine" >/dev/null 2>&1 || :
+      virsh undefine --managed-save --snapshots-metadata --keep-nvram "$machine" >/dev/null
+    fi
+    remove_scratch
     ;;
 esac
 `;

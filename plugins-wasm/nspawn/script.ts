@@ -6,7 +6,7 @@ export const script = `#!/bin/sh
 # run link              shows the tree to machinectl, and has "machinectl start" start the unit
 # run enter COMMAND...  runs a command in the container; "join" waits until that runs
 # run stop              sends SIGTERM to the command of a container that does not boot
-# run remove            takes back what "link" did; the tree stays
+# run remove            undoes "link", and deletes the tree if it is scratch
 ${scriptHead}${awaitScript}${storageScript}
 fill() {
   mkdir "$1/root"
@@ -68,6 +68,7 @@ case $verb in
     clear "$exports"
     [ ! -L "$link" ] || rm "$link"
     rm -f "$alias"
+    remove_scratch
     ;;
 esac
 `;
