@@ -6,10 +6,11 @@ import { Answer, exec, Item, Json, parseJson } from "../../plugin-pdk/assemblysc
 
 /**
  * Loads an image from a directory: `load FORMAT DIRECTORY NAME`. Podman 4.3 names the image after the path, and rejects
- * a path with a capital letter. The script therefore pulls through a link, and then removes the link's name.
+ * a path with a capital letter. The script therefore pulls through a link, and then removes the link's name. That name
+ * is derived from NAME, because podman finds the loaded image by name and several loads may run at once.
  */
 const loading =
-  'cd "$(mktemp -d)"; trap "rm -r $PWD" EXIT; ln -s "$2" khutulun.load; id=$(podman pull "$1:khutulun.load"); podman tag "$id" "$3"; podman untag "$id" localhost/khutulun.load 2>/dev/null || :';
+  'cd "$(mktemp -d)"; trap "rm -r $PWD" EXIT; link=$(echo "${3#*/}" | tr : .); ln -s "$2" "$link"; id=$(podman pull "$1:$link"); podman tag "$id" "$3"; podman untag "$id" "localhost/$link" 2>/dev/null || :';
 
 /**
  * The export scripts write to their working directory, so that they cannot recreate the directory of a deleted service.

@@ -38,7 +38,7 @@ commands:
   - change: [
       sh,
       -ec,
-      'cd "$(mktemp -d)"; trap "rm -r $PWD" EXIT; ln -s "$2" khutulun.load; id=$(podman pull "$1:khutulun.load"); podman tag "$id" "$3"; podman untag "$id" localhost/khutulun.load 2>/dev/null || :',
+      'cd "$(mktemp -d)"; trap "rm -r $PWD" EXIT; link=$(echo "${3#*/}" | tr : .); ln -s "$2" "$link"; id=$(podman pull "$1:$link"); podman tag "$id" "$3"; podman untag "$id" "localhost/$link" 2>/dev/null || :',
       load,
       "/oci|dir/",
       "/\\/.*/",

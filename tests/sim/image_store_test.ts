@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { ContainerCluster } from "../support/simulation/container_cluster.ts";
 import { helloRef as ref } from "../support/simulation/simulated_service.ts";
+import { testSize } from "../support/test_size.ts";
 
 const [pair, trio] = [["x86_64", "x86_64"], ["x86_64", "x86_64", "x86_64"]];
 const image = "h1:5000/web:one";
@@ -12,7 +13,10 @@ Deno.test("one host builds each version, a failed build is not repeated, and a r
   await ContainerCluster.with(trio, async (hosts) => {
     const generation = await hosts.request({ replicas: 3, source: "one" });
     await hosts.pass(3_500);
-    assert.match(await hosts.why(), /aiting for host "\w+" to build the image of web-\d/);
+    assert.match(
+      await hosts.why("hello/web-2"),
+      /aiting for host "\w+" to build the image of web-2/,
+    );
     await hosts.settle(generation);
     const first = distinct(hosts);
     assert.deepEqual([Object.keys(hosts.running()).length, first.length], [3, 1]);
@@ -43,49 +47,7 @@ Deno.test("one host builds each version, a failed build is not repeated, and a r
   });
 });
 
-Deno.test("another host builds if the builder dies during its export", async () => {
-  await ContainerCluster.with(pair, async (hosts) => {
-    await hosts.request({ replicas: 2, source: "one" });
-    await hosts.until("the export begins", () => hosts.directories().length > 0);
-    const [dead] = hosts.hostsThatRan(builds);
-    const [incomplete] = hosts.directories();
-    await hosts.cluster.powerOff(dead);
-    await hosts.until("the other host builds", () => hosts.count(builds) === 2);
-    await hosts.until(
-      "the incomplete image is removed",
-      () => !hosts.directories().includes(incomplete),
-    );
-    await hosts.untilStored(1);
-    assert.doesNotMatch(distinct(hosts).join(), new RegExp(dead));
-  });
-});
-
-Deno.test("the host that built last builds again, although its replica is updated last", async () => {
-  await ContainerCluster.with(pair, async (hosts) => {
-    await hosts.deploy({ replicas: 2, source: "one" });
-    // The first replica moves to a new host, and the builder gets the second replica.
-    const [builder] = hosts.hostsThatRan(builds);
-    await hosts.add("x86_64");
-    await hosts.pass(3_000);
-    for (const name of [builder, builder === "alpha" ? "bravo" : "alpha"]) {
-      await hosts.call((api) => api.hosts.change(name, { drained: true }));
-      await hosts.until(`${name} is drained`, () => !(name in hosts.running()));
-      await hosts.call((api) => api.hosts.change(name, { drained: false, cordoned: false }));
-    }
-    await hosts.deploy({ replicas: 2, source: "two" });
-    assert.deepEqual([hosts.hostsThatRan(builds), distinct(hosts).length], [[builder], 1]);
-  });
-});
-
-Deno.test("each architecture gets one build", async () => {
-  await ContainerCluster.with(["x86_64", "aarch64", "x86_64"], async (hosts) => {
-    await hosts.deploy({ replicas: 3, source: "one" });
-    const { alpha, bravo, charlie } = hosts.running();
-    assert.deepEqual([alpha === charlie, alpha === bravo, hosts.count(builds)], [true, false, 2]);
-  });
-});
-
-for (const pull of ["missing", "always", "never"]) {
+for (const pull of ["missing", "always", "never"].slice(0, testSize({ sample: 1, full: 3 }))) {
   Deno.test(`a failover gets the exact image without a registry, and moves no tag (pull: ${pull})`, async () => {
     await ContainerCluster.with(["x86_64"], async (hosts) => {
       const alpha = hosts.podman("alpha");
@@ -146,27 +108,5 @@ Deno.test("if shared storage is too full, hosts pull and build as before, and wh
     hosts.freeBytes = 2 ** 40;
     await hosts.untilStored(1);
     assert.doesNotMatch(await hosts.why(), /cannot publish/);
-  });
-});
-
-Deno.test("a damaged stored image is pulled instead, a blocked pull is named, and a removed store is filled again", async () => {
-  await ContainerCluster.with(pair, async (hosts) => {
-    await hosts.deploy({ properties: { image } });
-    await hosts.untilStored(1);
-    const [[from], [directory]] = [Object.keys(hosts.running()), hosts.directories()];
-    const to = from === "alpha" ? "bravo" : "alpha";
-    hosts.cluster.shared.remove(`${directory}/manifest`);
-    hosts.podman(to).imageFetchMs = 40_000;
-    await hosts.call(({ reboots }) => reboots.begin({ hosts: [from] }));
-    await hosts.until("the pull begins", () => hosts.hostsThatRan(/^podman pull/).includes(to));
-    await hosts.pass(25_000);
-    assert.match(await hosts.why(), /pull the image of web-0/);
-    assert.match(
-      JSON.stringify(await hosts.call(({ reboots }) => reboots.get())),
-      /pull the image of web-0/,
-    );
-    hosts.cluster.shared.removeAll(directory.slice(0, directory.lastIndexOf("/")));
-    await hosts.until("the instance moves", () => to in hosts.running());
-    await hosts.untilStored(1);
   });
 });

@@ -136,8 +136,8 @@ export class ContainerCluster {
     await this.settle(await this.request(options));
   }
 
-  async why(): Promise<string> {
-    return (await this.call((handlers) => handlers.why("hello", "default"))).lines.join("\n");
+  async why(subject = "hello"): Promise<string> {
+    return (await this.call((handlers) => handlers.why(subject, "default"))).lines.join("\n");
   }
 
   /** Returns the content of the image in each container unit of a host that has running processes, by host. */

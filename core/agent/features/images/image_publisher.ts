@@ -98,7 +98,8 @@ export class ImagePublisher {
   }
 
   controller(): Controller<ServiceRef> {
-    const { bus, membership } = this.kernel;
+    const { bus, isolation, membership } = this.kernel;
+    const requestAll = (): void => this.#services.forEach(({ ref }) => this.request(ref));
     let hadPeers = false;
     return {
       name: "images",
@@ -110,12 +111,14 @@ export class ImagePublisher {
           bus.listen((signal) => {
             if (signal.kind === "reported" || signal.kind === "ended") this.request(signal.ref);
           }),
-        (enqueue) =>
+        () =>
           membership.onChange(() => {
-            if (hadPeers || !hasPeers(this.kernel)) return;
-            hadPeers = true;
-            for (const { ref } of this.#services.values()) enqueue(ref);
+            const wasAlone = !hadPeers;
+            hadPeers = hasPeers(this.kernel);
+            if (wasAlone && hadPeers) requestAll();
           }),
+        // The state may have been restored from a backup, which has no images.
+        () => isolation.onLifted(requestAll),
       ],
       reconcile: async (ref, signal) => afterMs(await this.#reconcile(ref, signal)),
     };
