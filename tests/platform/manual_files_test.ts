@@ -47,6 +47,7 @@ Deno.test("the manual's proxy template renders every site and replica", async ()
 Deno.test("the front's template renders one backend for each port, and 1,000 sites within the limits", async () => {
   const text = await Deno.readTextFile(new URL("library/front/haproxy.cfg.j2", root));
   assert.deepEqual(renderedLines(text, values, /^(backend (site|acme)|server replica)/), [
+    "backend acme",
     "backend site.api",
     "backend site.shop",
     "server replica-1 10.0.0.2:23790",
