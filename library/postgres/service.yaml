@@ -101,7 +101,7 @@ service_template:
         restart: always
         # etcd ignores the signal and needs no restart: it reads renewed certificates itself.
         reload_signal: HUP
-        drain_timeout: 3 s
+        drain_timeout: 0 s # Patroni switches to another member by itself.
       artifacts:
         start: { type: File, file: start_etcd.py }
         config: { type: RenderedFile, file: etcd.json.j2 }
@@ -127,7 +127,7 @@ service_template:
           PATRONICTL_CONFIG_FILE: { $get_artifact: [SELF, config] }
         restart: always
         reload_signal: HUP
-        drain_timeout: 3 s
+        drain_timeout: 0 s # The proxies follow Patroni, not the list of replicas.
         stop_timeout: 2 m
         settings:
           # A checkpoint while the primary still serves shortens the pause during its shutdown.
