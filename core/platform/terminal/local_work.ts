@@ -30,8 +30,14 @@ export async function runProgram(
     throw error;
   }
   const shown = () => new WritableStream<Uint8Array>({ write: (bytes) => void onOutput(bytes) });
+  // `file.writable` buffers its last bytes until it closes the file.
+  const kept = new WritableStream<Uint8Array>({
+    async write(bytes) {
+      for (let at = 0; at < bytes.length;) at += await file.write(bytes.subarray(at));
+    },
+  });
   await Promise.all([
-    child.stdout.pipeTo(showsStdout ? shown() : file.writable, { preventClose: true }),
+    child.stdout.pipeTo(showsStdout ? shown() : kept),
     child.stderr.pipeTo(shown()),
   ]);
   return {
