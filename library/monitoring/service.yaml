@@ -62,6 +62,12 @@ service_template:
       description: Whether you agree to the ACME server's terms of service.
       type: boolean
       default: false
+    challenge_port:
+      description: >-
+        The port on which the host answers the ACME server's challenges. If library/front runs on the host with `acme`,
+        set it to 8402, to which the front forwards the challenges.
+      type: PortNumber
+      required: false
 
   node_templates:
     exporter_program:
@@ -112,6 +118,7 @@ service_template:
         names: [ { $get_input: name } ]
         acme: { $get_input: acme }
         agree_to_terms: { $get_input: agree_to_terms }
+        challenge_port: { $get_input: challenge_port }
     prometheus:
       type: Process
       metadata:
