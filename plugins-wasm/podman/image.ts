@@ -233,8 +233,8 @@ export class Image {
     const sharedKey = storeStepKey(item, "buildStep");
     const key = sharedKey.length > 0 ? sharedKey : `build ${this.name}`;
     const isShared = item.properties.objectOr("image_store").booleanOr("hasPeers", false);
-    const condition = isShared ? ", unless another host builds it" : "";
-    const step = new Step(key, item.id, `build the image of ${item.id}${condition}`)
+    const scope = isShared ? " for all hosts" : "";
+    const step = new Step(key, item.id, `build the image of ${item.id}${scope}`)
       .owning(imagePrefix + this.name).lasting()
       .fix("Fix the errors in the Containerfile, then deploy again");
     const cache = this.cache;
