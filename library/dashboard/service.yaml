@@ -59,8 +59,6 @@ service_template:
         secrets:
           PASSWORD_FILE: { $get_input: password_secret }
           CONTEXT_FILE: { $get_input: context_secret }
-        # Event streams never end, and browsers reconnect them.
-        drain_timeout: 2 s
       artifacts:
         start: { type: File, file: start.sh }
       requirements:
