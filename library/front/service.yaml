@@ -162,5 +162,6 @@ service_template:
     - joined:
         type: HealthCheck
         targets: [floating]
-        properties: { command: [test, -s, /run/khutulun-floating/vrrp.pid] }
+        # The check only holds back an update or a reboot until keepalived has started. Each run starts a sandbox.
+        properties: { command: [test, -s, /run/khutulun-floating/vrrp.pid], interval: 60 s, timeout: 10 s }
     - one_by_one: { type: Update, targets: [proxy, floating], properties: { parallel: 1 } }
