@@ -39,7 +39,9 @@ export function rollbackTargetOf(
       .map(({ id }) => id),
   );
   const replaced = wanted.filter((each) => changing.has(each.id) && isServing(state, each));
-  if (replaced.length === 0) return {};
+  // A request such as a scaling changes no running instance, but leaves a held or start-first update in progress.
+  const isPending = isUnderway && wanted.some(({ onHold, surge }) => onHold || surge);
+  if (replaced.length === 0) return isPending && previous !== next ? { previous } : {};
   // A rollback whose graph was never written has restored nothing.
   const isRestored = state.asked?.generation === current &&
     state.asked.spec.rolledBack !== undefined;
