@@ -1,0 +1,2 @@
+FROM localhost/web:one
+COPY www /www
