@@ -37,12 +37,19 @@ export async function connectionsTo(
     // The unit's main process is the container's monitor, and its child is in the container's network namespace.
     const { pid, ports } = container;
     const child = (await read(`/proc/${pid}/task/${pid}/children`))?.match(/\d+/)?.[0];
-    if (child !== undefined) found.push(...await readTables(`/proc/${child}`, ports));
+    const inside = child === undefined ? [] : await readTables(`/proc/${child}`, ports);
+    // A container's own health check never stops connecting.
+    found.push(...inside.filter(({ ends }) => !isFromItself(ends)));
   }
   return {
     all: new Set(found.map(({ ends }) => ends)),
     isAnyOpen: found.some(({ isOpen }) => isOpen),
   };
+}
+
+function isFromItself(ends: string): boolean {
+  const [local, remote] = ends.split(" ").map((end) => end.slice(0, end.lastIndexOf(":")));
+  return local === remote;
 }
 
 /** Parses the connections to the given ports from `/proc/net/tcp`. `parseSockets` shows the format. */

@@ -32,11 +32,11 @@ Deno.test("waitForConnectionsToClose() returns when the port has no open or rece
   assert.equal(await quietAfter((nowMs) => [`0:0050 0:${nowMs} 06`]), 10_000);
 });
 
-Deno.test("waitForConnectionsToClose() sees the connections in the network namespace of a container", async () => {
+Deno.test("waitForConnectionsToClose() sees the connections in the network namespace of a container, except its own", async () => {
   const clock = new VirtualClock();
   const texts: Record<string, string> = {
     "/proc/7/task/7/children": "9 ",
-    "/proc/9/net/tcp6": "\n0: 0:0050 0:0001 01 0 0",
+    "/proc/9/net/tcp6": "\n0: 2:0050 3:0001 01 0 0\n1: 1:0051 1:0002 01 0 0",
   };
   const files = { readText: (path: string) => Promise.resolve(texts[path] ?? "") };
   const isIdle = (inside: number) => {
