@@ -1,5 +1,6 @@
 /** Templates and observations for tests of start-first and held updates on a `WebCluster`. */
 import type { DeployRequest } from "../../../core/agent/mod.ts";
+import { uploadOf } from "./simulated_host.ts";
 import { refOf, WebCluster } from "./web_cluster.ts";
 
 export const shop = refOf("shop");
@@ -10,6 +11,8 @@ export interface ShopOptions {
   readonly update?: string;
   /** The properties of the port. */
   readonly port?: string;
+  /** The path of the health check. Only the version `V` has the path `/only/V`. */
+  readonly path?: string;
   /** Further properties and requirements of "web", and further nodes and policies, as YAML lines. */
   readonly property?: string;
   readonly requirement?: string;
@@ -20,7 +23,7 @@ export interface ShopOptions {
 /** Web servers behind a proxy on host "alpha". The input `password` is their version, and the version "bad" is never healthy. */
 export function shopTemplate(options: ShopOptions = {}): string {
   const { replicas = 1, update = "order: start-first", port = "", property = "" } = options;
-  const { requirement = "", nodes = [], policies = [] } = options;
+  const { requirement = "", nodes = [], policies = [], path = "/" } = options;
   return `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
 service_template:
@@ -46,7 +49,7 @@ service_template:
     ${nodes.join("\n    ")}
   policies:
     - here: { type: Placement, targets: [ proxy ], properties: { hosts: [ alpha ] } }
-    - well: { type: HealthCheck, targets: [ web ], properties: { path: /, interval: 1 s, start: 20 s } }
+    - well: { type: HealthCheck, targets: [ web ], properties: { path: ${path}, interval: 1 s, start: 20 s } }
     - pace: { type: Update, targets: [ web ], properties: { ${update} } }
     ${
     [
@@ -75,6 +78,16 @@ export function requestVersion(
   more: Partial<DeployRequest> = {},
 ) {
   return web.run(web.handlers.services.deploy({ ref: shop, inputs: { password }, ...more }));
+}
+
+export function requestTemplate(
+  web: WebCluster,
+  template: string,
+  password: string,
+  more: Partial<DeployRequest> = {},
+) {
+  const upload = uploadOf({ "service.yaml": template, "backends.j2": "" });
+  return requestVersion(web, password, { template: { upload }, ...more });
 }
 
 /** Follows a change, and returns the last progress event. */

@@ -114,7 +114,13 @@ export class WebCluster {
     cluster.surroundingsOf = () => ({
       probes: {
         tcp: (address, port, _timeoutMs, signal) => probe(`${address}:${port}`, signal),
-        http: (url, _timeoutMs, signal) => probe(new URL(url).host, signal),
+        http: (url, _timeoutMs, signal) => {
+          const { host, pathname } = new URL(url);
+          const version = /^\/only\/(.*)/.exec(pathname)?.[1];
+          return version === undefined || web.servers().get(host)?.env.PASSWORD === version
+            ? probe(host, signal)
+            : Promise.resolve({ ok: false, detail: "404" });
+        },
       },
       renderer: {
         render: (_file, view) => Promise.resolve(formatBackends(view as unknown as View)),

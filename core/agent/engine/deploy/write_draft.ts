@@ -14,6 +14,7 @@ import { freeTakenClaims } from "../../services/claims/free_claims.ts";
 import { takeClaims } from "../../services/claims/take_claims.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { recordRelocation } from "../../services/data/relocation_guard.ts";
+import { nodesWithChangedCheck } from "../../services/items/health.ts";
 import { requireFolders } from "../../services/packages/folder_index.ts";
 import { hasOtherSiteClaims, takeSites, trySettleSites } from "../../services/sites/site_claims.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
@@ -70,7 +71,11 @@ export async function writeDraft(
         instances: instances as unknown as JsonObject[],
         ...(draft.profiles && { profiles: draft.profiles }),
         ...(!draft.settings.rolledBack &&
-          rollbackTargetOf(state, asked.generation, { changes, isProposed: origin.isProposed })),
+          rollbackTargetOf(state, asked.generation, {
+            changes,
+            changedChecks: nodesWithChangedCheck(state.graph?.spec.clout, draft.clout!),
+            isProposed: origin.isProposed,
+          })),
       },
       service.baseGeneration,
       { isPart: true, read: state.graph },

@@ -88,6 +88,12 @@ async function findingOfReady(
   }
   const outdated = pass.records.of(id).outdated?.why;
   const verdict = await pass.watch.checkResult(id, pass.signal);
+  const failure = outdated === undefined ? pass.watch.changedCheckFailure(id) : undefined;
+  if (failure !== undefined) {
+    pass.records.of(id).failsChangedCheck = true;
+    pass.requeueAfter(pass.watch.checkOf(id)?.intervalMs);
+    return { phase: "ready", attributes, outdated: `the changed health check fails: ${failure}` };
+  }
   if (verdict === undefined || verdict.ok) return { phase: "ready", attributes, outdated };
   const before = pass.previous(id)?.phase;
   // An unhealthy replica does not have to wait for its turn in the rolling update.
@@ -151,6 +157,11 @@ function pendingUptimeCheck(
   const isUnchecked = !isServing(previous?.phase) || previous?.trial !== undefined;
   if (isUnchecked && rollingUpdate.isSurge(id)) {
     uptimeChecks.require(id, rollingUpdate.request, pass.context.clock.monotonicMs());
+  }
+  // The status keeps the request, so that the update is rolled back even if the agent restarts.
+  if (pass.records.has(id, "failsChangedCheck")) {
+    uptimeChecks.begin(id, rollingUpdate.request);
+    return rollingUpdate.request;
   }
   if (outdated !== undefined || !uptimeChecks.isPending(id, rollingUpdate.request)) {
     return undefined;

@@ -29,6 +29,8 @@ export interface ItemRecord {
   givenUp?: WaitReason;
   /** The number of failed health checks, if that number requires a restart. */
   failedChecks?: number;
+  /** Set if the instance is up to date and passes its previous health check, but fails the changed check. */
+  failsChangedCheck?: boolean;
   /** The number of failed health checks that caused a restart in this pass. */
   restartedAfterChecks?: number;
   /** The item had exited, and is being restarted. */

@@ -32,9 +32,10 @@ import {
 import { wire } from "../../services/state/wiring.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { enterInstances } from "../host_plan/enter_instances.ts";
-import { isPartOf } from "./item_records.ts";
+import { isPartOf, type ItemRecords } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
+import type { CheckRunner, CheckSubject, CheckVerdict } from "./proven_checks.ts";
 import { failedProblem, type Observation, type ReadinessOptions, waitFor } from "./readiness.ts";
 
 /** How long an item without a health check may take to become ready or to stop. */
@@ -52,10 +53,12 @@ export class ItemWatch {
   readonly #resolver: PluginResolver;
   readonly #enter: CheckPorts["enter"];
   readonly #memory: PassMemory;
+  readonly #records: ItemRecords;
+  readonly #subject: PassSubject;
   readonly #touched = new Set<string>();
   /** Items that were found ready since their last step. */
   readonly #wereReady = new Set<string>();
-  readonly #checkResults = new Map<string, CheckResult>();
+  readonly #verdicts = new Map<string, CheckVerdict>();
   readonly #exits = new Map<string, EndSpec>();
   /** The last log lines of failed programs. Service manager messages are left out, because they are generic. */
   readonly #lastOutput = new Map<string, readonly string[]>();
@@ -67,7 +70,15 @@ export class ItemWatch {
   #next?: { readonly ids: Set<string>; readonly result: Promise<Map<string, Observation>> };
   readonly #mutex = new Mutex();
 
-  constructor(context: EngineContext, { state, snapshot }: PassSubject, memory: PassMemory) {
+  constructor(
+    context: EngineContext,
+    subject: PassSubject,
+    memory: PassMemory,
+    records: ItemRecords,
+  ) {
+    const { state, snapshot } = subject;
+    this.#subject = subject;
+    this.#records = records;
     this.#context = context;
     this.#memory = memory;
     this.#resolver = snapshot.resolver;
@@ -85,7 +96,7 @@ export class ItemWatch {
   touch(item: string): void {
     this.#touched.add(item);
     this.#wereReady.delete(item);
-    this.#checkResults.delete(item);
+    this.#verdicts.delete(item);
   }
 
   touched(): string[] {
@@ -101,7 +112,13 @@ export class ItemWatch {
 
   /** Returns the cached health check result, or runs the check. Returns `undefined` if the item has no check. */
   async checkResult(item: string, signal: AbortSignal): Promise<CheckResult | undefined> {
-    return this.#checkResults.get(item) ?? await this.#check(item, signal);
+    const verdict = this.#verdicts.get(item);
+    return verdict ? verdict.result : await this.#check(item, signal);
+  }
+
+  /** Returns why an item fails a changed health check, if the item still passes its previous check. */
+  changedCheckFailure(item: string): string | undefined {
+    return this.#verdicts.get(item)?.changedCheckFailure;
   }
 
   /** Observes local items through their plugins, and remote items through their hosts' status files. */
@@ -218,7 +235,24 @@ export class ItemWatch {
   }
 
   /** Returns a function that runs the item's health check, or `undefined` if the item has no check. */
-  checkRunner(item: string): ((signal: AbortSignal) => Promise<CheckResult>) | undefined {
+  checkRunner(item: string): CheckRunner | undefined {
+    return this.#memory.provenChecks.runnerOf(this.#checkSubject(item), this.#verdicts.get(item));
+  }
+
+  #checkSubject(id: string): CheckSubject {
+    const { previousStatus, state } = this.#subject;
+    const has = (key: "outdated" | "held" | "waiting" | "hasBegun") => this.#records.has(id, key);
+    return {
+      id,
+      generation: state.graph!.generation,
+      newest: this.#newestCheck(id),
+      isWaiting: has("outdated") || has("held") || has("waiting"),
+      isReadyAndOutdated: has("outdated") && !has("hasBegun") &&
+        previousStatus?.items.find((each) => each.id === id)?.phase === "ready",
+    };
+  }
+
+  #newestCheck(item: string): CheckRunner | undefined {
     const [check, built] = [this.checkOf(item), this.#items.get(item)];
     if (check === undefined || built === undefined) return undefined;
     const { probes, processes, redactors } = this.#context;
@@ -228,9 +262,13 @@ export class ItemWatch {
   }
 
   async #check(item: string, signal: AbortSignal): Promise<CheckResult | undefined> {
-    const result = await this.checkRunner(item)?.(signal);
-    if (result !== undefined) this.#checkResults.set(item, result);
-    return result;
+    const [built, { provenChecks }] = [this.#items.get(item), this.#memory];
+    if (built?.item.kind !== "instance") return undefined;
+    // The proven check may predate the confinement, which now forbids commands in the instance.
+    if (built.confinement?.violation !== undefined) provenChecks.forget(item);
+    const verdict = await provenChecks.judge(this.#checkSubject(item), signal);
+    this.#verdicts.set(item, verdict);
+    return verdict.result;
   }
 
   async #observeBatch(ids: readonly string[]): Promise<Map<string, Observation>> {

@@ -63,7 +63,7 @@ export class PassState {
     this.drainer = new ConnectionDrainer(context, subject.state, memory, subject.snapshot);
     this.#remoteReplicas = subject.snapshot.elsewhere;
     this.#dampReplicas();
-    this.watch = new ItemWatch(context, subject, memory);
+    this.watch = new ItemWatch(context, subject, memory, this.records);
   }
 
   /** Flap damping, if the service renders files: a replica's readiness counts only after it has lasted for a moment. */

@@ -10,6 +10,7 @@ import type { ServiceHooks } from "../hooks.ts";
 import type { CheckHistory } from "./check_history.ts";
 import type { DrainMemory } from "./draining/connection_draining.ts";
 import type { ItemLogs } from "./item_logs.ts";
+import type { ProvenChecks } from "./proven_checks.ts";
 import type { RestartBackoff } from "./restarts/restart_backoff.ts";
 import type { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import type { RollingUpdateMemory } from "./rolling_update/rolling_update.ts";
@@ -46,6 +47,7 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   readonly deleteChildren: (state: ServiceState) => Promise<unknown>;
   readonly backoff: RestartBackoff;
   readonly checkHistory: CheckHistory;
+  readonly provenChecks: ProvenChecks;
   readonly crashLoops: CrashLoopTracker;
   readonly hooks: HookChain<ServiceHooks>;
   /** Flap damping for the replicas that rendered files list, by the name of their service. */

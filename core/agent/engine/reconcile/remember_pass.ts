@@ -19,7 +19,9 @@ function forgetOthers({ generation, items, memory }: PassState): void {
   const { backoff, checkHistory, crashLoops, logs, uptimeChecks, pendingReload } = memory;
   const ids = new Set(items.map(({ item }) => item.id));
   for (const id of pendingReload) if (!ids.has(id)) pendingReload.delete(id);
-  for (const tracker of [backoff, checkHistory, crashLoops, logs, uptimeChecks]) {
+  for (
+    const tracker of [backoff, checkHistory, crashLoops, logs, memory.provenChecks, uptimeChecks]
+  ) {
     tracker.keepOnly(ids);
   }
   for (const since of [memory.doneSince, memory.unreadySince]) {

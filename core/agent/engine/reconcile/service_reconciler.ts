@@ -28,6 +28,7 @@ import { PassState } from "./pass_state.ts";
 import type { PassMemory, PassResult } from "./pass_types.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
 import { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
+import { ProvenChecks } from "./proven_checks.ts";
 import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
 import { finishUpdate } from "./rolling_update/surge.ts";
 import { isWantedOn } from "./tombstones.ts";
@@ -87,6 +88,7 @@ export class ServiceReconciler {
       changedUnits: new Set(),
       neighbours: new Set(),
       checks: [],
+      provenChecks: new ProvenChecks(),
     };
   }
 

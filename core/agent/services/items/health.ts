@@ -1,5 +1,5 @@
-import { assert, type Json, type Redactor, toProblem } from "../../../base/mod.ts";
-import type { Clout, Policy, Value } from "../../../clout/mod.ts";
+import { assert, type Json, type Redactor, sameJson, toProblem } from "../../../base/mod.ts";
+import { type Clout, type Policy, type Value, valueMapToJson } from "../../../clout/mod.ts";
 import { durationMs, partsOfInstanceId } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { Command, Probes, Processes } from "../../../ports/mod.ts";
@@ -59,6 +59,19 @@ export function readHealthChecks(clout: Clout): ReadonlyMap<string, HealthCheck>
     }
   }
   return checks;
+}
+
+/** Returns the nodes whose health check is new in `after`, or has another target. */
+export function nodesWithChangedCheck(
+  before: Clout | undefined,
+  after: Clout,
+): ReadonlySet<string> {
+  const earlier = before && readHealthChecks(before);
+  const changed = [...readHealthChecks(after)].filter(([node, { properties }]) => {
+    const known = earlier?.get(node)?.properties;
+    return !known || !sameJson(valueMapToJson(known), valueMapToJson(properties));
+  });
+  return new Set(changed.map(([node]) => node));
 }
 
 function readCheck({ properties }: Policy): HealthCheck {

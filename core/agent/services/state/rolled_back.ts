@@ -1,5 +1,5 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
-import type { Instance, InstanceChange } from "../../../plan/mod.ts";
+import { type Instance, type InstanceChange, partsOfInstanceId } from "../../../plan/mod.ts";
 import type { GraphSpec, ServiceSpec } from "../../../store/mod.ts";
 import {
   isOnTrial,
@@ -13,14 +13,16 @@ import {
 /**
  * Returns the rollback target for the next request: the newest request that all changing instances had reached.
  *
- * There is no target if no running instance changes, or for a restart or move after a completed update. An update in
+ * There is no target if no running instance or its health check changes, or for a restart or move after a completed update. An update in
  * progress keeps its target if a program changes the service meanwhile.
  */
 export function rollbackTargetOf(
   state: ServiceState,
   next: number,
-  { changes, isProposed }: {
+  { changes, changedChecks, isProposed }: {
     readonly changes: readonly InstanceChange[];
+    /** The nodes whose health check changes. */
+    readonly changedChecks?: ReadonlySet<string>;
     readonly isProposed?: boolean;
   },
 ): Pick<GraphSpec, "previous" | "trial"> {
@@ -38,7 +40,10 @@ export function rollbackTargetOf(
     changes.filter(({ change }) => change !== "unchanged" && change !== "create")
       .map(({ id }) => id),
   );
-  const replaced = wanted.filter((each) => changing.has(each.id) && isServing(state, each));
+  const replaced = wanted.filter((each) =>
+    (changing.has(each.id) || changedChecks?.has(partsOfInstanceId(each.id).node)) &&
+    isServing(state, each)
+  );
   // A request such as a scaling changes no running instance, but leaves a held or start-first update in progress.
   const isPending = isUnderway && wanted.some(({ onHold, surge }) => onHold || surge);
   if (replaced.length === 0) return isPending && previous !== next ? { previous } : {};

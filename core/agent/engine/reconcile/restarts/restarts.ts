@@ -41,10 +41,11 @@ export function markUnhealthy(pass: PassState): void {
 
 /** Updates the crash loop and health check state after an item's start step. */
 export function recordStart(pass: PassState, id: string): void {
-  const { checkHistory, hooks, crashLoops } = pass.memory;
+  const { checkHistory, hooks, crashLoops, provenChecks } = pass.memory;
   hooks.call("afterStart", id);
   crashLoops.started(id, pass.context.clock.monotonicMs(), pass.isRestart(id));
   checkHistory.forget(id);
+  provenChecks.forget(id);
   const record = pass.records.of(id);
   record.hasBegun = true;
   if (record.failedChecks !== undefined) record.restartedAfterChecks = record.failedChecks;

@@ -37,10 +37,14 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
   const outdated = pass.records.all("outdated");
   const nowMs = context.clock.monotonicMs();
   let first: { item: string; why?: string; waitMs: number } | undefined;
-  for (const [item, { busy, phase, why }] of findings) {
+  for (const [item, finding] of findings) {
+    const { busy, phase } = finding;
+    const failsCheck = pass.records.has(item, "failsChangedCheck");
+    const why = failsCheck ? finding.outdated : finding.why;
     const key = `${generation} ${item}`;
     // An item with a running background command has not been updated yet.
-    const isUnready = busy === undefined && (phase === "degraded" || phase === "starting") &&
+    const isUnready = busy === undefined &&
+      (phase === "degraded" || phase === "starting" || failsCheck) &&
       (uptimeChecks.isPending(item, rollingUpdate.request) ||
         rollingUpdate.hasOthersWaiting(item, outdated, true)) &&
       rollingUpdate.ruleOf(item)?.rollback && !rollingUpdate.isOnHold(item);
@@ -54,7 +58,9 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
     if (waitMs < (first?.waitMs ?? Infinity)) first = { item, why, waitMs };
   }
   if (first === undefined || first.waitMs > 0) return void pass.requeueAfter(first?.waitMs);
-  const what = `Instance "${first.item}" was ready after the update, but did not stay ready`;
+  const what = pass.records.has(first.item, "failsChangedCheck")
+    ? `Instance "${first.item}" passes only its previous health check`
+    : `Instance "${first.item}" was ready after the update, but did not stay ready`;
   const where = { host: context.options.hostName, subject: first.item };
   return [first.item, problem("AGENT_NOT_READY", { what, where, why: first.why })];
 }
