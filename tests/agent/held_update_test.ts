@@ -3,10 +3,12 @@ import { deepEqual, equal, match } from "node:assert/strict";
 import {
   endOf,
   pidsOf,
+  requestTemplate,
   requestVersion,
   served,
   shop,
   type ShopOptions,
+  shopTemplate,
   startShop,
   versions,
 } from "../support/simulation/start_first.ts";
@@ -99,5 +101,32 @@ Deno.test("a hold is refused if no replica would keep the old version", async ()
   const web = await startShop(1, { update: "order: stop-first" });
   const { changed, problems } = await requestVersion(web, "new", { hold: true });
   deepEqual([changed, problems.map(({ code }) => code)], [false, ["PLAN_HOLD"]]);
+  await web.cluster.close();
+});
+
+Deno.test("a load balancer is never held, so the canary gets requests", async () => {
+  const web = await startShop(1);
+  const template = shopTemplate().replace("[ client ]", "[ client, --verbose ]");
+  const refused = await requestTemplate(web, template, "old", { hold: true });
+  deepEqual(refused.problems.map(({ code }) => code), ["PLAN_HOLD"]);
+  match(refused.problems[0].why!, /only load balancers/);
+  const answer = await requestTemplate(web, template, "new", { hold: true });
+  equal((await endOf(web, answer)).phase, "held");
+  await web.cluster.clock.advance(5_000);
+  deepEqual([(await viewOf(web)).held?.waiting, served(web)], [["web-0"], ["new", "old"]]);
+  await web.cluster.close();
+});
+
+Deno.test("an update that changes or renames a port cannot be held, and is stop-first", async () => {
+  const web = await startShop(1);
+  const renumbered = shopTemplate({ port: "from: 7000, to: 7010" });
+  for (const template of [renumbered, shopTemplate().replaceAll("http", "www")]) {
+    const { changed, problems } = await requestTemplate(web, template, "new", { hold: true });
+    deepEqual([changed, problems.map(({ code }) => code)], [false, ["PLAN_HOLD"]]);
+    match(problems[0].why!, /"web-0" loses port \d+\/tcp of "http-0"/);
+  }
+  const answer = await requestTemplate(web, renumbered, "new");
+  deepEqual(answer.problems.map(({ code }) => code), ["PLAN_STOP_FIRST"]);
+  deepEqual([(await endOf(web, answer)).kind, versions(web)], ["settled", ["web-0 new"]]);
   await web.cluster.close();
 });

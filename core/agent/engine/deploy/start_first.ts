@@ -26,8 +26,10 @@ import {
 import { hasTrait } from "../../../plugin/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { readHealthChecks } from "../../services/items/health.ts";
-import { stopsProgram } from "../../services/items/replica_clients.ts";
+import { isLoadBalancer, stopsProgram } from "../../services/items/replica_clients.ts";
+import { reservesType } from "../../services/state/open_ports.ts";
 import { isDraining, phaseOf, type ServiceState } from "../../services/state/service_state.ts";
+import { instanceKey, wire } from "../../services/state/wiring.ts";
 import type { PlacementChange, PlacementRequest } from "./placement.ts";
 
 export interface PlacedDraft {
@@ -41,6 +43,7 @@ export interface PlacedDraft {
 type UpdateChoice = Pick<PlacementChange, "surges" | "onHold">;
 
 const upgradeFix = "Upgrade the agent with khutulun install";
+const portFix = "Keep the name and the number of the port, and change them in a separate deploy";
 
 /** Plans a draft with the surge replicas and the hold that its change needs. */
 export async function planUpdate(
@@ -65,17 +68,24 @@ export async function planUpdate(
   if (isHolding && isAsBefore && restarting.size === 0) return first;
   const startFirst = nodes.intersection(new Set(restarting.keys()));
   const older = startFirst.size > 0 || isHolding ? await olderAgentReason(store) : undefined;
+  const portChanges = portChangesOf(state, clout, first.service.instances, restarting);
+  const obstacleOf = (node: string): string | undefined => older ?? portChanges.get(node);
   // A surge replica stays while it is the only replica that serves.
   const serving = [...existing].filter((node) => readyReplicas(state, node).length === 0);
-  const surges = new Set([...older ? [] : startFirst, ...serving]);
+  const surges = new Set([...[...startFirst].filter((node) => !obstacleOf(node)), ...serving]);
   const isSame = surges.symmetricDifference(existing).size === 0;
   let placed = isSame ? first : await plan({ ...released, surges });
   if (isHolding && !hasErrors(placed.problems)) {
     const surging = surgeNodesOf(placed.service.instances);
-    const onHold = chooseHeld(restarting, surging);
-    const why = older ?? whyNoHold(restarting, onHold, isAsBefore);
+    // A held instance gets no rendered files, so a held load balancer would miss the canary and every drain.
+    const holdable = new Map(
+      [...restarting].filter(([node]) => !withNested(clout, node).some(isLoadBalancer)),
+    );
+    const onHold = chooseHeld(holdable, surging);
+    const portChange = [...portChanges].find(([node]) => holdable.has(node))?.[1];
+    const why = older ?? portChange ?? whyNoHold(restarting, holdable, onHold, isAsBefore);
     if (why !== undefined) {
-      const fix = older ? upgradeFix : undefined;
+      const fix = older ? upgradeFix : portChange && portFix;
       return { ...placed, problems: [...placed.problems, cannotHold(state, why, fix)] };
     }
     // The hold changes no step, so the hosts need not plan again.
@@ -84,7 +94,9 @@ export async function planUpdate(
     );
     placed = { ...placed, service: { ...placed.service, instances } };
   }
-  const warnings = older ? [...startFirst].map((n) => stopFirstWarning(n, older, upgradeFix)) : [];
+  const warnings = [...startFirst].filter(obstacleOf).map((node) =>
+    stopFirstWarning(node, obstacleOf(node), older ? upgradeFix : portFix)
+  );
   const ids = new Set([...restarting.values()].flat().map(({ id }) => id));
   return { ...placed, restarting: ids, problems: [...placed.problems, ...warnings] };
 }
@@ -153,6 +165,38 @@ function restartingIn(state: ServiceState, clout: Clout, { service, hosts }: Pla
   });
 }
 
+/**
+ * Returns, by node, a message about a restarting replica that loses a port. Clients get the new port at once, so such a
+ * replica cannot keep serving the old version.
+ */
+function portChangesOf(
+  state: ServiceState,
+  clout: Clout,
+  planned: readonly Instance[],
+  restarting: ReadonlyMap<string, readonly Instance[]>,
+): ReadonlyMap<string, string> {
+  const portsOf = (graph: Clout, instances: readonly Instance[], replica: Instance): string[] =>
+    (wire(graph, instances).outgoing.get(instanceKey(replica)) ?? [])
+      .filter(({ edge }) => hasType(edge, reservesType))
+      .flatMap(({ target }) =>
+        target.claims.map(({ kind, key }) => `${key}/${kind} of "${target.id}"`)
+      );
+  const changes = new Map<string, string>();
+  for (const [node, replicas] of restarting) {
+    for (const replica of replicas) {
+      const kept = portsOf(clout, planned, replica);
+      const lost = portsOf(state.graph!.spec.clout, state.instances, replica)
+        .find((each) => !kept.includes(each));
+      if (lost === undefined) continue;
+      changes.set(
+        node,
+        `"${replica.id}" loses port ${lost}, so clients cannot reach its old version`,
+      );
+    }
+  }
+  return changes;
+}
+
 function isReadyProgram(state: ServiceState, instance: Instance): boolean {
   return instance.want === "running" && phaseOf(state, instance) === "ready" &&
     isProgram(state.graph?.spec.clout.vertexes.get(instance.vertex));
@@ -191,6 +235,7 @@ function chooseHeld(
 
 function whyNoHold(
   restarting: ReadonlyMap<string, unknown>,
+  holdable: ReadonlyMap<string, unknown>,
   { hasCanary }: { readonly hasCanary: boolean },
   isAsBefore: boolean | undefined,
 ): string | undefined {
@@ -198,8 +243,11 @@ function whyNoHold(
     return "The template and inputs are deployed already, so a rollback could not end the hold";
   }
   if (restarting.size === 0) return "The change restarts no ready replica";
+  if (holdable.size === 0) {
+    return "The change restarts only load balancers, which are never held because their replica lists must stay current";
+  }
   if (hasCanary) return undefined;
-  const nodes = [...restarting.keys()].map((node) => `"${node}"`).join(", ");
+  const nodes = [...holdable.keys()].map((node) => `"${node}"`).join(", ");
   return `No replica of ${nodes} would keep the old version: only one ready replica restarts, and it restarts in place`;
 }
 

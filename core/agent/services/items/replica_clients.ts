@@ -5,6 +5,7 @@ import {
   externalNodeOf,
   type Instance,
   partsOfInstanceId,
+  servesSites,
   type Step,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
@@ -28,6 +29,12 @@ export function placedServiceOf({ ref, graph, instances }: ServiceState): Placed
 /** Whether any node of a graph sends traffic to all replicas of another node. */
 export function hasReplicaClients({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some(({ edges }) => edges.some(sendsToAllReplicas));
+}
+
+/** Whether a node is a front, or has a rendered file that can list the replicas of another node. */
+export function isLoadBalancer(vertex: Vertex): boolean {
+  return servesSites(vertex) ||
+    [...vertex.artifacts.values()].some(isRendered) && vertex.edges.some(sendsToAllReplicas);
 }
 
 function sendsToAllReplicas(edge: Edge): boolean {

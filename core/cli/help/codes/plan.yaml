@@ -97,7 +97,8 @@ PLAN_STOPPED:
 PLAN_STOP_FIRST:
   cause: >-
     A start-first update needs a temporary replica next to the old replicas. The node cannot have one, no host has room
-    or a free port for it, or an agent is too old. This is a warning: each replica restarts in place.
+    or a free port for it, the deploy changes the node's port, or an agent is too old. This is a warning: each replica
+    restarts in place.
   fix: >-
     Remove the cause that the message names. To accept the restart without a warning, set `order: stop-first` in the
     node's Update policy.
@@ -105,7 +106,7 @@ PLAN_STOP_FIRST:
 PLAN_HOLD:
   cause: >-
     `--hold` runs the new version next to the old version. That needs a node that restarts, and that either is updated
-    start-first or has at least two ready replicas.
+    start-first or has at least two ready replicas. The node must keep its ports, and must not be a load balancer.
   fix: >-
     Set `order: start-first` in the node's Update policy, scale the node up first, or deploy without `--hold`.
 
