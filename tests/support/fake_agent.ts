@@ -442,6 +442,8 @@ export function fakeAgent(
     packages: {
       takePart: ({ offset, bytes }) => Promise.resolve(offset + bytes.length),
       checkSent: () => Promise.resolve(),
+      missingChunks: (_namespace, digests) => Promise.resolve([...digests]),
+      putChunks: () => Promise.resolve(),
       register: (kind, _upload, where) =>
         Promise.resolve({
           package: {
