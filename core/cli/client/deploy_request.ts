@@ -62,18 +62,23 @@ async function requestWithoutImages(
   flags: InputFlags & ComposeFlags,
 ): Promise<SourcedRequest> {
   const inputs = await readInputs(env, flags);
+  const inputFiles = inputFilesOf(flags);
   if (template !== undefined && await isCompose(env, template)) {
     const { composeRequest } = await import("../compose/upload_compose.ts");
-    return await composeRequest(env, ref, template, { ...flags, variables: inputs });
+    return await composeRequest(env, ref, template, { ...flags, variables: inputs, inputFiles });
   }
   const isLocal = template !== undefined && await isPath(env, template);
-  const source = isLocal ? await uploadTemplate(env, template) : undefined;
+  const source = isLocal ? await uploadTemplate(env, template, inputFiles) : undefined;
   rejectComposeFlags(flags, template);
   const asked = Object.keys(inputs).length > 0 ? { inputs } : {};
   if (template === undefined) return { ref, body: asked };
   if (source === undefined) return { ref, body: { ...asked, template: { name: template } } };
   const { upload, secrets } = source;
   return { ref, body: { ...asked, template: { upload }, ...(secrets && { secrets }) }, source };
+}
+
+export function inputFilesOf({ inputs }: InputFlags): string[] {
+  return inputs ? [inputs] : [];
 }
 
 /** Template inputs, with the YAML nodes of the inputs that came from a file. */

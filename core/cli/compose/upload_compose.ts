@@ -19,13 +19,16 @@ export async function composeRequest(
   env: CliEnvironment,
   { namespace, service }: { readonly namespace: string; readonly service?: string },
   path: string,
-  options: ComposeFlags & { readonly variables: JsonObject },
+  options: ComposeFlags & {
+    readonly variables: JsonObject;
+    readonly inputFiles: readonly string[];
+  },
   syntax?: IgnoreSyntax,
 ): Promise<ComposeRequest> {
   const project = await convertCompose(env, path, { ...options, project: service });
   const { folder, locate, result } = project;
   const entry = normalPath(joinPath(folder, generatedName));
-  const source = await uploadGenerated(env, entry, result.template);
+  const source = await uploadGenerated(env, entry, result.template, options.inputFiles);
   const { upload, toLocalPaths } = source;
   const secrets = [...result.secrets].map(([name, value]) => [
     name,

@@ -38,9 +38,13 @@ export async function isPath(env: CliEnvironment, word: string): Promise<boolean
  * Collects a template, its imports and its artifacts for upload, but no other files from its folder.
  *
  * References are found by scanning the YAML, without compiling it. An invalid template is therefore uploaded too, and
- * the agent's compiler reports its problems.
+ * the agent's compiler reports its problems. `inputFiles` are omitted from Folder artifacts.
  */
-export async function uploadTemplate(env: CliEnvironment, path: string): Promise<SourceUpload> {
+export async function uploadTemplate(
+  env: CliEnvironment,
+  path: string,
+  inputFiles: readonly string[] = [],
+): Promise<SourceUpload> {
   const builtIn = await findInLibrary(env, path);
   if (builtIn) return await uploadLibraryTemplate(builtIn);
   if (!isUrl(path) && await env.files.stat(joinPath(path, packName))) {
@@ -59,7 +63,7 @@ export async function uploadTemplate(env: CliEnvironment, path: string): Promise
     await fetchArtifacts(env, remote, fetched, fetched);
     return await packContents(byPackagePath(fetched), fetchedPath(path));
   }
-  return await uploadLocal(env, normalPath(await findTemplate(env, path)));
+  return await uploadLocal(env, normalPath(await findTemplate(env, path)), inputFiles);
 }
 
 /** Collects all files of a library template. The service keeps this copy, so an upgrade of Khutulun does not change it. */
@@ -80,13 +84,15 @@ export async function uploadGenerated(
   env: CliEnvironment,
   entry: string,
   template: string,
+  inputFiles: readonly string[],
 ): Promise<SourceUpload> {
-  return await uploadLocal(env, entry, new TextEncoder().encode(template));
+  return await uploadLocal(env, entry, inputFiles, new TextEncoder().encode(template));
 }
 
 async function uploadLocal(
   env: CliEnvironment,
   entry: string,
+  inputFiles: readonly string[],
   template?: Uint8Array,
 ): Promise<SourceUpload> {
   const remote = new RemoteFiles(env);
@@ -107,7 +113,7 @@ async function uploadLocal(
   }
   await fetchImports(env, remote, found, fetched);
   await fetchArtifacts(env, remote, new Map([...found, ...fetched]), fetched);
-  return await packFolder(env, found, entry, undefined, byPackagePath(fetched));
+  return await packFolder(env, found, entry, undefined, byPackagePath(fetched), inputFiles);
 }
 
 /**
@@ -290,8 +296,9 @@ async function packFolder(
   entry: string | undefined,
   folder?: string,
   fetched: ReadonlyMap<string, Content> = new Map(),
+  inputFiles: readonly string[] = [],
 ): Promise<SourceUpload> {
-  const folders = await foldersOf(env, found);
+  const folders = await foldersOf(env, found, inputFiles);
   const root = folder ??
     commonFolder([...found.keys(), ...folders.map(({ path }) => joinPath(path, "file"))]);
   // The common folder of absolute paths is "" if they share only the root directory.
@@ -330,13 +337,14 @@ async function packFolder(
 async function foldersOf(
   env: CliEnvironment,
   found: ReadonlyMap<string, Content>,
+  inputFiles: readonly string[],
 ): Promise<readonly LocalFolder[]> {
   const documents = [...found].flatMap(([path, content]) =>
     /\.ya?ml$/.test(path) && content instanceof Uint8Array ? [[path, content] as const] : []
   );
   if (!documents.some(([, bytes]) => new TextDecoder().decode(bytes).includes("Folder"))) return [];
   const { readFolders } = await import("../folders/find_folders.ts");
-  return await readFolders(env, new Map(documents));
+  return await readFolders(env, new Map(documents), inputFiles);
 }
 
 /** Returns the deepest folder that contains all paths, without a trailing slash. The working directory is `""`. */

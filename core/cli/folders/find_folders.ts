@@ -14,11 +14,16 @@ export interface LocalFolder {
   readonly content: ChunkedFolder;
 }
 
-/** `documents` has the YAML files by local path. A missing folder is skipped, and the compiler reports it. */
+/**
+ * `documents` has the YAML files by local path. A missing folder is skipped, and the compiler reports it. `inputFiles` are
+ * omitted from every folder, because inputs may be secret.
+ */
 export async function readFolders(
   env: CliEnvironment,
   documents: ReadonlyMap<string, Uint8Array>,
+  inputFiles: readonly string[],
 ): Promise<LocalFolder[]> {
+  const absolute = (path: string): string => normalPath(joinPath(env.directory(), path));
   const trees = [...documents].flatMap(([file, bytes]) => {
     const tree = parseYaml(new TextDecoder().decode(bytes), file).value;
     return at(tree, "tosca_definitions_version") ? [{ file, tree: tree! }] : [];
@@ -40,9 +45,10 @@ export async function readFolders(
       const key = JSON.stringify([path, patterns]);
       if (found.has(key) || (await env.files.stat(path || "."))?.kind !== "directory") continue;
       // The template is not part of a folder around it, so that editing the template rebuilds nothing.
-      const prefix = path === "" ? "" : `${path}/`;
+      const prefix = absolute(path).replace(/\/?$/, "/");
       const omitted = new Set(
-        trees.flatMap(({ file }) => file.startsWith(prefix) ? [file.slice(prefix.length)] : []),
+        [...trees.map(({ file }) => file), ...inputFiles].map(absolute)
+          .flatMap((file) => file.startsWith(prefix) ? [file.slice(prefix.length)] : []),
       );
       const folder = path === env.directory() ? "." : displayPath(env, path) || ".";
       const entries = await listFolder(env, folder, { patterns, omitted });

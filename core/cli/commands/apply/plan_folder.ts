@@ -133,16 +133,20 @@ async function buildRequests(
 ): Promise<ReadonlyMap<DesiredService, SourcedRequest>> {
   const sources = new Map<string, SourceUpload>();
   const requests = new Map<DesiredService, SourcedRequest>();
+  const inputFiles = [...new Set(wanted.map(({ position }) => position.file))];
   for (const each of wanted) {
     const { ref, template, isRegistered, builtIn, compose, inputs: variables, scale } = each;
     if (compose) {
-      const request = await composeRequest(env, ref, template, { ...compose, variables }, "key");
+      const options = { ...compose, variables, inputFiles };
+      const request = await composeRequest(env, ref, template, options, "key");
       if (client) await sendPreUploads(env, client, request.source, ref.namespace);
       requests.set(each, { ...request, body: { ...request.body, scale } });
       continue;
     }
     if (!isRegistered && !sources.has(template)) {
-      const upload = builtIn ? uploadLibraryTemplate(builtIn) : uploadTemplate(env, template);
+      const upload = builtIn
+        ? uploadLibraryTemplate(builtIn)
+        : uploadTemplate(env, template, inputFiles);
       sources.set(template, await upload);
     }
     const source = sources.get(template);

@@ -21,7 +21,12 @@ import { lineWidth, painter, tableColumnsMax } from "../../render/terminal/style
 import { type Listing, printData, printRows } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import { formatDowntime, formatRehearsal, isUnplaced, rehearsalTitle } from "./format_rehearsal.ts";
-import { buildRequest, readInputs, type SourcedRequest } from "../../client/deploy_request.ts";
+import {
+  buildRequest,
+  inputFilesOf,
+  readInputs,
+  type SourcedRequest,
+} from "../../client/deploy_request.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, explainOldAgent, withAgent } from "../../client/with_agent.ts";
 import { withSources } from "../../client/with_upload.ts";
@@ -135,7 +140,8 @@ async function templateRequest(
   if (await isCompose(env, template)) {
     const { composeRequest } = await import("../../compose/upload_compose.ts");
     const variables = await readInputs(env, flags);
-    const request = await composeRequest(env, { namespace }, template, { ...flags, variables });
+    const options = { ...flags, variables, inputFiles: inputFilesOf(flags) };
+    const request = await composeRequest(env, { namespace }, template, options);
     await printProblems(
       env,
       request.compose.problems.filter((each) => each.severity === "warning"),

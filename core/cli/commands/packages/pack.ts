@@ -8,7 +8,7 @@ import {
   privateFilesName,
   shellQuote,
 } from "../../../base/mod.ts";
-import { readInputs, type SourcedRequest } from "../../client/deploy_request.ts";
+import { inputFilesOf, readInputs, type SourcedRequest } from "../../client/deploy_request.ts";
 import { isCompose } from "../../compose/find_compose.ts";
 import { composeRequest } from "../../compose/upload_compose.ts";
 import type { CliEnvironment, Scratch } from "../../environment.ts";
@@ -87,10 +87,11 @@ async function requestOf(
 ): Promise<SourcedRequest & { readonly source: SourceUpload }> {
   const inputs = await readInputs(env, flags);
   const ref = { namespace: defaultNamespace, service: flags.name };
+  const inputFiles = inputFilesOf(flags);
   if (await isCompose(env, template)) {
-    return await composeRequest(env, ref, template, { ...flags, variables: inputs });
+    return await composeRequest(env, ref, template, { ...flags, variables: inputs, inputFiles });
   }
-  const source = await uploadTemplate(env, template);
+  const source = await uploadTemplate(env, template, inputFiles);
   rejectComposeFlags(flags, template);
   const service = flags.name ?? absolutePath(env, flags.to).split("/").at(-1)!;
   return { ref: { ...ref, service }, body: { inputs }, source };
