@@ -1,6 +1,7 @@
 import { hashText } from "./hash.ts";
 import type { HostState } from "./host_state.ts";
 import { type HostInventory, hostName, overlayObstacles } from "./inventory.ts";
+import { type FolderRequirements, whyNotFolder } from "../graph/folders.ts";
 import { type MachineRequirements, whyNotMachine } from "../graph/machines.ts";
 import type { Reason } from "./reason.ts";
 import type { SelectorPolicy, SubnetConflicts } from "../policies/placement_policies.ts";
@@ -10,6 +11,7 @@ export interface HostDemand {
   readonly selectors: readonly SelectorPolicy[];
   readonly commands: readonly string[];
   readonly machines?: readonly MachineRequirements[];
+  readonly folders?: readonly FolderRequirements[];
   /** The name of an elastic network whose overlay the host must be able to join. */
   readonly overlay?: string;
   /** The conflicts of the subnets of the instance's networks. */
@@ -166,6 +168,10 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
   }
   for (const requirements of demand.machines ?? []) {
     const reason = whyNotMachine(host.machine, requirements);
+    if (reason !== undefined) return reason;
+  }
+  for (const requirements of demand.folders ?? []) {
+    const reason = whyNotFolder(host, requirements);
     if (reason !== undefined) return reason;
   }
   const command = demand.commands.find((each) => host.missingCommands?.includes(each));

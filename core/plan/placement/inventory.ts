@@ -34,6 +34,8 @@ export interface HostInventory {
   }[];
   /** A plugin of the service that the host's agent is too old to use. */
   readonly unknownPlugin?: string;
+  /** The host's agent is too old to use Folder artifacts. */
+  readonly lacksFolders?: boolean;
   /** Set if the host cannot join the overlay of an elastic network. */
   readonly noOverlay?: keyof typeof overlayObstacles;
   /** The destinations of the host's IPv4 routes, such as `10.0.0.0/24`. */

@@ -1,5 +1,6 @@
 import type { Problem, ServiceRef } from "../../base/mod.ts";
 import { Bundles, byIndex } from "./bundles.ts";
+import { folderRequirements } from "../graph/folders.ts";
 import { EligibleHosts, type HostDemand } from "./eligibility.ts";
 import { AntiAffinityGroup, DistributionGroup, Neighbourhood } from "./groups.ts";
 import { HostState } from "./host_state.ts";
@@ -194,6 +195,7 @@ class UnitBuilder {
     const known = home === undefined ? this.#eligible.get(kind) : undefined;
     if (known) return known;
     const machines = bundle.flatMap(({ vertex }) => machineRequirements(vertex) ?? []);
+    const folders = bundle.flatMap(({ vertex }) => folderRequirements(vertex));
     const overlay = this.#overlayOf(templates);
     const subnetConflicts = (policies.subnetConflicts ?? []).filter((network) =>
       network.templates.some((each) => templates.includes(each))
@@ -204,6 +206,7 @@ class UnitBuilder {
       ),
       commands: [...new Set(bundle.flatMap(({ vertex }) => needs.get(vertex.id)?.commands ?? []))],
       ...(machines.length > 0 && { machines }),
+      ...(folders.length > 0 && { folders }),
       ...(overlay !== undefined && { overlay }),
       ...(subnetConflicts.length > 0 && { subnetConflicts }),
       ...(bound.length > 0 && { dataOn: bound }),
@@ -234,6 +237,7 @@ function isSameDemand(a: HostDemand, b: HostDemand): boolean {
   return a.dataOn?.join("\n") === b.dataOn?.join("\n") &&
     a.commands.join("\n") === b.commands.join("\n") &&
     a.overlay === b.overlay && a.machines === undefined && b.machines === undefined &&
+    JSON.stringify(a.folders) === JSON.stringify(b.folders) &&
     a.subnetConflicts === undefined && b.subnetConflicts === undefined &&
     a.selectors.length === b.selectors.length &&
     a.selectors.every((each, index) => each === b.selectors[index]);

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { folderType } from "../../base/mod.ts";
+import type { Artifact, Vertex } from "../../clout/mod.ts";
 import { graph, host, plan } from "../_shop.ts";
 import type { HostInventory } from "./inventory.ts";
 import type { ServicePlan } from "../service/service_plan.ts";
@@ -245,3 +247,21 @@ function isSolution({ hosts, nodes }: Puzzle, chosen: readonly number[]): boolea
       new Set(ports).size === ports.length;
   });
 }
+
+Deno.test("placement skips hosts that cannot use a node's packed image", () => {
+  const properties = new Map([["architecture", "arm64"]]);
+  const image: Artifact = { types: [folderType], file: "image/", properties };
+  const plain = graph({ web: {} }, replicas(3));
+  const vertexes = [...plain.vertexes].map(([id, vertex]): [string, Vertex] => [
+    id,
+    { ...vertex, artifacts: new Map([["image", image]]) },
+  ]);
+  const clout = { ...plain, vertexes: new Map(vertexes) };
+  const unfit = [
+    host("a", { machine: { architecture: "aarch64" }, lacksFolders: true }),
+    host("b", { machine: { architecture: "x86_64" } }),
+  ];
+  const fit = host("c", { machine: { architecture: "aarch64" } });
+  assert.deepEqual(Object.values(hostsOf(plan(clout, [...unfit, fit]))), ["c", "c", "c"]);
+  assert.match(why(plan(clout, unfit)), /too old to use Folder.*image is for aarch64/s);
+});

@@ -22,6 +22,8 @@ export type Lack =
   | { readonly kind: "version"; readonly plugin: string }
   /** The host cannot join the overlay of an elastic network, or already uses the network's subnet. */
   | { readonly kind: "overlay"; readonly fix: string }
+  /** The host cannot use a Folder artifact, or an image that came with the template. */
+  | { readonly kind: "folder"; readonly fix: string }
   /** The command is installed, but is not in the service manager's search path. */
   | { readonly kind: "path"; readonly command: string; readonly path: string }
   /** The host does not match a property of a Compute node. */

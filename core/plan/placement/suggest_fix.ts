@@ -54,6 +54,8 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
     }
     case "version":
       return { rank: 3, text: `run khutulun install on host "${host}" with this version` };
+    case "folder":
+      return { rank: 3, text: lack.fix };
     case "overlay":
       return { rank: 3, text: `${lack.fix} on host "${host}"` };
     case "command":

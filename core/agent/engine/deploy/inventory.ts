@@ -91,6 +91,7 @@ async function readHost(
     // A host that was declared lost and has returned removes its instances like any other host.
     ...(isLost && membership.liveness(id) !== "alive" && { isLost }),
     ...(unknown && { unknownPlugin: unknown.manifest.name }),
+    ...(!spec.folders && { lacksFolders: true }),
     machine: machineOf(spec),
     capacity: capacityOf(spec),
     ...networkOf(spec),

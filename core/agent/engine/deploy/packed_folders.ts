@@ -37,7 +37,10 @@ export function withPackedImages(clout: Clout, files: PackageFiles): Outcome<Clo
   return { value: { ...clout, vertexes: new Map(vertexes) }, problems };
 }
 
-/** Reports folders that the package lacks, and hosts that cannot use the folders of their instances. */
+/**
+ * Reports folders that the package lacks, and hosts that cannot use the folders of their instances. Placement never chooses such
+ * a host, but an instance may remain on a host that is down.
+ */
 export async function folderProblems(
   store: Store,
   { clout, artifacts }: { readonly clout: Clout; readonly artifacts: ArtifactIndex },
