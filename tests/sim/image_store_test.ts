@@ -110,3 +110,28 @@ Deno.test("if shared storage is too full, hosts pull and build as before, and wh
     assert.doesNotMatch(await hosts.why(), /cannot publish/);
   });
 });
+
+Deno.test("if the builder cannot inspect its image, it records a failure, and the other host stops waiting", async () => {
+  await ContainerCluster.with(pair, async (hosts) => {
+    for (const { name } of hosts.cluster.hosts) hosts.podman(name).failsExportInspection = true;
+    await hosts.request({ replicas: 2, source: "one" });
+    await hosts.until("both hosts run", () => Object.keys(hosts.running()).length === 2);
+    assert.match(await hosts.why(), /cannot publish the image of web: the plugin cannot inspect/);
+  });
+});
+
+Deno.test("after a failed load, why reports the host's own build, and the next start loads the stored image", async () => {
+  await ContainerCluster.with(pair, async (hosts) => {
+    for (const { name } of hosts.cluster.hosts) hosts.podman(name).failsLoads = true;
+    await hosts.request({ replicas: 2, source: "one" });
+    await hosts.until("both hosts run", () => Object.keys(hosts.running()).length === 2);
+    await hosts.pass(10_000);
+    assert.match(await hosts.why(), /runs its host's own build/);
+    assert.deepEqual([distinct(hosts).length, hosts.count(/^load /)], [2, 1]);
+
+    for (const { name } of hosts.cluster.hosts) hosts.podman(name).failsLoads = false;
+    await hosts.settle((await hosts.call(({ services }) => services.restart(ref, []))).generation);
+    assert.equal(distinct(hosts).length, 1);
+    assert.doesNotMatch(await hosts.why(), /own build/);
+  });
+});

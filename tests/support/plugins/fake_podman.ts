@@ -25,6 +25,10 @@ export class FakePodman {
   build: (tag: string) => string = (tag) => tag;
   /** The error output of every build, if builds fail. */
   buildError?: string;
+  /** Whether loads from the image store fail. */
+  failsLoads = false;
+  /** Whether the inspection that precedes an export fails. */
+  failsExportInspection = false;
   /** The untagged images of earlier build stages, newest first. */
   stages: string[] = [];
   /** The disk that is mounted at `/state`, if that is not the machine's own disk. */
@@ -55,6 +59,7 @@ export class FakePodman {
     const directory = this.shared ? path.slice("/state".length) : path;
     const manifest = `${directory}/manifest`;
     if (verb === "load") {
+      if (this.failsLoads) return { exit: 125, stderr: "Error: input/output error\n" };
       // A layout from the CLI has only the standard files.
       const index = `${path}/index.json`;
       if (!disk.find(manifest) && machine.disk.find(index)) {
@@ -110,7 +115,9 @@ export class FakePodman {
         this.stages = [];
         return {};
       case "image inspect": {
-        if (argv[4].includes(".RootFS")) return this.#describeLayers(name);
+        if (argv[4].includes(".RootFS")) {
+          return this.failsExportInspection ? { exit: 125 } : this.#describeLayers(name);
+        }
         const volumes = Object.fromEntries(this.declared.map((path) => [path, {}]));
         const text = this.declared.length > 0 ? JSON.stringify(volumes) : "null";
         return { ...there(this.images), stdout: `${idOf(this.#contentOf(name))} ${text}\n` };

@@ -85,6 +85,6 @@ async function measureFreeBytes(
   return Number(/^\s*(\d+)$/m.exec(stdout)?.[1] ?? Infinity);
 }
 
-function refuse(why: string): never {
+export function refuse(why: string): never {
   fail("AGENT_IMAGE_UNPUBLISHED", { what: "Cannot publish the image", why });
 }

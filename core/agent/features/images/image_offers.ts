@@ -19,7 +19,8 @@ const stepsMax = 2_000;
 
 /**
  * Offers stored images to plugins in the property `image_store`, which also has the keys for the plugin's build step and
- * load step. If a load fails, the image is withheld until the pull or build that replaces the load has failed too.
+ * load step. If a load fails, the image is withheld until the instance has started, or until the pull or build that
+ * replaces the load has failed too. The next start then retries the load.
  */
 export class ImageOffers {
   /** The needs behind the step keys of recent plans. */
@@ -85,9 +86,14 @@ export class ImageOffers {
     else this.#failedLoads.set(nodeId(ref, item), directory);
   }
 
-  isBuildStep({ key }: Step): boolean {
+  onStarted(ref: ServiceRef, { item }: Step): void {
+    this.#failedLoads.delete(nodeId(ref, item));
+  }
+
+  /** Returns the node whose image a step builds, or `undefined` for any other step. */
+  nodeBuiltBy({ key }: Step): string | undefined {
     const step = this.#steps.get(key);
-    return step !== undefined && step.directory === undefined;
+    return step?.directory === undefined ? step?.need.key.node : undefined;
   }
 
   async #offerFor(ref: ServiceRef, index: ImageIndexSpec, need: ImageNeed): Promise<JsonObject> {

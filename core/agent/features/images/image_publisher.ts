@@ -30,13 +30,18 @@ import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import { architectureOf, awayTest, hasPeers } from "./cluster.ts";
-import { describeExport, exportImage, type ImageExport } from "./image_export.ts";
+import { currentStatus } from "./diverged_images.ts";
+import { describeExport, exportImage, type ImageExport, refuse } from "./image_export.ts";
 import { activeLease, findImage, isExact, pruned, withInstance, withLease } from "./image_index.ts";
 
 /** The delay before a failed export is repeated. It is long, because an export may write gigabytes. */
 const retryMs = 5 * 60_000;
 /** The poll interval while another host exports an image of the same key. */
 const leasePollMs = 5_000;
+/** The poll interval while this host holds a lease and has not finished its build. */
+const buildPollMs = 30_000;
+/** How long the plugin may fail to find a finished build before the export counts as failed. */
+const missingGraceMs = 15_000;
 const exportsMax = 4;
 
 interface Watched {
@@ -47,6 +52,8 @@ interface Watched {
     string,
     { readonly source: string; readonly why: string; readonly atMs: number }
   >;
+  /** The time since which this host should have each node's built image, in the current generation. */
+  readonly builtAtMs: Map<string, number>;
   generation: number;
 }
 
@@ -78,16 +85,28 @@ export class ImagePublisher {
     const hasImages = clout.vertexes.values().some((vertex) =>
       imageKindOf(vertex, (artifact) => vertex.artifacts.get(artifact))
     );
+    known?.builtAtMs.clear();
     if (known) known.generation = generation;
     else if (hasImages) {
       const failures = new Map();
-      this.#services.set(name, { ref, generation, failures, deleted: new AbortController() });
+      const deleted = new AbortController();
+      this.#services.set(name, { ref, generation, failures, builtAtMs: new Map(), deleted });
     }
     this.request(ref);
   }
 
   request(ref: ServiceRef): void {
     if (this.#services.has(formatServiceRef(ref))) this.#queue.add(ref);
+  }
+
+  onBuilt(ref: ServiceRef, node: string): void {
+    this.#services.get(formatServiceRef(ref))?.builtAtMs.set(node, this.kernel.clock.monotonicMs());
+    this.request(ref);
+  }
+
+  /** Returns the services with images that this host has reconciled. */
+  services(): ServiceRef[] {
+    return [...this.#services.values()].map(({ ref }) => ref);
   }
 
   /** Returns the exports that have failed on this host. */
@@ -163,11 +182,8 @@ export class ImagePublisher {
   #isDue({ state }: Run, index: ImageIndexSpec, { item }: BuiltItem, need: ImageNeed): boolean {
     const image = findImage(index, need);
     if (need.isBuilt) return image === undefined;
-    const status = state.observed.get(this.kernel.host);
-    const observed = status?.items.find(({ id }) => id === item.id);
-    const isCurrent = status?.acted === state.graph!.generation && observed !== undefined &&
-      ["ready", "degraded"].includes(observed.phase) && !observed.outdated && !observed.busy;
-    if (!isCurrent || !hasPeers(this.kernel)) return false;
+    const observed = currentStatus(state, this.kernel.host, item.id);
+    if (observed === undefined || !hasPeers(this.kernel)) return false;
     return !image || !isExact(image, need) ||
       image.id !== (observed.attributes.image_id ?? image.id);
   }
@@ -175,7 +191,7 @@ export class ImagePublisher {
   /** Publishes an image, and records a failure instead of throwing. Returns the delay until the next attempt. */
   async #attempt(
     run: Run,
-    { failures, ref }: Watched,
+    { builtAtMs, failures, ref }: Watched,
     built: BuiltItem,
     need: ImageNeed,
   ): Promise<number | undefined> {
@@ -186,7 +202,8 @@ export class ImagePublisher {
     if (leftMs > 0) return leftMs;
     try {
       const image = await describeExport(this.kernel, run.snapshot, built);
-      return image && await this.#publish(run, need, image);
+      if (image) return await this.#publish(run, need, image);
+      return need.isBuilt ? await this.#awaitBuild(run, builtAtMs, need) : undefined;
     } catch (error) {
       if (run.signal.aborted) return;
       const { what, why: cause } = toProblem(error, "publish the image");
@@ -202,6 +219,24 @@ export class ImagePublisher {
       await store.images(ref).change((index) => withLease(index, lease));
       return retryMs;
     }
+  }
+
+  /** Handles a built image that the plugin does not find. Other hosts wait for this host's lease, so a lasting absence is a failure. */
+  async #awaitBuild(
+    { state }: Run,
+    builtAtMs: Map<string, number>,
+    { item, key }: ImageNeed,
+  ): Promise<number | undefined> {
+    const { clock, host, store } = this.kernel;
+    const { leases } = await store.images(state.ref).read();
+    if (!leases.some((each) => each.host === host && isSameKey(each, key))) return undefined;
+    const nowMs = clock.monotonicMs();
+    const sinceMs = builtAtMs.get(key.node) ??
+      (currentStatus(state, host, item.id) ? nowMs : undefined);
+    if (sinceMs === undefined) return buildPollMs;
+    builtAtMs.set(key.node, sinceMs);
+    if (nowMs - sinceMs >= missingGraceMs) refuse("The plugin cannot inspect the built image");
+    return leasePollMs;
   }
 
   async #publish(run: Run, need: ImageNeed, image: ImageExport): Promise<number | undefined> {

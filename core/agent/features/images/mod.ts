@@ -6,16 +6,19 @@
  * `ImageOffers` passes stored images to the plugin, `BuildElection` lets one host build, and `ImagePublisher` exports
  * and prunes in the background.
  */
-import { formatServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { imageTraitOf } from "../../../plugin/mod.ts";
 import type { Feature, StatusNotes } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import type { ServiceState } from "../../services/state/service_state.ts";
+import type { DoctorFinding } from "../../services/overview/views.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import { BuildElection } from "./build_election.ts";
+import { divergedInstances } from "./diverged_images.ts";
 import { ImageOffers } from "./image_offers.ts";
 import { ImagePublisher } from "./image_publisher.ts";
 
 const consequence = "Until it is published, each host pulls or builds the image by itself";
+const divergence = "runs its host's own build, which differs from the image in shared storage";
 const fix = "Free space in shared storage, or correct the error. The agent retries every 5 minutes";
 
 export function imagesFeature(kernel: Kernel) {
@@ -30,37 +33,62 @@ export function imagesFeature(kernel: Kernel) {
       earlySteps: (state, held) => offers.earlyBuilds(state, held),
       beforeEffect: (ref, step) => offers.beforeStep(ref, step),
       afterEffect(ref, step, hasFailed) {
+        const built = offers.nodeBuiltBy(step);
         if (hasFailed) offers.onStepFailed(ref, step);
-        else if (offers.isBuildStep(step)) publisher.request(ref);
+        else if (built !== undefined) publisher.onBuilt(ref, built);
+        else if (step.gate === "start") offers.onStarted(ref, step);
       },
     },
     status: {
       why: (state) => describeFailures(kernel, state),
-      doctor: () =>
-        Promise.resolve(
-          publisher.failures().map(({ ref, node, why }) => ({
-            check: "images",
-            status: "warning",
-            message: `The image of ${
-              formatServiceRef(ref)
-            }/${node} is not published: ${why}. ${consequence}`,
-            fix,
-          } as const)),
-        ),
+      doctor: async () => [
+        ...publisher.failures().map(({ ref, node, why }) => ({
+          check: "images",
+          status: "warning",
+          message: `The image of ${
+            formatServiceRef(ref)
+          }/${node} is not published: ${why}. ${consequence}`,
+          fix,
+        } as const)),
+        ...await examineReplicas(kernel, publisher.services()),
+      ],
     },
   } satisfies Feature;
 }
 
 async function describeFailures(
   { store }: Kernel,
-  { graph, ref }: ServiceState,
+  state: ServiceState,
 ): Promise<StatusNotes> {
+  const { graph, ref } = state;
   if (!graph?.spec.clout.vertexes.values().some(imageTraitOf)) return { lines: [] };
   const lines: string[] = [];
-  for (const { failure, host, node } of (await store.images(ref).read()).leases) {
+  const index = await store.images(ref).read();
+  for (const { failure, host, node } of index.leases) {
     if (failure === undefined) continue;
     const name = (await store.host(host).read())?.name ?? host;
     lines.push(`Host "${name}" cannot publish the image of ${node}: ${failure}. ${consequence}`);
   }
-  return { lines, ...(lines.length > 0 && { fix }) };
+  const diverged = divergedInstances(state, index).map((id) => `${id} ${divergence}`);
+  if (lines.length > 0) return { lines: [...lines, ...diverged], fix };
+  return { lines: diverged, ...(diverged.length > 0 && { fix: restartFix(ref) }) };
+}
+
+async function examineReplicas(
+  { membership, store }: Kernel,
+  services: readonly ServiceRef[],
+): Promise<DoctorFinding[]> {
+  const findings: DoctorFinding[] = [];
+  for (const ref of services) {
+    const state = await readServiceState(store, ref, membership);
+    for (const id of divergedInstances(state, await store.images(ref).read())) {
+      const message = `${formatServiceRef(ref)}/${id} ${divergence}`;
+      findings.push({ check: "images", status: "warning", message, fix: restartFix(ref) });
+    }
+  }
+  return findings;
+}
+
+function restartFix(ref: ServiceRef): string {
+  return `The next start loads the stored image: khutulun service restart ${formatServiceRef(ref)}`;
 }
