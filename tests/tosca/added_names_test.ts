@@ -56,6 +56,8 @@ function membersOf(all: ReadonlyMap<string, Definitions>, name: string): Map<str
 Deno.test("the profile marks every name added since its first release and keeps every released name", async () => {
   const text = await Deno.readTextFile(`${root}/tests/golden/released_names.txt`);
   const released = new Set(text.trimEnd().split("\n"));
+  const laterText = await Deno.readTextFile(`${root}/tests/golden/released_names_6d3d4ea0.txt`);
+  const later = new Set(laterText.trimEnd().split("\n"));
   const files = new Map<string, ProfileFile>();
   for await (const { name } of Deno.readDir(folder)) {
     const { value } = parseYaml(await Deno.readTextFile(`${folder}/${name}`), name);
@@ -68,7 +70,8 @@ Deno.test("the profile marks every name added since its first release and keeps 
     if (!released.has(name)) gained.add(name.split(" ")[1]);
     for (const [member, marks] of membersOf(all, name)) {
       there.add(`${name} ${member}`);
-      if (!released.has(name) || released.has(`${name} ${member}`)) continue;
+      const first = [released, later].find((each) => each.has(name));
+      if (!first || first.has(`${name} ${member}`)) continue;
       for (const mark of marks) gained.add(mark);
     }
   }
@@ -80,8 +83,7 @@ Deno.test("the profile marks every name added since its first release and keeps 
     const added = [...file.metadata?.["khutulun.added"] ?? []].sort();
     deepEqual({ [name]: { "khutulun.added": added } }, { [name]: { "khutulun.added": itsOwn } });
   }
-  const later = await Deno.readTextFile(`${root}/tests/golden/released_names_6d3d4ea0.txt`);
-  deepEqual([...released, ...later.trimEnd().split("\n")].filter((each) => !there.has(each)), []);
+  deepEqual([...released, ...later].filter((each) => !there.has(each)), []);
 });
 
 const service = `tosca_definitions_version: tosca_2_0
@@ -178,6 +180,11 @@ const requirementOf: Readonly<Record<string, string>> = {
   Uses: "directory",
 };
 
+const requiredProperties: Readonly<Record<string, object>> = {
+  Backup: { to: "/backups" },
+  Process: { command: ["x"] },
+};
+
 Deno.test("a user-defined property is never mistaken for a later profile property of the same name", async () => {
   const gained = (await gainedValues()).map((each) => each.split(" "));
   const service = {
@@ -202,7 +209,7 @@ Deno.test("a user-defined property is never mistaken for a later profile propert
         dependency: { type: "Process", properties: { command: ["x"] } },
         ...Object.fromEntries(gained.flatMap(([of, type], at) => {
           if (of === "node_types") {
-            const properties = type === "Process" ? { command: ["x"] } : {};
+            const properties = requiredProperties[type] ?? {};
             return [[`own${at}`, { type: `Own${at}`, properties }]];
           }
           if (of !== "relationship_types") return [];
@@ -214,9 +221,15 @@ Deno.test("a user-defined property is never mistaken for a later profile propert
           }]];
         })),
       },
-      policies: gained.flatMap(([of], at) =>
+      policies: gained.flatMap(([of, type], at) =>
         of === "policy_types"
-          ? [{ [`own${at}`]: { type: `Own${at}`, targets: ["dependency"] } }]
+          ? [{
+            [`own${at}`]: {
+              type: `Own${at}`,
+              targets: ["dependency"],
+              properties: requiredProperties[type] ?? {},
+            },
+          }]
           : []
       ),
     },
@@ -256,7 +269,10 @@ Deno.test("the list of first-release property names matches the golden file and 
     [...firstReleaseNames].sort(),
     [...new Set(released.map(([, , , name]) => name))].sort(),
   );
-  deepEqual((await gainedValues()).filter((each) => firstReleaseNames.has(each.split(" ")[3])), []);
+  // A graph of the first release has no Package node.
+  deepEqual((await gainedValues()).filter((each) => firstReleaseNames.has(each.split(" ")[3])), [
+    "node_types Package properties start",
+  ]);
 });
 
 Deno.test("with the first-release profile, a directory's user-defined property is kept separate, even without a Process node", async () => {

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: TLS certificates that programs present to their clients.
 
 metadata:
-  khutulun.added: [ Certificate, Presentable, Presents ]
+  khutulun.added: [ Certificate, Certificate.external_account_id, Certificate.external_account_key, Certificate.for_sites, Presentable, Presents ]
 
 imports:
 - data.yaml

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Workloads and the host resources that they need.
 
 metadata:
-  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Port.sites, Unit ]
+  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, Package.start, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Port.sites, Unit ]
 
 imports:
 - data.yaml
