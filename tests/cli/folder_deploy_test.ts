@@ -198,5 +198,60 @@ service_template:
     await sweep(48);
     deepEqual(stored(), ["second"]);
     equal(chunksOf(cluster).length, 3);
+
+    await cluster.succeed("service delete site");
+    await sweep(48);
+    deepEqual(chunksOf(cluster), []);
+
+    await deploy("first page");
+    await cluster.succeed("template register site --name site");
+    await cluster.succeed("service delete site");
+    await sweep(48);
+    deepEqual(stored(), ["first"]);
+  });
+});
+
+const siteTemplate = `tosca_definitions_version: tosca_2_0
+imports: [ { profile: org.khutulun:1.1 } ]
+service_template:
+  inputs: { word: { type: string, default: none } }
+  node_templates:
+    web:
+      type: Container
+      artifacts: { site: { type: Folder, file: . } }
+      properties: { image: "example.org/web:1", files: { /www: site } }
+`;
+
+Deno.test("a folder omits the files that provide the inputs", async () => {
+  await ComposeHost.with(async (cluster) => {
+    Object.assign(cluster.files, {
+      "one/service.yaml": siteTemplate,
+      "one/inputs.yaml": "word: hunter22",
+      "two/compose.yaml": "services: { web: { build: ., environment: { A: $A } } }",
+      "two/Dockerfile": "FROM scratch\n",
+      "two/inputs.yaml": "A: hunter33",
+      "three/site.yaml": siteTemplate,
+      "three/services.yaml":
+        "{ name: home, services: { three: { template: site.yaml, inputs: { word: hunter44 } } } }",
+    });
+    await cluster.succeed("service deploy one one --inputs ./one/inputs.yaml");
+    await cluster.succeed("service deploy two two --inputs two/inputs.yaml");
+    await cluster.succeed("apply three");
+    deepEqual(cluster.filesWith("hunter").filter((path) => path.includes("/chunks/")), []);
+  });
+});
+
+Deno.test("doctor reports lost chunks, and an unchanged deploy uploads them again", async () => {
+  await ComposeHost.with(async (cluster) => {
+    Object.assign(cluster.files, { "site/service.yaml": siteTemplate, "site/index.html": "page" });
+    await cluster.succeed("service deploy site site");
+    const chunks = chunksOf(cluster);
+    const { files } = cluster.host.ports().ports;
+    for (const path of chunks) await cluster.host.clock.run(files.remove(path));
+    const report = /lacks files of the folders or images of site/;
+    match((await cluster.run("doctor")).stdout, report);
+    await cluster.succeed("service deploy site site");
+    deepEqual(chunksOf(cluster), chunks);
+    doesNotMatch((await cluster.run("doctor")).stdout, report);
   });
 });

@@ -72,7 +72,9 @@ export class DirectoryPackages implements Packages {
       const { namespace, kind, name } = where;
       const ref = { namespace, kind, name, digest: packageDigest(files) };
       await this.#putFiles(ref, files);
-      if (!(await this.#facts(ref).read())) {
+      const known = await this.#facts(ref).read();
+      // Registering a version that a deploy has stored exempts the version from pruning.
+      if (!known || known.facts.deployed && !facts.deployed) {
         const registered = new Date(this.#context.clock.nowMs()).toISOString();
         await this.#facts(ref).write({ digest: ref.digest, facts, registered });
       }

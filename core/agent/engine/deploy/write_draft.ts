@@ -15,7 +15,7 @@ import { takeClaims } from "../../services/claims/take_claims.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { recordRelocation } from "../../services/data/relocation_guard.ts";
 import { nodesWithChangedCheck } from "../../services/items/health.ts";
-import { requireFolders } from "../../services/packages/folder_index.ts";
+import { folderIndexOf, requireFolders } from "../../services/packages/folder_index.ts";
 import { hasOtherSiteClaims, takeSites, trySettleSites } from "../../services/sites/site_claims.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { rollbackTargetOf } from "../../services/state/rolled_back.ts";
@@ -43,7 +43,10 @@ export async function writeDraft(
   if (draft.upload) {
     const { namespace, kind, name, entry } = draft.template;
     await requireFolders(store, namespace, draft.upload);
-    await store.packages.put({ namespace, kind, name }, draft.upload, { entry });
+    // The pruner removes a template with this fact after its service is deleted.
+    const deployed = Object.keys(folderIndexOf(draft.upload).folders).length > 0;
+    const facts = { entry, ...(deployed && { deployed }) };
+    await store.packages.put({ namespace, kind, name }, draft.upload, facts);
     await requireFolders(store, namespace, draft.upload);
   }
   const spec: ServiceSpec = {

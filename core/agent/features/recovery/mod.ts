@@ -6,6 +6,7 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { Mirror } from "./mirror.ts";
+import { examineFolders } from "./missing_folders.ts";
 import { recoveryHandlers } from "./operations.ts";
 import { RestoreController } from "./restore_controller.ts";
 import { StateBackupController } from "./state_backup_controller.ts";
@@ -23,6 +24,7 @@ export async function recoveryFeature(kernel: Kernel, publishHost: () => Promise
     controllers: [mirror.controller(checkRestore), restore.controller(), stateBackups.controller()],
     hooks: { verifyState: (state) => restore.verify(state) },
     handlers: recoveryHandlers(stateBackups),
+    status: { doctor: () => examineFolders(kernel.store) },
     peerRequests: { look: () => isolation.problem ? undefined : checkRestore() },
   } satisfies Feature;
 }

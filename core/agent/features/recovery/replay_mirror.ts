@@ -13,6 +13,7 @@ import {
 } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { instancesOf } from "../../services/state/service_state.ts";
+import { lacksFolders, missingFoldersFix } from "./missing_folders.ts";
 
 /**
  * Returns the names of the services that this host has brought up to date. Repeating the call is harmless.
@@ -104,7 +105,10 @@ export function outlineOf(graph: StateDocument<GraphSpec>): GraphOutline {
   return { generation: graph.generation, placement };
 }
 
-async function replayTemplate({ own, store }: AgentContext, ref: ServiceRef): Promise<void> {
+async function replayTemplate(
+  { logger, own, store }: AgentContext,
+  ref: ServiceRef,
+): Promise<void> {
   const template = await own.mirror.template(ref).read();
   if (template?.files === undefined) return;
   const { namespace, kind, name, entry, digest } = template.ref;
@@ -113,7 +117,11 @@ async function replayTemplate({ own, store }: AgentContext, ref: ServiceRef): Pr
   const files = Object.entries(template.files).map(([path, { base64, executable }]) =>
     [path, { bytes: Uint8Array.fromBase64(base64), executable }] as const
   );
-  await store.packages.put({ namespace, kind, name }, new Map(files), { entry });
+  const stored = await store.packages.put({ namespace, kind, name }, new Map(files), { entry });
+  if (await lacksFolders(store, stored)) {
+    const message = "The backup lacks files of the service's folders or images";
+    logger.log("warning", message, { ...ref, fix: missingFoldersFix });
+  }
 }
 
 /**

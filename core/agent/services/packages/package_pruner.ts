@@ -1,7 +1,8 @@
 /**
  * Garbage collection of template versions, uploaded files and the chunks of folders.
  *
- * A template version is unused if its name refers to another version, and no graph or retained request needs it. A chunk is unused
+ * A template version is unused if its name refers to another version, and no graph or retained request needs it. A version with
+ * folders that a deploy has stored is also unused if it is the last version of its name. A chunk is unused
  * if no stored package lists it. Both are removed only after a grace period, because deploys and saved plans upload before they write.
  */
 import { commonNamespace, folderIndexName } from "../../../base/mod.ts";
@@ -38,10 +39,11 @@ export function pruneController(
       };
       for (const ref of await unusedVersions(store)) {
         if (signal.aborted) return;
-        // A deploy of the same files may have made the version current again.
-        if (isDue(keyOf(ref), versionGraceMs) && !await isCurrent(store, ref)) {
-          await store.packages.remove(ref);
-        }
+        if (!isDue(keyOf(ref), versionGraceMs)) continue;
+        // A deploy of the same files may have made the version current or needed again.
+        const isUnused = !await isCurrent(store, ref) ||
+          (await unusedVersions(store)).some((each) => keyOf(each) === keyOf(ref));
+        if (isUnused) await store.packages.remove(ref);
       }
       await store.packages.removeUnusedFiles();
       for (const namespace of await store.chunks.namespaces()) {
@@ -69,9 +71,14 @@ async function unusedVersions(store: Store): Promise<PackageRef[]> {
   }
   const unused: PackageRef[] = [];
   for (const namespace of new Set([...await store.namespaces(), commonNamespace])) {
-    for (const { kind, name, digest } of await store.packages.list(namespace, "template")) {
+    const versions = await store.packages.list(namespace, "template");
+    for (const { kind, name, digest, facts } of versions) {
       const ref = { namespace, kind, name, digest };
-      if (!needed.has(keyOf(ref)) && !await isCurrent(store, ref)) unused.push(ref);
+      if (needed.has(keyOf(ref))) continue;
+      // If other versions remained, removing the current version would make an older version current.
+      const isOrphan = facts.deployed === true &&
+        versions.filter((each) => each.name === name).length === 1;
+      if (isOrphan || !await isCurrent(store, ref)) unused.push(ref);
     }
   }
   return unused;
