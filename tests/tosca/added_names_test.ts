@@ -182,6 +182,7 @@ const requirementOf: Readonly<Record<string, string>> = {
 
 const requiredProperties: Readonly<Record<string, object>> = {
   Backup: { to: "/backups" },
+  Package: { names: { debian: "x" } },
   Process: { command: ["x"] },
 };
 
