@@ -236,7 +236,7 @@ Deno.test("a folder omits the files that provide the inputs", async () => {
     });
     await cluster.succeed("service deploy one one --inputs ./one/inputs.yaml");
     await cluster.succeed("service deploy two two --inputs two/inputs.yaml");
-    await cluster.succeed("apply three");
+    await cluster.succeed("apply three --yes");
     deepEqual(cluster.filesWith("hunter").filter((path) => path.includes("/chunks/")), []);
   });
 });

@@ -125,9 +125,10 @@ Deno.test("after a failed load, why reports the host's own build, and the next s
     for (const { name } of hosts.cluster.hosts) hosts.podman(name).failsLoads = true;
     await hosts.request({ replicas: 2, source: "one" });
     await hosts.until("both hosts run", () => Object.keys(hosts.running()).length === 2);
+    const loads = hosts.count(/^load /);
     await hosts.pass(10_000);
     assert.match(await hosts.why(), /runs its host's own build/);
-    assert.deepEqual([distinct(hosts).length, hosts.count(/^load /)], [2, 1]);
+    assert.deepEqual([distinct(hosts).length, hosts.count(/^load /)], [2, loads]);
 
     for (const { name } of hosts.cluster.hosts) hosts.podman(name).failsLoads = false;
     await hosts.settle((await hosts.call(({ services }) => services.restart(ref, []))).generation);

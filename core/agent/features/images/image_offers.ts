@@ -19,7 +19,7 @@ const stepsMax = 2_000;
 
 /**
  * Offers stored images to plugins in the property `image_store`, which also has the keys for the plugin's build step and
- * load step. If a load fails, the image is withheld until the instance has started, or until the pull or build that
+ * load step. If a load fails, the image is withheld until the instance is ready, or until the pull or build that
  * replaces the load has failed too. The next start then retries the load.
  */
 export class ImageOffers {
@@ -29,6 +29,8 @@ export class ImageOffers {
   });
   /** The directory that each node has failed to load, by `nodeId`. */
   readonly #failedLoads = new LruCache<string>({ entriesMax: stepsMax });
+  /** The instance that has started while its node's image was withheld, by `nodeId`. */
+  readonly #startedWithout = new LruCache<string>({ entriesMax: stepsMax });
 
   constructor(private readonly kernel: Kernel, private readonly election: BuildElection) {}
 
@@ -87,7 +89,18 @@ export class ImageOffers {
   }
 
   onStarted(ref: ServiceRef, { item }: Step): void {
-    this.#failedLoads.delete(nodeId(ref, item));
+    const node = nodeId(ref, item);
+    if (this.#failedLoads.get(node) !== undefined) this.#startedWithout.set(node, item);
+  }
+
+  /** Offers a withheld image again once its instance is ready. A plugin would retry the load for an instance that is still starting. */
+  onService({ observed, ref }: ServiceState): void {
+    for (const { busy, id, outdated, phase } of observed.get(this.kernel.host)?.items ?? []) {
+      const node = nodeId(ref, id);
+      if (phase !== "ready" || busy || outdated || this.#startedWithout.get(node) !== id) continue;
+      this.#startedWithout.delete(node);
+      this.#failedLoads.delete(node);
+    }
   }
 
   /** Returns the node whose image a step builds, or `undefined` for any other step. */

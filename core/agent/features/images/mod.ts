@@ -28,7 +28,10 @@ export function imagesFeature(kernel: Kernel) {
   return {
     controllers: [publisher.controller(), election.controller()],
     hooks: {
-      onService: (state) => publisher.onService(state),
+      onService(state) {
+        offers.onService(state);
+        publisher.onService(state);
+      },
       beforePlan: (items, snapshot) => offers.offer(items, snapshot),
       earlySteps: (state, held) => offers.earlyBuilds(state, held),
       beforeEffect: (ref, step) => offers.beforeStep(ref, step),
