@@ -131,7 +131,8 @@ Deno.test("after a failed load, why reports the host's own build, and the next s
     assert.deepEqual([distinct(hosts).length, hosts.count(/^load /)], [2, loads]);
 
     for (const { name } of hosts.cluster.hosts) hosts.podman(name).failsLoads = false;
-    await hosts.settle((await hosts.call(({ services }) => services.restart(ref, []))).generation);
+    await hosts.settle((await hosts.call(({ services }) => services.stop(ref, {}))).generation);
+    await hosts.settle((await hosts.call(({ services }) => services.start(ref, {}))).generation);
     assert.equal(distinct(hosts).length, 1);
     assert.doesNotMatch(await hosts.why(), /own build/);
   });

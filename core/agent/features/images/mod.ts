@@ -19,6 +19,8 @@ import { ImagePublisher } from "./image_publisher.ts";
 
 const consequence = "Until it is published, each host pulls or builds the image by itself";
 const divergence = "runs its host's own build, which differs from the image in shared storage";
+const reloadFix =
+  "To load the stored image, run khutulun service stop and then service start for the instance";
 const fix = "Free space in shared storage, or correct the error. The agent retries every 5 minutes";
 
 export function imagesFeature(kernel: Kernel) {
@@ -74,7 +76,7 @@ async function describeFailures(
   }
   const diverged = divergedInstances(state, index).map((id) => `${id} ${divergence}`);
   if (lines.length > 0) return { lines: [...lines, ...diverged], fix };
-  return { lines: diverged, ...(diverged.length > 0 && { fix: restartFix(ref) }) };
+  return { lines: diverged, ...(diverged.length > 0 && { fix: reloadFix }) };
 }
 
 async function examineReplicas(
@@ -86,12 +88,8 @@ async function examineReplicas(
     const state = await readServiceState(store, ref, membership);
     for (const id of divergedInstances(state, await store.images(ref).read())) {
       const message = `${formatServiceRef(ref)}/${id} ${divergence}`;
-      findings.push({ check: "images", status: "warning", message, fix: restartFix(ref) });
+      findings.push({ check: "images", status: "warning", message, fix: reloadFix });
     }
   }
   return findings;
-}
-
-function restartFix(ref: ServiceRef): string {
-  return `The next start loads the stored image: khutulun service restart ${formatServiceRef(ref)}`;
 }
