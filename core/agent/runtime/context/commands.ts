@@ -18,13 +18,17 @@ export function describeFailure(
     : result.failure !== undefined
     ? `could not be started (${result.failure})`
     : `ended with exit code ${result.exit}`;
-  const lines = redactor.text(result.stderr.trim() || result.stdout.trim()).split("\n").slice(
-    -stderrLinesShown,
-  );
-  // Skip the progress output before the error line.
-  const error = lines.findIndex((line) => /^error: /i.test(line));
-  const output = lines.slice(Math.max(error, 0)).join("\n").trim();
+  const output = explainingLines(redactOutput(result, redactor)).join("\n").trim();
   return `"${redactor.text(argv.join(" "))}" ${outcome}${output ? `: ${output}` : ""}`;
+}
+
+function explainingLines({ stdout, stderr }: CommandResult): readonly string[] {
+  const lastLines = (text: string) => text.trim().split("\n").slice(-stderrLinesShown);
+  const lines = lastLines(stderr.trim() || stdout);
+  // A build's error line has only the exit status of the failed instruction, whose own output has the cause.
+  if (/\bexit status \d+$/.test(stderr.trim())) return [...lastLines(stdout), ...lines];
+  // Skip the progress output before the error line.
+  return lines.slice(Math.max(lines.findIndex((line) => /^error: /i.test(line)), 0));
 }
 
 /** Removes secret values from a command's output. Call it before the output is shortened, which could split a value. */
