@@ -55,7 +55,7 @@ Deno.test("a front follows sites that were deployed before and after it, in any 
   await web.cluster.close();
 });
 
-Deno.test("a front lists the ready replicas, and keeps a site's last replica if only its agent is down", async () => {
+Deno.test("a front lists the ready replicas, and keeps a site's last replica if its check fails or its agent is down", async () => {
   const web = await WebCluster.started(3);
   const { clock } = web.cluster;
   await deploySites(web, "front", siteFrontTemplate("alpha"));
@@ -63,7 +63,7 @@ Deno.test("a front lists the ready replicas, and keeps a site's last replica if 
   await deploySites(web, "wiki", siteTemplate(["b.org"], onBravo));
   web.unhealthyHosts.add("bravo");
   await clock.advance(4_000);
-  deepEqual(routedHosts(web), { "a.org": ["alpha", "charlie"], "b.org": [] });
+  deepEqual(routedHosts(web), { "a.org": ["alpha", "charlie"], "b.org": ["bravo"] });
   web.unhealthyHosts.clear();
   await clock.advance(3_000);
   deepEqual(routedHosts(web), { "a.org": ["alpha", "charlie"], "b.org": ["bravo"] });

@@ -16,7 +16,8 @@ import type { ServiceState } from "../state/service_state.ts";
  *
  * 1. the replicas that are ready after flap damping
  * 2. the replicas that are ready, because damping must not prolong an outage
- * 3. the replicas that were ready when their host became unreachable, because only the host's agent may have stopped
+ * 3. the replicas that have served but now fail their health check, because the check may be wrong
+ * 4. the replicas that were ready when their host became unreachable, because only the host's agent may have stopped
  */
 export function servedSitesOf(
   state: ServiceState,
@@ -31,6 +32,7 @@ export function servedSitesOf(
   const candidates = [
     damped.filter(({ doubtful }) => !doubtful),
     undamped.filter(({ doubtful }) => !doubtful),
+    undamped.filter(({ phase }) => phase === "degraded"),
     undamped.filter((each) => each.phase === "lost" && wasServing(state, service, each)),
   ];
   const routes = new Map<string, Pick<ServedSite, "backend" | "to">>();
