@@ -3,7 +3,7 @@ import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { MemoryDisk, MemoryFiles, MemoryLocks } from "../../../core/sim/mod.ts";
 import { openStore } from "../../../core/store/mod.ts";
 
-export function backUpState({ shared }: Pick<SimulatedCluster, "shared">): MemoryDisk {
+export function backUpState({ shared }: { readonly shared: MemoryDisk }): MemoryDisk {
   const backup = new MemoryDisk();
   copyTree(shared, backup);
   return backup;
@@ -11,7 +11,9 @@ export function backUpState({ shared }: Pick<SimulatedCluster, "shared">): Memor
 
 /** Replaces the content of the shared disk. A snapshot of a file server has no restore marker. */
 export async function restoreState(
-  { clock, random, shared }: Pick<SimulatedCluster, "clock" | "random" | "shared">,
+  { clock, random, shared }: Pick<SimulatedCluster, "clock" | "random"> & {
+    readonly shared: MemoryDisk;
+  },
   backup: MemoryDisk,
   { isMarked = true } = {},
 ): Promise<void> {
