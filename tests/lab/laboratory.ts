@@ -111,6 +111,8 @@ export async function isKept(folder: string): Promise<boolean> {
 async function makeBridge(bridge: string, number: number): Promise<void> {
   await must(["ip", "link", "add", bridge, "type", "bridge"]);
   await must(["ip", "address", "add", `10.99.${70 + number}.1/24`, "dev", bridge]);
+  // The machine's other addresses must not collide with addresses that a scenario gives to its hosts.
+  await Deno.writeTextFile(`/proc/sys/net/ipv4/conf/${bridge}/arp_ignore`, "1");
   await must(["ip", "link", "set", bridge, "up"]);
 }
 
