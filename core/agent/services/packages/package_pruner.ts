@@ -1,8 +1,8 @@
 /**
  * Garbage collection of template versions, uploaded files and the chunks of folders.
  *
- * A template version is unused if its name refers to another version, and no graph or retained request needs it. A version with
- * folders that a deploy has stored is also unused if it is the last version of its name. A chunk is unused
+ * Only template versions with folders or images are removed. Such a version is unused if its name refers to another version, and no
+ * graph or retained request needs it. A version that a deploy has stored is also unused if it is the last version of its name. A chunk is unused
  * if no stored package lists it. Both are removed only after a grace period, because deploys and saved plans upload before they write.
  */
 import { commonNamespace, folderIndexName } from "../../../base/mod.ts";
@@ -74,7 +74,7 @@ async function unusedVersions(store: Store): Promise<PackageRef[]> {
     const versions = await store.packages.list(namespace, "template");
     for (const { kind, name, digest, facts } of versions) {
       const ref = { namespace, kind, name, digest };
-      if (needed.has(keyOf(ref))) continue;
+      if (needed.has(keyOf(ref)) || (await foldersOf(store, ref)).length === 0) continue;
       // If other versions remained, removing the current version would make an older version current.
       const isOrphan = facts.deployed === true &&
         versions.filter((each) => each.name === name).length === 1;
@@ -84,12 +84,16 @@ async function unusedVersions(store: Store): Promise<PackageRef[]> {
   return unused;
 }
 
-async function usedChunks({ chunks, packages }: Store, namespace: string): Promise<Set<string>> {
+async function foldersOf({ packages }: Store, ref: PackageRef): Promise<string[]> {
+  return Object.values(parseFolderIndex(await packages.file(ref, folderIndexName)).folders);
+}
+
+async function usedChunks(store: Store, namespace: string): Promise<Set<string>> {
+  const { chunks, packages } = store;
   const folders = new Set<string>();
   for (const kind of ["template", "profile"] as const) {
     for (const ref of await packages.list(namespace, kind)) {
-      const index = parseFolderIndex(await packages.file(ref, folderIndexName));
-      for (const digest of Object.values(index.folders)) folders.add(digest);
+      for (const digest of await foldersOf(store, ref)) folders.add(digest);
     }
   }
   const used = new Set<string>();
