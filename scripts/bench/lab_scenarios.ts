@@ -1,0 +1,82 @@
+/**
+ * Benchmarks that play a lab scenario alone, and report the lines `measured NAME: N ms` of its output. The merge
+ * check plays the same scenarios, but asserts only their outcomes.
+ */
+import { defaultDebian, whyNoLab } from "../../tests/lab/machine.ts";
+import { allScenarios, runScenarios } from "../../tests/lab/run.ts";
+import { type Benchmark, replaySamples } from "./runner/benchmark.ts";
+
+/** The samples of each measurement, by name. */
+type Samples = ReadonlyMap<string, readonly number[]>;
+
+const played = new Map<string, Promise<Samples>>();
+
+export const rows: readonly Benchmark[] = [
+  worstOf("library_game_day", "pause of writes in a rolling reboot", {
+    target: { atMost: 10_000 },
+  }),
+  worstOf("library_game_day", "pause of writes after a power cut", { target: { atMost: 30_000 } }),
+  worstOf("library_game_day", "outage of the floating address after a power cut", {
+    target: { atMost: 3_000 },
+  }),
+  medianOf("source_to_site", "one-line change until it is served", {
+    floor: "podman build",
+    target: { overFloorAtMost: 10_000 },
+  }),
+  medianOf("source_to_site", "one-line change until the deploy ends", { floor: "podman build" }),
+];
+
+function worstOf(scenario: string, name: string, rest: Partial<Benchmark>): Benchmark {
+  return row(scenario, `longest ${name}`, { rounds: 1, ...rest }, (samples) => ({
+    sample: replaySamples([Math.max(...samplesOf(samples, name))]),
+  }));
+}
+
+/** `rest.floor` names the measurement that is the baseline. */
+function medianOf(scenario: string, name: string, rest: Partial<Benchmark>): Benchmark {
+  return row(scenario, name, { rounds: 2, ...rest }, (samples) => ({
+    sample: replaySamples(samplesOf(samples, name)),
+    floor: replaySamples(samplesOf(samples, rest.floor!)),
+  }));
+}
+
+function row(
+  scenario: string,
+  name: string,
+  rest: Partial<Benchmark>,
+  prepare: (samples: Samples) => Awaited<ReturnType<Benchmark["prepare"]>>,
+): Benchmark {
+  return {
+    unit: "ms",
+    ...rest,
+    name: `lab scenario ${scenario}: ${name}`,
+    optInFilter: "lab scenario",
+    skipReason: whyNoLab,
+    prepare: async () => {
+      if (!played.has(scenario)) played.set(scenario, play(scenario));
+      return prepare(await played.get(scenario)!);
+    },
+  };
+}
+
+function samplesOf(samples: Samples, name: string): readonly number[] {
+  const found = samples.get(name);
+  if (!found) throw new Error(`The scenario did not print "measured ${name}"`);
+  return found;
+}
+
+async function play(name: string): Promise<Samples> {
+  const samples = new Map<string, readonly number[]>();
+  const scenarios = (await allScenarios())
+    .filter((each) => each.name === name && each.debian === defaultDebian);
+  const onLine = (output: string): void => {
+    for (const [line, name, value] of output.matchAll(/^measured (.+): (\d+) ms$/gm)) {
+      console.error(`  ${line}`);
+      samples.set(name, [...samples.get(name) ?? [], Number(value)]);
+    }
+  };
+  const { results } = await runScenarios(scenarios, { onLine });
+  const failed = results.find(({ outcome }) => outcome === "failed");
+  if (failed) throw new Error(`The scenario ${name} failed:\n${failed.detail}`);
+  return samples;
+}
