@@ -10,10 +10,10 @@ import {
   siteUrl,
 } from "../../base/mod.ts";
 import { type Clout, hasType, type Vertex } from "../../clout/mod.ts";
+import traits from "../../../profiles/traits.json" with { type: "json" };
 
 const portType = "org.khutulun:1.0::Port";
 const reservesType = "org.khutulun:1.0::Reserves";
-const frontTypes = ["org.khutulun:1.1::Process", "org.khutulun:1.1::Container"];
 
 export const serviceSitesMax = 1_000;
 
@@ -26,7 +26,7 @@ export interface ServiceSite extends Site {
 /** Whether a node is a front: a workload whose view lists the cluster's sites. */
 export function servesSites(vertex: Vertex | undefined): boolean {
   return vertex?.properties.get("serves_sites") === true &&
-    frontTypes.some((type) => hasType(vertex, type));
+    traits.frontTypes.some((type) => hasType(vertex, type));
 }
 
 export function hasFronts(clout: Clout | undefined): boolean {
