@@ -37,7 +37,9 @@ export function pruneController(
         unusedSince.set(key, before.get(key) ?? nowMs);
         return nowMs - unusedSince.get(key)! >= graceMs;
       };
-      for (const ref of await unusedVersions(store)) {
+      const namespaces = await store.chunks.namespaces();
+      // A cluster that has never stored a folder need not read the history of every service.
+      for (const ref of namespaces.length > 0 ? await unusedVersions(store) : []) {
         if (signal.aborted) return;
         if (!isDue(keyOf(ref), versionGraceMs)) continue;
         // A deploy of the same files may have made the version current or needed again.
@@ -46,7 +48,7 @@ export function pruneController(
         if (isUnused) await store.packages.remove(ref);
       }
       await store.packages.removeUnusedFiles();
-      for (const namespace of await store.chunks.namespaces()) {
+      for (const namespace of namespaces) {
         if (signal.aborted) return;
         const used = await usedChunks(store, namespace);
         const due = (await store.chunks.list(namespace))
