@@ -10,7 +10,7 @@ export async function withPodman(
   const podman = new FakePodman(options.version ?? "5.4.2");
   await PluginHost.with({
     ...options,
-    commands: { ...options.commands, ...podman.commands },
+    commands: { ...podman.commands, ...options.commands },
   }, async (host) => {
     const generators = "/usr/lib/systemd/system-generators";
     host.machine.disk.makeDirectory(generators, 0o755, true);

@@ -39,7 +39,9 @@ function stateOf(wants: readonly string[]): ServiceState {
       })),
       { id: "http-1", index: 1, vertex: "http", host: "a", claims: [{ kind: "tcp", key: "80" }] },
     ],
-    observed: new Map([["a", { items: ids.map((id) => ({ id, phase: "ready", epoch: 1 })) }]]),
+    observed: new Map([["a", {
+      items: ids.map((id) => ({ id, phase: "ready", epoch: 1, attributes: {} })),
+    }]]),
     away: new Set(),
   } as unknown as ServiceState;
 }
