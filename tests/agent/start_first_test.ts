@@ -209,10 +209,16 @@ Deno.test("the plan says why an update is stop-first, and which updates are star
       [data, /directory with data/],
       [{ property: "exclusive: true" }, /is exclusive/],
       [policy("Placement", "each_host: true"), /on each host/],
-      [{ port: "port: 8080" }, /port 8080 is held by instance "http-0"/],
+      [{ port: "port: 8080" }, /"web-0" loses port \d+\/tcp of "http-0"/],
       [policy("Scattering", "mode: strict"), /keeps it apart from "web-0"/],
     ] as const
   ) match(await outcome(options), expected, JSON.stringify(options));
+
+  const fixed = await startShop(1, { port: "port: 8080" });
+  const { problems } = await requestVersion(fixed, "new");
+  const noPort = problems.find(({ code }) => code === "PLAN_STOP_FIRST");
+  match(noPort?.why ?? "", /port 8080 is held by instance "http-0"/);
+  await fixed.cluster.close();
 
   const [{ shared }, path] = [web.cluster, "/hosts/alpha/host.yaml"];
   const older = shared.texts()[path].replace("  surges: true\n", "");

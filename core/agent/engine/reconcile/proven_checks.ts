@@ -41,6 +41,8 @@ interface ProvenCheck {
 
 export class ProvenChecks {
   readonly #checks = new Map<string, ProvenCheck>();
+  /** The instances that this agent has started. Their last status may still be that of the previous program. */
+  readonly #started = new Set<string>();
 
   async judge(subject: CheckSubject, signal: AbortSignal): Promise<CheckVerdict> {
     const { id, generation, newest } = subject;
@@ -51,8 +53,7 @@ export class ProvenChecks {
       this.#checks.set(id, { generation, run: newest });
       return { result };
     }
-    // After an agent restart the proven check is unknown, and the failed check may belong to the new version.
-    if (!proven) return { result: subject.isReadyAndOutdated ? undefined : result };
+    if (!proven) return { result: this.#hasUnknownCheck(subject) ? undefined : result };
     if (proven.generation === generation) return { result };
     const earlier = await proven.run?.(signal);
     if (earlier?.ok === false) return { result };
@@ -62,16 +63,23 @@ export class ProvenChecks {
   /** Returns the check to run between passes, or `undefined` if no check applies. */
   runnerOf(subject: CheckSubject, verdict: CheckVerdict | undefined): CheckRunner | undefined {
     const proven = this.#checks.get(subject.id);
-    if (!proven) return subject.isReadyAndOutdated ? undefined : subject.newest;
+    if (!proven) return this.#hasUnknownCheck(subject) ? undefined : subject.newest;
     const isKept = subject.isWaiting || verdict?.changedCheckFailure !== undefined;
     return isKept ? proven.run : subject.newest;
   }
 
   forget(id: string): void {
     this.#checks.delete(id);
+    this.#started.add(id);
   }
 
   keepOnly(ids: ReadonlySet<string>): void {
     for (const id of this.#checks.keys()) if (!ids.has(id)) this.#checks.delete(id);
+    for (const id of this.#started) if (!ids.has(id)) this.#started.delete(id);
+  }
+
+  /** After an agent restart the proven check is unknown, and a failed check may belong to the new version. */
+  #hasUnknownCheck({ id, isReadyAndOutdated }: CheckSubject): boolean {
+    return isReadyAndOutdated && !this.#started.has(id);
   }
 }
