@@ -1,5 +1,7 @@
 import { deepEqual } from "node:assert/strict";
-import { cloutToJson } from "../../core/clout/mod.ts";
+import { indexKeyOf } from "../../core/agent/services/items/artifact_names.ts";
+import { folderIndexName } from "../../core/base/mod.ts";
+import { type Clout, cloutToJson } from "../../core/clout/mod.ts";
 import { FakePodman } from "../support/plugins/fake_podman.ts";
 import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
@@ -8,6 +10,15 @@ import { compiled, imported, samplesIn } from "./samples.ts";
 /** Samples that produce unusual templates. The other samples differ from these only in their values. */
 const rare = ["anchors", "graphics", "networks", "options", "profiles", "quadlet_pod", "storage"]
   .concat(["tunnel", "web_and_php"]);
+
+/** Lists the build contexts, as the CLI does. A plan does not read their content. */
+function folderIndexOf({ vertexes }: Clout): string {
+  const contexts = [...vertexes.values()].flatMap(({ artifacts }) =>
+    artifacts.get("context") ?? []
+  );
+  const folders = contexts.map((each) => [indexKeyOf("context", each), `sha256:${"0".repeat(64)}`]);
+  return JSON.stringify({ folders: Object.fromEntries(folders) });
+}
 
 Deno.test("import: the built-in plugins can plan the templates generated from the samples", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
@@ -19,7 +30,11 @@ Deno.test("import: the built-in plugins can plan the templates generated from th
       if (!rare.includes(name)) continue;
       const { template, inputs } = await imported(files);
       const clout = await compiled(template, files, inputs);
-      const upload = uploadOf({ ...files, "service.yaml": JSON.stringify(cloutToJson(clout)) });
+      const upload = uploadOf({
+        ...files,
+        "service.yaml": JSON.stringify(cloutToJson(clout)),
+        [folderIndexName]: folderIndexOf(clout),
+      });
       const ref = { namespace: "default", service: name.replaceAll("_", "-") };
       const plan = await host.clock.run(
         life.agent.handlers.services.plan({ ref, template: { upload } }),
