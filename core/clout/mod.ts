@@ -36,6 +36,7 @@ export {
 } from "./difference.ts";
 export { CloutIndex, edgeKey, hasType, type IncomingEdge } from "./query.ts";
 export {
+  addedAfterSecondRelease,
   firstReleaseNames,
   ownNames,
   separateFirstReleaseValues,

@@ -1,4 +1,4 @@
-import type { Clout, Edge, OwnValues, Policy, Vertex } from "./model.ts";
+import type { Clout, OwnValues, Vertex } from "./model.ts";
 import type { ValueMap } from "./value.ts";
 
 interface Holder {
@@ -69,21 +69,55 @@ export const firstReleaseNames: ReadonlySet<string> = new Set(
  * Clouts.
  */
 export function separateFirstReleaseValues(clout: Clout): Clout {
-  const separate = <T extends Vertex | Edge | Policy>(element: T): T => {
+  return separateInDerivedTypes(
+    clout,
+    ({ properties, attributes = none }) =>
+      [...properties.keys(), ...attributes.keys()].filter((name) => !firstReleaseNames.has(name)),
+  );
+}
+
+/** The properties that the types of the built-in profile gained after its second release, by type. */
+export const addedAfterSecondRelease: Readonly<Record<string, readonly string[]>> = {
+  Backup: ["keep_daily", "keep_monthly", "keep_weekly"],
+  Certificate: ["external_account_id", "external_account_key", "for_sites"],
+  Package: ["start"],
+  Placement: ["host_local"],
+  Port: ["sites"],
+  Update: ["order"],
+};
+
+/** Like `separateFirstReleaseValues`, for a Clout that was compiled with the second release of the profile. */
+export function separateSecondReleaseValues(clout: Clout): Clout {
+  return separateInDerivedTypes(
+    clout,
+    ({ types }) =>
+      Object.entries(addedAfterSecondRelease)
+        .flatMap(([type, names]) => types.includes(profile + type) ? names : []),
+  );
+}
+
+type TypedHolder = Holder & { readonly types: readonly string[] };
+
+/** Moves the selected values into `own` in every element whose type derives from a type of the built-in profile. */
+function separateInDerivedTypes(clout: Clout, select: (element: TypedHolder) => string[]): Clout {
+  const separate = <T extends TypedHolder>(element: T): T => {
     const isDerived = !element.types[0]?.startsWith(profile) &&
       element.types.some((type) => type.startsWith(profile));
-    if (!isDerived) return element;
-    const names = [
-      ...element.properties.keys(),
-      ...("attributes" in element ? element.attributes.keys() : []),
-    ];
-    return separateOwnValues(element, names.filter((name) => !firstReleaseNames.has(name)));
+    return isDerived
+      ? separateOwnValues(withAllValues(element), [...ownNames(element), ...select(element)])
+      : element;
   };
-  const vertexes = [...clout.vertexes].map(([id, vertex]) =>
-    [id, separate({ ...vertex, edges: vertex.edges.map(separate) })] as const
-  );
+  const separateVertex = (vertex: Vertex): Vertex => {
+    const { substitution } = vertex;
+    const service = substitution?.service && separateInDerivedTypes(substitution.service, select);
+    return separate({
+      ...vertex,
+      edges: vertex.edges.map(separate),
+      ...(service && { substitution: { ...substitution, service } }),
+    });
+  };
   return {
     service: { ...clout.service, policies: clout.service.policies.map(separate) },
-    vertexes: new Map(vertexes),
+    vertexes: new Map([...clout.vertexes].map(([id, vertex]) => [id, separateVertex(vertex)])),
   };
 }

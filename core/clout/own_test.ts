@@ -62,3 +62,27 @@ Deno.test("jsonToClout() recognises a first-release Clout even if it has no Proc
   assert.deepEqual(read(released)[0], [[], ["content"]]);
   assert.deepEqual(read({ ...released, tellsOwn: true })[0], [["content"], []]);
 });
+
+Deno.test("jsonToClout() separates a second-release Clout's user-defined values from later profile properties of the same name", () => {
+  const node = (id: string, types: string[], properties: JsonObject, own: string[] = []) => (
+    { id, name: id, index: 0, count: 1, types, properties, own }
+  );
+  const stored = {
+    format: 1,
+    tellsOwn: true,
+    policies: [{ name: "u", types: ["Ordered", type("Update")], properties: { order: 2 } }],
+    vertexes: [
+      node("a", ["Mine", type("Port")], { port: 80, sites: "east", metrics: 1 }, ["metrics"]),
+      node("b", [type("Port")], { sites: ["example.org"] }),
+      node("c", ["Check", type("Process")], { start: 1, order: 1 }),
+    ],
+  };
+  assert.deepEqual(read(stored), [
+    [["port"], ["sites", "metrics"]],
+    [["sites"], []],
+    [["start", "order"], []],
+    [[], ["order"]],
+  ]);
+  assert.deepEqual(read(cloutToJson(jsonToClout(stored))), read(stored));
+  assert.deepEqual(read({ ...stored, profileRevision: 3 })[0], [["port", "sites"], ["metrics"]]);
+});

@@ -20,7 +20,11 @@ import type {
   Vertex,
   Workflow,
 } from "./model.ts";
-import { separateFirstReleaseValues, separateOwnValues } from "./own.ts";
+import {
+  separateFirstReleaseValues,
+  separateOwnValues,
+  separateSecondReleaseValues,
+} from "./own.ts";
 import { hasType } from "./query.ts";
 import { Call, Scalar, type Value, type ValueMap } from "./value.ts";
 import { cloutFormat } from "./write.ts";
@@ -32,8 +36,9 @@ import { cloutFormat } from "./write.ts";
 export function jsonToClout(json: Json): Clout {
   const fields = new JsonFields(json, "");
   const clout = readGraph(fields);
+  if (fields.has("profileRevision")) return clout;
   return fields.has("tellsOwn") || usesLaterProfile(clout)
-    ? clout
+    ? separateSecondReleaseValues(clout)
     : separateFirstReleaseValues(clout);
 }
 

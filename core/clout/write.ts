@@ -39,13 +39,15 @@ export interface CloutWriteOptions {
  *     {"$.map": [["2", …], ["10", …]]}    a map whose key order an object would not preserve
  *
  * `tellsOwn` marks a Clout in which each element lists its user-defined values under `own`. Clouts of the first release
- * lack this marker.
+ * lack this marker. `profileRevision` is the release of the built-in profile that `own` refers to. Clouts of the first
+ * two releases lack that field.
  */
 export function cloutToJson(clout: Clout, options: CloutWriteOptions = {}): JsonObject {
   const { service } = clout;
   return compact({
     format: cloutFormat,
     tellsOwn: true,
+    profileRevision: 3,
     description: service.description,
     metadata: valueMapToJson(service.metadata),
     inputs: valueMapToJson(service.inputs),

@@ -7,7 +7,12 @@
  * `released_names_6d3d4ea0.txt` lists the names that the second release added.
  */
 import { deepEqual } from "node:assert/strict";
-import { firstReleaseNames, ownNames, withAllValues } from "../../core/clout/mod.ts";
+import {
+  addedAfterSecondRelease,
+  firstReleaseNames,
+  ownNames,
+  withAllValues,
+} from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { parseYaml, toJson } from "../../core/yaml/mod.ts";
 import { readTree } from "./files.ts";
@@ -274,6 +279,21 @@ Deno.test("the list of first-release property names matches the golden file and 
   deepEqual((await gainedValues()).filter((each) => firstReleaseNames.has(each.split(" ")[3])), [
     "node_types Package properties start",
   ]);
+});
+
+Deno.test("the list of properties added after the second release matches the profile and the golden files", async () => {
+  const files = ["released_names.txt", "released_names_6d3d4ea0.txt"];
+  const texts = await Promise.all(
+    files.map((each) => Deno.readTextFile(`${root}/tests/golden/${each}`)),
+  );
+  const released = new Set(texts.join("\n").split("\n"));
+  const added = (await gainedValues()).filter((each) => !released.has(each))
+    .map((each) => each.split(" ")).map(([, type, , name]) => `${type}.${name}`);
+  deepEqual(
+    Object.entries(addedAfterSecondRelease)
+      .flatMap(([type, names]) => names.map((name) => `${type}.${name}`)).sort(),
+    added.sort(),
+  );
 });
 
 Deno.test("with the first-release profile, a directory's user-defined property is kept separate, even without a Process node", async () => {
