@@ -97,6 +97,23 @@ Deno.test("run() reports why a command could not be started", async () => {
   assert.equal(await run([]), "not-found");
 });
 
+Deno.test("run() reports a script whose interpreter is missing as not found", () =>
+  withDirectory(async (directory) => {
+    await Deno.writeTextFile(`${directory}/script`, "#!/nowhere/sh\n", { mode: 0o755 });
+    const { failure, exit } = await processes.run({
+      argv: [`${directory}/script`],
+      timeoutMs: 30_000,
+    });
+    assert.deepEqual({ failure, exit }, { failure: "not-found", exit: undefined });
+  }));
+
+Deno.test("run() stops a command that is aborted as soon as it has been spawned", async () => {
+  const aborter = new AbortController();
+  const result = processes.run({ argv: ["sleep", "600"], timeoutMs: 600_000 }, aborter.signal);
+  aborter.abort();
+  assert.equal((await result).failure, "aborted");
+});
+
 Deno.test("run() kills the whole process group on timeout, even if it ignores SIGTERM", () =>
   withDirectory(async (directory) => {
     const { failure, exit } = await processes.run({

@@ -28,13 +28,25 @@ export async function runCommand(command: Command, signal?: AbortSignal): Promis
   return await waitForExit(child, command, signal);
 }
 
+/**
+ * Starts a command in a new session, so that a timeout also kills the command's children.
+ *
+ * Deno's `detached` option uses fork(2), which copies the agent's page tables and blocks its event loop for several
+ * milliseconds. Without that option Deno uses posix_spawn(3), so setsid(1) creates the session if the host has that program.
+ */
 function spawnGroup(
   path: string,
   command: Command,
   env: Record<string, string>,
 ): Deno.ChildProcess {
-  return new Deno.Command(path, {
-    args: command.argv.slice(1),
+  const setsid = findCommand("setsid", "/usr/bin:/bin");
+  const [program, ...args] = [
+    ..."path" in setsid ? [setsid.path] : [],
+    path,
+    ...command.argv.slice(1),
+  ];
+  return new Deno.Command(program, {
+    args,
     env,
     clearEnv: true,
     // Do not inherit the working directory: it may be deleted, or inaccessible to this user (sudo -u).
@@ -42,7 +54,7 @@ function spawnGroup(
     stdin: command.stdin === undefined ? "null" : "piped",
     stdout: "piped",
     stderr: "piped",
-    detached: true, // a new session, so that a timeout also kills the command's children
+    detached: !("path" in setsid),
   }).spawn();
 }
 
@@ -63,12 +75,20 @@ async function waitForExit(
   stop.abort();
   const [out, err] = await Promise.all([stdout, stderr]);
   const decoder = new TextDecoder();
+  const errorText = decoder.decode(err.bytes);
+  const failure = ending.failure() ?? execFailure(status.code, errorText);
   return {
-    ...(ending.failure() ? { failure: ending.failure() } : { exit: status.code }),
+    ...(failure ? { failure } : { exit: status.code }),
     stdout: decoder.decode(out.bytes),
-    stderr: decoder.decode(err.bytes),
+    stderr: errorText,
     truncated: out.truncated || err.truncated,
   };
+}
+
+/** Recognises that setsid(1) could not execute the command, for example because a script's interpreter is missing. */
+function execFailure(exit: number, stderr: string): CommandResult["failure"] {
+  if (!stderr.startsWith("setsid: ")) return undefined;
+  return exit === 127 ? "not-found" : exit === 126 ? "not-executable" : undefined;
 }
 
 /** Stops the command's process group on timeout or abort: SIGTERM first, then SIGKILL. */
@@ -82,7 +102,8 @@ function stopOnTimeoutOrAbort(
   const end = (why: "timeout" | "aborted") => {
     if (failure) return;
     failure = why;
-    killGroup(child.pid, "SIGTERM");
+    // The group does not exist until setsid(1) has created the session.
+    if (!killGroup(child.pid, "SIGTERM")) killChild(child);
     killTimer = setTimeout(() => killGroup(child.pid, "SIGKILL"), graceMs);
   };
   const deadline = setTimeout(() => end("timeout"), timeoutMs);
@@ -100,11 +121,20 @@ function stopOnTimeoutOrAbort(
   };
 }
 
-/** Sends a signal to a process group. Does nothing if the group no longer exists. */
-export function killGroup(group: number, signal: Deno.Signal): void {
+/** Sends a signal to a process group. Returns false if the group does not exist. */
+export function killGroup(group: number, signal: Deno.Signal): boolean {
   try {
     Deno.kill(-group, signal);
-  } catch { /* the group no longer exists */ }
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function killChild(child: Deno.ChildProcess): void {
+  try {
+    child.kill("SIGTERM");
+  } catch { /* the child has exited */ }
 }
 
 async function feed(
@@ -170,7 +200,7 @@ function whyNotStarted(
 ): [CommandResult["failure"], string] {
   const message = error instanceof Error ? error.message : String(error);
   if (error instanceof Deno.errors.NotFound) {
-    // The executable exists, so either the script's interpreter or the working directory is missing.
+    // The executable exists, so the working directory or an interpreter is missing.
     return ["not-found", command.cwd ? `${message} (working directory "${command.cwd}")` : message];
   }
   return ["not-executable", message];
