@@ -85,10 +85,12 @@ service_template:
         restart: always
         stop_timeout: 60 s
         environment:
+          RELOAD_SCRIPT: { $get_artifact: [SELF, reload] }
           STOP_SCRIPT: { $get_artifact: [SELF, stop] }
         settings:
           RuntimeDirectory: khutulun-front
           RuntimeDirectoryMode: "0700"
+          ExecReload: /bin/bash ${RELOAD_SCRIPT}
           ExecStop: /bin/bash ${STOP_SCRIPT}
           SuccessExitStatus: "143"
           # HAProxy derives its connection limit from this number.
@@ -100,6 +102,7 @@ service_template:
           type: RenderedFile
           file: haproxy.cfg.j2
           properties: { check: [haproxy, -c, -f, "%s"] }
+        reload: { type: Script, file: reload_proxy.sh }
         stop: { type: Script, file: stop_proxy.sh }
       requirements:
         - port: http

@@ -2,7 +2,6 @@ import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { runAsOf } from "../_shared/run_as";
 import { isShellVariable } from "../_shared/variables";
 import { checkJob, isJob } from "./job";
-import { reloadSignal } from "./reload";
 import { settingsProblem } from "./settings";
 import { Enclosure } from "./enclosure";
 
@@ -147,9 +146,6 @@ export class Program {
   private checkSettings(host: Host): void {
     const why = settingsProblem(this.settings);
     if (why.length > 0) this.reject(why);
-    if (this.settings.has("ExecReload") && reloadSignal(this.item, host).length > 0) {
-      this.reject("settings has ExecReload, which conflicts with reload_signal");
-    }
     if (this.settings.keys().length > 0 && host.systemd == "none") {
       this.reject("settings are for systemd, which does not run on this host");
     }

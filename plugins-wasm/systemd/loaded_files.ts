@@ -44,10 +44,26 @@ export class LoadedFiles {
     return this.files == files ? this.times : 0;
   }
 
+  /** Whether a reload command has succeeded since the step that wrote the record `beforeCommand`. */
+  isReloaded(files: string, state: UnitState): bool {
+    const result = state.get("ReloadResult");
+    return this.files.startsWith(`${files}@`) && this.files != versionsAt(files, state) &&
+      (result == "success" || result == "");
+  }
+
+  /** Returns the record of a reload command. It has the time of the unit's last state change, which a reload advances. */
+  beforeCommand(files: string, state: UnitState): string {
+    return this.after(versionsAt(files, state), 1);
+  }
+
   /** Returns the resource id of the next record. */
   after(files: string, times: i32): string {
     return `${prefix}${this.count + 1}:${times}:${files}`;
   }
+}
+
+function versionsAt(files: string, state: UnitState): string {
+  return `${files}@${state.time("StateChangeTimestampMonotonic")}`;
 }
 
 /** Returns the host's uptime in milliseconds, or 0 if it is unknown. */

@@ -553,12 +553,21 @@ export class SystemdProvider extends Provider {
     const loaded = new LoadedFiles(item);
     const times = loaded.timesOf(definition.reloadFiles);
     if (definition.reloadFiles.length == 0 || times >= signalCount) return;
-    const leftMs = remainingDelayMs(this.stateOf(item), this.sinceBootMs);
+    const state = this.stateOf(item);
+    const unit = this.unitOf(item);
+    // The template's own command waits for the program, so it needs neither a delay nor a repetition.
+    if (definition.settings.has("ExecReload")) {
+      if (loaded.isReloaded(definition.reloadFiles, state)) return;
+      this.step(item, `reload ${unit}`, `reload ${item.id}`).needingAll(needs)
+        .owning(loaded.beforeCommand(definition.reloadFiles, state))
+        .exec(this.systemctl(["reload", unit]));
+      return;
+    }
+    const leftMs = remainingDelayMs(state, this.sinceBootMs);
     if (leftMs > 0) {
       this.requeueAfterMs.set(item.id, leftMs);
       return;
     }
-    const unit = this.unitOf(item);
     const why = times == 0
       ? `signal ${item.id} to reload its files`
       : `signal ${item.id} again to reload its files`;

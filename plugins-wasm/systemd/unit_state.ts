@@ -103,7 +103,7 @@ export class UnitState {
 const properties = "Id,LoadState,ActiveState,SubState,Result,UnitFileState,NeedDaemonReload," +
   "DropInPaths,Job,MainPID,ExecMainPID,ExecMainCode,ExecMainStatus," +
   "ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,InvocationID,NRestarts," +
-  "Requires,TriggeredBy,StateChangeTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic";
+  "ReloadResult,Requires,TriggeredBy,StateChangeTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic";
 
 /** Returns a `systemctl` command, with `--user` if the host uses a user instance of systemd. */
 export function systemctl(host: Host, words: string[]): string[] {

@@ -103,7 +103,7 @@ function variableLines(item: Item, definition: Definition, host: Host): string[]
 
 function programLines(definition: Definition, variables: string[]): string[] {
   let lines = [`ExecStart=${commandLine(definition.command)}`];
-  if (definition.reloadSignal.length > 0) {
+  if (definition.reloadSignal.length > 0 && !definition.settings.has("ExecReload")) {
     lines.push(`ExecReload=kill -${definition.reloadSignal} $MAINPID`);
   }
   lines = lines.concat(variables);

@@ -85,6 +85,33 @@ Deno.test("the reload signal is still sent if the agent crashed after writing th
   });
 });
 
+Deno.test("a template's own ExecReload runs once and immediately, and runs again if it was interrupted", async () => {
+  await onHost({}, async (host) => {
+    const plan = async (text: string) => {
+      await host.clock.advance(10);
+      const settings = { ExecReload: "/usr/bin/reload" };
+      return (await host.call("process", "reconcile", [balancer(text, { settings })])).steps;
+    };
+    const apply = async (text: string) => {
+      const steps = await plan(text);
+      await host.carryOut(steps);
+      return steps.map(({ key }) => key);
+    };
+    await apply("one");
+    const text = host.machine.disk.texts()[`/etc/systemd/system/${unit}`];
+    assert.deepEqual(text.match(/^ExecReload=.*/gm), ["ExecReload=/usr/bin/reload"]);
+    assert.deepEqual(await apply("one"), []);
+    assert.deepEqual(await apply("two"), [write, `reload ${unit}`]);
+    assert.deepEqual(await apply("two"), []);
+    // The agent crashes after it has recorded the reload in its ledger.
+    const [writing, reloading] = await plan("three");
+    await host.carryOut([{ ...writing, owns: [...writing.owns, ...reloading.owns] }]);
+    assert.deepEqual(await apply("three"), [`reload ${unit}`]);
+    await host.clock.advance(60_000);
+    assert.deepEqual(await apply("three"), []);
+  });
+});
+
 Deno.test("a changed environment file restarts the program instead of reloading it", async () => {
   await PluginHost.with({}, async (host) => {
     host.machine.disk.makeDirectory("/packages", 0o755, true);
