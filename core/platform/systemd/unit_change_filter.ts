@@ -24,6 +24,8 @@ export class UnitChangeFilter {
   readonly #untouched = new Set<string>();
   /** Units that were unloaded during the current reload. */
   readonly #dropped = new Set<string>();
+  /** The last signalled state of each loaded unit. */
+  readonly #states = new Map<string, string>();
   #isReloading = false;
   #fingerprints: ReadonlyMap<string, string>;
 
@@ -40,6 +42,7 @@ export class UnitChangeFilter {
     const { isWatched, prefix } = this.#options;
     if (!unit.startsWith(prefix) && !isWatched?.(unit)) return [];
     const wasUntouched = this.#untouched.delete(unit);
+    if (this.#isRepeated(unit, signal)) return [];
     if (signal.member === "UnitNew") {
       this.#untouched.add(unit);
       this.#dropped.delete(unit);
@@ -57,6 +60,17 @@ export class UnitChangeFilter {
     return [unit];
   }
 
+  /**
+   * Whether a signal repeats the unit's state. systemd signals a unit if another unit gains or loses a dependency on it,
+   * as the transient unit of each health check command does. Each pass runs the checks, so reporting this would loop.
+   */
+  #isRepeated(unit: string, signal: BusSignal): boolean {
+    const [before, now] = [this.#states.get(unit), stateOf(signal)];
+    if (now === undefined) this.#states.delete(unit);
+    else this.#states.set(unit, now);
+    return now !== undefined && now === before;
+  }
+
   #reloading(isBeginning: boolean): readonly string[] {
     this.#isReloading = isBeginning;
     if (isBeginning) return [];
@@ -69,6 +83,23 @@ export class UnitChangeFilter {
     this.#dropped.clear();
     return [...changed];
   }
+}
+
+const stateProperties = new Set([
+  "ActiveState",
+  "SubState",
+  "FreezerState",
+  "Job",
+  "StateChangeTimestampMonotonic",
+  "ConditionTimestampMonotonic",
+]);
+
+/** Returns the state in a `PropertiesChanged` signal as text, or `undefined` if the signal has no state. */
+function stateOf({ member, body }: BusSignal): string | undefined {
+  if (member !== "PropertiesChanged") return undefined;
+  const state = (body[1] as [name: string, variant: [signature: unknown, value: unknown]][])
+    .filter(([name]) => stateProperties.has(name)).map(([, [, value]]) => value);
+  return state.length > 0 ? JSON.stringify(state) : undefined;
 }
 
 /** Returns the name of the unit that a signal refers to. */

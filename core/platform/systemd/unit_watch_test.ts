@@ -45,12 +45,16 @@ class HastyClock implements Clock {
   };
 }
 
-function changed(label: string): BusSignal {
+function changed(label: string, state: Record<string, unknown> = {}): BusSignal {
   return {
     path: `/org/freedesktop/systemd1/unit/${label}`,
     interface: "org.freedesktop.DBus.Properties",
     member: "PropertiesChanged",
-    body: ["org.freedesktop.systemd1.Unit", [], []],
+    body: [
+      "org.freedesktop.systemd1.Unit",
+      Object.entries(state).map(([name, value]) => [name, [[], [value]]]),
+      [],
+    ],
   };
 }
 
@@ -104,6 +108,23 @@ Deno.test("SystemdUnitWatch also reports other units that the caller selects", a
   signal(changed("nginx_2eservice"));
   signal(changed("ssh_2eservice"));
   assert.deepEqual(told, ["nginx"]);
+  await stop();
+});
+
+Deno.test("SystemdUnitWatch ignores a signal that repeats a unit's state, as each health check command causes", async () => {
+  const { bus, told, start } = await watched();
+  const stop = await start();
+  const reportsOf = (StateChangeTimestampMonotonic: number, Job = [0, "/"]) => {
+    const state = { ActiveState: "active", StateChangeTimestampMonotonic, Job };
+    bus.connections[0].signal(changed("khutulun_2eshop_2eweb_2d0_2eservice", state));
+    return told.splice(0).length;
+  };
+  assert.deepEqual([reportsOf(1), reportsOf(1), reportsOf(2), reportsOf(2, [7, "/job/7"])], [
+    1,
+    0,
+    1,
+    1,
+  ]);
   await stop();
 });
 
