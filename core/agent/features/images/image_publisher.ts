@@ -4,18 +4,8 @@
  * 1. The host records a lease with a new directory in the index.
  * 2. It exports the image to that directory.
  * 3. It replaces the lease with the image's entry, unless the lease was revoked or another host was first.
- *
- * Garbage collection lists the directories and then reads the index. A listed directory that neither an entry nor a
- * lease names can never be published, so any host may remove it.
  */
-import {
-  formatServiceRef,
-  lowerFirst,
-  sameJson,
-  type ServiceRef,
-  toProblem,
-} from "../../../base/mod.ts";
-import { partsOfInstanceId } from "../../../plan/mod.ts";
+import { formatServiceRef, lowerFirst, type ServiceRef, toProblem } from "../../../base/mod.ts";
 import type { ImageIndexSpec, ImageLeaseSpec } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { afterMs, type Controller } from "../../runtime/controllers/controller.ts";
@@ -32,7 +22,8 @@ import { readServiceState, type ServiceState } from "../../services/state/servic
 import { architectureOf, awayTest, hasPeers } from "./cluster.ts";
 import { currentStatus } from "./diverged_images.ts";
 import { describeExport, exportImage, type ImageExport, refuse } from "./image_export.ts";
-import { activeLease, findImage, isExact, pruned, withInstance, withLease } from "./image_index.ts";
+import { activeLease, findImage, isExact, withInstance, withLease } from "./image_index.ts";
+import { ifChanged, pruneImages } from "./image_pruning.ts";
 
 /** The delay before a failed export is repeated. It is long, because an export may write gigabytes. */
 const retryMs = 5 * 60_000;
@@ -159,7 +150,7 @@ export class ImagePublisher {
       return need && built.problem === undefined ? [{ built, need }] : [];
     }).sort((a, b) => Number(b.need.isBuilt) - Number(a.need.isBuilt));
     const needs = wanted.map(({ need }) => need);
-    let index = await this.#prune(state, needs);
+    let index = await pruneImages(this.kernel, state, needs);
     const delays: number[] = [];
     const unpublished = new Set<string>();
     for (const { built, need } of wanted) {
@@ -170,7 +161,7 @@ export class ImagePublisher {
         delays.push(delayMs);
         unpublished.add(need.key.node);
       }
-      if (!run.signal.aborted) index = await this.#prune(state, needs);
+      if (!run.signal.aborted) index = await pruneImages(this.kernel, state, needs);
     }
     for (const node of watched.failures.keys()) {
       if (!unpublished.has(node)) watched.failures.delete(node);
@@ -283,39 +274,4 @@ export class ImagePublisher {
   #leaseFor({ state }: Run, { key }: ImageNeed): ImageLeaseSpec {
     return { ...key, host: this.kernel.host, generation: state.graph!.generation };
   }
-
-  /** Updates the index, removes the directories that it does not name, and returns the index. */
-  async #prune(state: ServiceState, needs: readonly ImageNeed[]): Promise<ImageIndexSpec> {
-    const { host, store } = this.kernel;
-    const files = store.images(state.ref);
-    const directories = await files.directories();
-    const { generation, spec: { serviceGeneration: request } } = state.graph!;
-    const instances = state.instances.filter(({ want }) => want !== "absent").map((
-      { id, host, want },
-    ) => ({
-      id,
-      host,
-      node: partsOfInstanceId(id).node,
-      isActive: want === "running" && !state.away.has(host),
-    }));
-    const index = await files.change(async (before) => {
-      if (before.images.length + before.leases.length === 0) return undefined;
-      const lost = new Set<string>();
-      for (const { directory } of before.images) {
-        if (!directories.includes(directory) && !await files.has(directory)) lost.add(directory);
-      }
-      const history = await store.asked(state.ref).history();
-      return ifChanged(
-        before,
-        pruned(before, { host, generation, request, history, instances, needs, lost }),
-      );
-    });
-    const named = new Set([...index.images, ...index.leases].map(({ directory }) => directory));
-    for (const each of directories) if (!named.has(each)) await files.remove(each);
-    return index;
-  }
-}
-
-function ifChanged(before: ImageIndexSpec, after: ImageIndexSpec): ImageIndexSpec | undefined {
-  return sameJson(before, after) ? undefined : after;
 }
