@@ -5,6 +5,7 @@ import type { HeldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 import type { ServicePlan, ServicePlanInput } from "../service/service_plan.ts";
+import { boundToHost } from "../service/data_problems.ts";
 
 const three = [host("a"), host("b"), host("c")];
 
@@ -70,6 +71,16 @@ Deno.test("planService() makes an instance wait for the host with its data, and 
   equal(found.what, `Instance "db-1" waits for host "${down}", which has its data`);
   match(found.fix!, /data restore shop data-1 --empty --to HOST/);
   match(found.fix!, /"content" of node "data" to "scratch"/);
+});
+
+Deno.test("boundToHost() mentions a drain only if the host is being drained", () => {
+  const held = [{ host: "a", directory: { id: "data-0", vertex: "data" } }] as never;
+  const why = (parts: Partial<HostInventory>) =>
+    boundToHost({ namespace: "default", service: "shop" }, "db-0", { ...three[0], ...parts }, held)
+      .why!;
+  match(why({ isDraining: true }), /is being drained/);
+  match(why({ liveness: "suspect" }), /does not respond/);
+  match(why({}), /no longer meets/);
 });
 
 Deno.test("planService() keeps waiting for a lost or departed host that has the instance's data", () => {

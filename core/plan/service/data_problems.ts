@@ -24,7 +24,7 @@ export function boundToHost(
       ? `Host "${name}" has left the cluster, and has the only copy of ${id}`
       : isDown
       ? `Host "${name}" is down, and has the only copy of ${id}`
-      : `Host "${name}" is being drained, and has the only copy of ${id}`,
+      : `Host "${name}" ${describeHost(host)}, and has the only copy of ${id}`,
     fix: isDown
       ? [
         `Start host "${name}": ${instance} then continues automatically. If the host does not return:`,
@@ -37,6 +37,12 @@ export function boundToHost(
         `To move all instances with their data: khutulun host drain ${name} --with-data`,
       ].join("\n"),
   });
+}
+
+/** Describes why a host that is not down would otherwise lose the instance. */
+function describeHost({ isDraining, liveness }: HostInventory): string {
+  if (isDraining) return "is being drained";
+  return liveness === "alive" ? "no longer meets the instance's requirements" : "does not respond";
 }
 
 /** Returns the warning that a moved instance starts without its data. */
