@@ -12,11 +12,11 @@ type Samples = ReadonlyMap<string, readonly number[]>;
 const played = new Map<string, Promise<Samples>>();
 
 export const rows: readonly Benchmark[] = [
-  worstOf("library_game_day", "pause of writes in a rolling reboot", {
+  worstOf("game_day", "pause of writes in a rolling reboot", {
     target: { atMost: 10_000 },
   }),
-  worstOf("library_game_day", "pause of writes after a power cut", { target: { atMost: 30_000 } }),
-  worstOf("library_game_day", "outage of the floating address after a power cut", {
+  worstOf("game_day", "pause of writes after a power cut", { target: { atMost: 30_000 } }),
+  worstOf("game_day", "outage of the floating address after a power cut", {
     target: { atMost: 3_000 },
   }),
   medianOf("source_to_site", "one-line change until it is served", {

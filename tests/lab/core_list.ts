@@ -45,6 +45,7 @@ const coreList: readonly ScenarioKey[] = [
   { name: "cluster_update", mode: "system", debian: "12" },
   { name: "cluster_runs", mode: "system", debian: "13" },
   { name: "cluster_connections", mode: "system", debian: "13" },
+  { name: "source_to_site", mode: "system", debian: "13" },
   { name: "game_day", mode: "system", debian: "13" },
   { name: "nfs_failover", mode: "system", debian: "13" },
 ];
