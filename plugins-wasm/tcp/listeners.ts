@@ -37,6 +37,15 @@ export function findListeners(): Listener[] {
   return listeners;
 }
 
+/** Whether a process that was listed as a holder of the port has exited since. */
+export function hasExitedHolder(listeners: Listener[], port: i64): bool {
+  for (let i = 0; i < listeners.length; i++) {
+    if (listeners[i].port != port || listeners[i].pids.length == 0) continue;
+    if (readFile(`/proc/${listeners[i].pids[0]}/cgroup`) === null) return true;
+  }
+  return false;
+}
+
 /** Reads lines such as `tcp LISTEN 0 5 0.0.0.0:8080 0.0.0.0:* users:(("python3",pid=812,fd=3))`. */
 function parseSocketStatistics(text: string): Listener[] {
   const listeners: Listener[] = [];
