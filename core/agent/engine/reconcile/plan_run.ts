@@ -129,9 +129,11 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
     want === "running" && pass.watch.touched().includes(id) && !records.has(id, "held") &&
     properties.job === undefined && !hasMoreSteps(id)
   );
+  // A port's firewall unit restarts if the list of client hosts changes.
+  const reopened = pass.portsToOpen();
   for (const { id } of started) {
     const hadExited = records.has(id, "hasBegun") && !records.has(id, "isRepaired") &&
-      pass.wasUpToDate(id);
+      pass.wasUpToDate(id) && !reopened.has(id);
     if (records.has(id, "restartedAfterChecks") || hadExited) records.of(id).isRestarting = true;
   }
   await Promise.all(started.map(({ id }) => awaitReady(pass, id)));
