@@ -22,6 +22,7 @@ export {
   folderPatterns,
   folderType,
   isFolderKey,
+  joinBytes,
   type PackedImage,
 } from "./folders.ts";
 export { fetchedPath, isEnvFile, privateFilesName } from "./package_paths.ts";

@@ -58,7 +58,7 @@ export function createKernel(
   const renderedFiles = new RenderedFiles(ports, facts);
   const responseCache = new PluginResponseCache(clock);
   const hooks = new HookChain<ReconcileHooks>();
-  const folders = new HostFolders(services, options.paths.data);
+  const folders = new HostFolders(services, options.paths.data, options.boot);
   const context: EngineContext = {
     ...services,
     folders,

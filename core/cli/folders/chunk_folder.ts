@@ -3,7 +3,7 @@
  * change yields few new chunks. Changing a constant here changes the digest of every folder, which rebuilds every image.
  */
 import { createHash } from "node:crypto";
-import { fail, type FolderEntry, folderLimits } from "../../base/mod.ts";
+import { fail, type FolderEntry, folderLimits, joinBytes } from "../../base/mod.ts";
 import type { LargeContent } from "../environment.ts";
 
 export interface Chunk {
@@ -77,7 +77,7 @@ export async function chunkFolder(
     for await (const { offset, bytes } of cutFile({ sizeBytes, readPart: read })) {
       const range = [path, offset, bytes.length] as const;
       order.push(
-        offset === 0 ? add(joined([header, bytes]), [header, range]) : add(bytes, [range]),
+        offset === 0 ? add(joinBytes([header, bytes]), [header, range]) : add(bytes, [range]),
       );
     }
   }
@@ -159,18 +159,7 @@ async function readSegments(
   for (let at = 0; at < segments.length; at += parallelReadsMax) {
     parts.push(...await Promise.all(segments.slice(at, at + parallelReadsMax).map(read)));
   }
-  return joined(parts);
-}
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  if (parts.length === 1) return parts[0];
-  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    all.set(part, at);
-    at += part.length;
-  }
-  return all;
+  return joinBytes(parts);
 }
 
 function hashOf(text: string): number {

@@ -1,3 +1,4 @@
+import { joinBytes } from "../../base/mod.ts";
 import type { Command, CommandResult } from "../../ports/mod.ts";
 import { commandEnvironment } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
@@ -170,17 +171,7 @@ async function capture(
     if (chunk.length > 0) chunks.push(chunk);
     kept += chunk.length;
   }
-  return { bytes: join(chunks, kept), truncated };
-}
-
-function join(chunks: readonly Uint8Array[], length: number): Uint8Array {
-  const bytes = new Uint8Array(length);
-  let offset = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, offset);
-    offset += chunk.length;
-  }
-  return bytes;
+  return { bytes: joinBytes(chunks), truncated };
 }
 
 async function settleWithin(work: Promise<unknown>, durationMs: number): Promise<void> {

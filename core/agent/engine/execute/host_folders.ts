@@ -1,15 +1,18 @@
-import { commonNamespace, parentOf, toProblem } from "../../../base/mod.ts";
+import { commonNamespace, joinBytes, parentOf, toProblem } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import { ifMissing, type Logger } from "../../../ports/mod.ts";
 import { removeTree, type Store } from "../../../store/mod.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { folderCacheOf, foldersNamedIn } from "../../services/items/artifact_names.ts";
-import { unpackFolder, type UnpackPorts } from "./unpack_folder.ts";
+import { syncFolder, unpackFolder, type UnpackPorts } from "./unpack_folder.ts";
 
 interface FolderPorts extends UnpackPorts {
   readonly store: Pick<Store, "chunks">;
   readonly logger: Logger;
 }
+
+/** The number of chunks that are read concurrently and written together. */
+const chunksPerBatch = 32;
 
 /**
  * Unpacks Folder artifacts on this host. Shared storage has only their chunks, so the `path` that plugins see is a local directory,
@@ -18,11 +21,13 @@ interface FolderPorts extends UnpackPorts {
 export class HostFolders {
   readonly #ports: FolderPorts;
   readonly #cache: string;
+  readonly #boot: string;
   /** The digests that each running command needs. */
   readonly #holds = new Set<readonly string[]>();
   readonly #mutex = new Mutex();
 
-  constructor(ports: FolderPorts, data: string) {
+  constructor(ports: FolderPorts, data: string, boot: string) {
+    this.#boot = boot;
     this.#ports = ports;
     this.#cache = folderCacheOf(data);
   }
@@ -41,23 +46,35 @@ export class HostFolders {
     };
   }
 
-  /** Unpacks the folders that a held step's command names. */
+  /**
+   * Unpacks the folders that a held step's command names. They are temporary, so they are not flushed to the disk. A
+   * marker with the boot id shows that no power loss can have damaged a folder.
+   */
   async provide(namespace: string, step: Step, signal?: AbortSignal): Promise<void> {
+    const { files } = this.#ports;
     for (const digest of foldersNamedIn(step.do)) {
+      const path = `${this.#cache}/${hexOf(digest)}`;
+      const marker = `${path}.${this.#boot}`;
       await this.#mutex.run(async () => {
         // A private file in a build context must not become readable for the host's users.
-        await this.#ports.files.makeDirectory(this.#cache, { parents: true, mode: 0o700 });
-        await this.unpack(namespace, digest, `${this.#cache}/${hexOf(digest)}`, signal);
+        await files.makeDirectory(this.#cache, { parents: true, mode: 0o700 });
+        if (!await files.stat(marker)) await removeTree(this.#ports, path);
+        await this.#create(path, this.#chunksOf(namespace, digest, signal), { isDurable: false });
+        await files.makeDirectory(marker, { parents: true });
       });
     }
   }
 
+  /** Creates an instance's copy of a folder. */
+  unpack(namespace: string, digest: string, path: string, signal?: AbortSignal): Promise<void> {
+    return this.#create(path, this.#chunksOf(namespace, digest, signal), { isDurable: true });
+  }
+
   /** Creates a directory atomically. An existing directory is kept, because its name is derived from the digest. */
-  async unpack(
-    namespace: string,
-    digest: string,
+  async #create(
     path: string,
-    signal?: AbortSignal,
+    chunks: AsyncIterator<Uint8Array>,
+    { isDurable }: { readonly isDurable: boolean },
   ): Promise<void> {
     const { files } = this.#ports;
     if (await files.stat(path)) return;
@@ -65,13 +82,14 @@ export class HostFolders {
     await files.makeDirectory(parentOf(path), { parents: true });
     await removeTree(this.#ports, temporary);
     try {
-      await unpackFolder(this.#ports, this.#chunksOf(namespace, digest, signal), temporary);
+      await unpackFolder(this.#ports, chunks, temporary);
+      if (isDurable) await syncFolder(this.#ports, temporary);
     } catch (error) {
       await removeTree(this.#ports, temporary).catch(() => {}); // Report the original error.
       throw error;
     }
     await files.rename(temporary, path);
-    await files.syncDirectory(parentOf(path));
+    if (isDurable) await files.syncDirectory(parentOf(path));
   }
 
   /** A service's templates and profiles are in its own namespace or in `common`. */
@@ -80,9 +98,11 @@ export class HostFolders {
     const isCommon = (await chunks.missing(commonNamespace, [folder])).length === 0;
     const isOwn = !isCommon || (await chunks.missing(own, [folder])).length === 0;
     const namespace = isOwn ? own : commonNamespace;
-    for (const digest of (await chunks.listOf(namespace, folder)).data) {
+    const { data } = await chunks.listOf(namespace, folder);
+    for (let at = 0; at < data.length; at += chunksPerBatch) {
       signal?.throwIfAborted();
-      yield await chunks.read(namespace, digest);
+      const batch = data.slice(at, at + chunksPerBatch);
+      yield joinBytes(await Promise.all(batch.map((digest) => chunks.read(namespace, digest))));
     }
   }
 
@@ -90,7 +110,7 @@ export class HostFolders {
     const { files } = this.#ports;
     const held = new Set([...this.#holds].flat().map(hexOf));
     for (const name of await files.list(this.#cache).catch(ifMissing([]))) {
-      if (held.has(name)) continue;
+      if (held.has(name.split(".")[0])) continue;
       // Rename first, so that a partly removed folder is never taken for a complete one.
       const doomed = `${this.#cache}/${name.startsWith(".") ? name : `.${name}.old`}`;
       if (!name.startsWith(".")) await files.rename(`${this.#cache}/${name}`, doomed);

@@ -68,8 +68,11 @@ export async function unpackFolder(
   for (let at = 0; at < pairs.length; at += linksPerCommand) {
     await run(ports, ["sh", "-ec", linking, "ln", ...pairs.slice(at, at + linksPerCommand).flat()]);
   }
-  // One call for all files is far quicker than an fsync for each file.
-  await run(ports, ["sync", "--file-system", directory]);
+}
+
+/** Flushes an unpacked folder to the disk. One call for all files is far quicker than an fsync for each file. */
+export function syncFolder(ports: UnpackPorts, directory: string): Promise<void> {
+  return run(ports, ["sync", "--file-system", directory]);
 }
 
 function parseEntry(line: string): FolderEntry {
