@@ -1,6 +1,6 @@
 /**
- * Benchmarks that play a lab scenario alone, and report the lines `measured NAME: N ms` of its output. The merge
- * check plays the same scenarios, but asserts only their outcomes.
+ * Benchmarks that play a lab scenario alone, and report the lines `measured NAME: N ms` of its output. The lab
+ * plays the same scenarios, but asserts only their outcomes.
  */
 import { defaultDebian, whyNoLab } from "../../tests/lab/machine.ts";
 import { allScenarios, runScenarios } from "../../tests/lab/run.ts";
@@ -77,6 +77,8 @@ async function play(name: string): Promise<Samples> {
   };
   const { results } = await runScenarios(scenarios, { onLine });
   const failed = results.find(({ outcome }) => outcome === "failed");
-  if (failed) throw new Error(`The scenario ${name} failed:\n${failed.detail}`);
-  return samples;
+  if (failed === undefined) return samples;
+  // The table of results has room for only one line.
+  console.error(failed.detail);
+  throw new Error(`The scenario ${name} failed`);
 }
