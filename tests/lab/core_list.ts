@@ -1,7 +1,7 @@
 /**
  * The core list: the scenarios that `deno task lab --core` plays before every merge.
  *
- * The budget is 45 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
+ * The budget is 20 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
  * `packages:` line costs one package layer, so add such pairs sparingly. No entry may need micromamba or the cloud image.
  */
 import { allScenarios, idOf, type Scenario, type ScenarioKey } from "./scenarios.ts";
@@ -42,10 +42,10 @@ const coreList: readonly ScenarioKey[] = [
   { name: "cluster_user", mode: "user", debian: "12" },
   { name: "cluster_loss", mode: "system", debian: "13" },
   { name: "cluster_fence", mode: "system", debian: "12" },
+  { name: "cluster_update", mode: "system", debian: "12" },
   { name: "cluster_runs", mode: "system", debian: "13" },
   { name: "cluster_connections", mode: "system", debian: "13" },
   { name: "source_to_site", mode: "system", debian: "13" },
-  { name: "game_day", mode: "system", debian: "13" },
   { name: "nfs_failover", mode: "system", debian: "13" },
 ];
 
