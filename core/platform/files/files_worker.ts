@@ -37,21 +37,22 @@ export type FilesAnswer =
     };
   };
 
-/** The worker ends a batch early once the text that it has read reaches this total length. */
-const answerCharactersMax = 4 * 1_024 * 1_024;
+/** The worker ends a batch early once the files that it has read reach this total size. */
+const answerBytesMax = 4 * 1_024 * 1_024;
 
 const heldLocks = new Map<number, () => void>();
 
 function answerBatch({ requests, progress }: FilesMessage): readonly FilesAnswer[] {
   const answers: FilesAnswer[] = [];
   const endMs = performance.now() + batchBudgetMs;
-  let characters = 0;
+  let bytes = 0;
   for (const request of requests) {
     Atomics.store(progress, 0, answers.length);
     const done = answer(request);
     answers.push(done);
-    if ("value" in done && typeof done.value === "string") characters += done.value.length;
-    if (characters >= answerCharactersMax || performance.now() >= endMs) break;
+    const value = "value" in done && done.value;
+    if (typeof value === "string" || value instanceof Uint8Array) bytes += value.length;
+    if (bytes >= answerBytesMax || performance.now() >= endMs) break;
   }
   Atomics.store(progress, 0, -1);
   return answers;
@@ -89,7 +90,13 @@ function releaseLock(lock: number): void {
 
 const scope = self as unknown as {
   onmessage: ((event: MessageEvent<FilesMessage>) => void) | null;
-  postMessage(message: FilesAnswers): void;
+  postMessage(message: FilesAnswers, transfer?: readonly ArrayBufferLike[]): void;
 };
-scope.onmessage = (event) => scope.postMessage(answerBatch(event.data));
+scope.onmessage = ({ data }) => {
+  const answers = answerBatch(data);
+  const buffers = answers.flatMap((each) =>
+    "value" in each && each.value instanceof Uint8Array ? [each.value.buffer] : []
+  );
+  scope.postMessage(answers, buffers);
+};
 scope.postMessage({ ready: true });

@@ -55,7 +55,7 @@ const blockedRecallsMax = 3;
 
 /** Concurrent reads go to the worker together, because a message costs more than a read. */
 const batchMax = 128;
-const reads: ReadonlySet<Operation> = new Set(["list", "stat", "readText"]);
+const reads: ReadonlySet<Operation> = new Set(["list", "stat", "readText", "readBytes"]);
 
 /** The operations that write the heartbeat. They go to the front of the queue. */
 const urgent: ReadonlySet<Operation> = new Set(["overwrite", "replace"]);
