@@ -47,6 +47,15 @@ export class BuildCache {
   }
 }
 
+/** The caches that this plugin call has read, by node. */
+const caches = new Map<string, BuildCache>();
+
+/** Reads a node's cache once for all of its replicas. */
+export function buildCacheOf(node: string): BuildCache {
+  if (!caches.has(node)) caches.set(node, new BuildCache(node));
+  return caches.get(node);
+}
+
 /** Appends the step that removes a build cache, unless another item owns the cache. */
 export function removeCache(item: Item, resource: string, needs: string[]): void {
   const label = labelOf(resource.substring(cachePrefix.length));

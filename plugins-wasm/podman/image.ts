@@ -1,6 +1,6 @@
 import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { fnvHash } from "../_shared/inline_files";
-import { BuildCache } from "./build_cache";
+import { BuildCache, buildCacheOf } from "./build_cache";
 import { runningMarker } from "./container";
 import { ContainerFile } from "./container_file";
 import { ImageCache, ImageFacts } from "./image_facts";
@@ -123,7 +123,7 @@ export class Image {
    */
   observeName(names: ArchiveNames, last: ImageFacts | null): string {
     if (this.isBuilt && this.context !== null && this.stored === null) {
-      this.cache = new BuildCache(nodeName(this.item));
+      this.cache = buildCacheOf(nodeName(this.item));
     }
     if (this.shipped !== null && !isFolder(this.shipped)) return names.borrow(this.given);
     return last !== null ? localName(this.item, last.id) : "";
