@@ -204,6 +204,8 @@ function triggersRollback(state: ServiceState, instance: Instance): boolean {
     : isOneWaiting || isOnTrial(state, instance);
 }
 
+const pendingChanges = { running: "updated", stopped: "stopped", absent: "removed" } as const;
+
 type WaitProgress = Pick<Progress, "item" | "message">;
 
 /**
@@ -222,8 +224,9 @@ function describeWaits(state: ServiceState): WaitProgress[] {
       seen.busy === undefined // A running step reports its own progress.
     )
   ).at(0);
+  const change = pendingChanges[held?.instance.want ?? "running"];
   return [
-    ...held ? [progressOf(held.instance, "is not updated yet", held.seen.outdated!)] : [],
+    ...held ? [progressOf(held.instance, `is not ${change} yet`, held.seen.outdated!)] : [],
     ...unready ? [progressOf(unready.instance, `is ${unready.phase}`, unready.seen.why!)] : [],
   ];
 }

@@ -12,7 +12,8 @@ export function remoteFingerprints(state: ServiceState, self: string): Fingerpri
     if (host === self) continue;
     const item = state.observed.get(host)?.items.find((each) => each.id === id);
     if (item !== undefined && item.epoch >= epoch) {
-      fingerprints.set(id, `${item.epoch} ${item.phase} ${item.since} ${item.busy ?? ""}`);
+      const { attributes: { pid }, busy, phase, revision } = item;
+      fingerprints.set(id, JSON.stringify([item.epoch, revision, phase, pid, busy]));
     }
   }
   return fingerprints;
