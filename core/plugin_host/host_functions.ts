@@ -147,11 +147,15 @@ export class HostFunctions {
       misuse("exec", "okExit and joinable are allowed only for commands that change something");
     }
     this.#checkMayObserve(`the command ${JSON.stringify(input.argv.join(" "))}`);
-    const result = await this.ports.processes.run(
-      { ...command, timeoutMs: timeoutMs ?? observeTimeoutMs, outputBytesMax: readBytesMax },
-      this.invocation.options.signal,
-    );
-    const { exit, failure, stdout, stderr } = result;
+    const { commands, signal } = this.invocation.options;
+    const limited = {
+      ...command,
+      timeoutMs: timeoutMs ?? observeTimeoutMs,
+      outputBytesMax: readBytesMax,
+    };
+    const run = () => this.ports.processes.run(limited, signal);
+    const { exit, failure, stdout, stderr } =
+      await (commands?.resultOf(limited, this, run) ?? run());
     return { exit, failure, stdout, stderr } satisfies HostFunctionOutputs["exec"];
   }
 

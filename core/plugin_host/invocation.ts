@@ -9,6 +9,7 @@ import type {
   SeenInstance,
 } from "../plugin/mod.ts";
 import type { Files, PluginModule, Processes } from "../ports/mod.ts";
+import type { CommandCache } from "./command_cache.ts";
 
 export interface LoadedPlugin {
   readonly manifest: Manifest;
@@ -67,6 +68,7 @@ export interface PluginCallOptions {
   /** The service's pinned digests by plugin name, for nested calls. */
   readonly pinned?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
+  readonly commands?: CommandCache;
   /** The planned instances of the items' service. */
   readonly seen?: () => readonly SeenInstance[];
 }

@@ -24,7 +24,7 @@ import type { HostFacts, Item, ItemResponse, Verb } from "../../../plugin/mod.ts
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { remoteDependencies } from "../../services/items/remote_dependencies.ts";
 import { buildItems } from "../../services/items/items.ts";
-import type { PluginInvoker } from "../../../plugin_host/mod.ts";
+import type { CommandCache, PluginInvoker } from "../../../plugin_host/mod.ts";
 import type { PinnedPlugin, PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { HookChain } from "../hook_chain.ts";
 import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
@@ -133,9 +133,7 @@ export class HostPlanner {
   async plan(
     snapshot: ServiceSnapshot,
     held: ReadonlyMap<string, WaitReason> = new Map(),
-    use: {
-      readonly keeps?: boolean;
-      readonly takes?: boolean;
+    use: CacheUse & {
       /** Whether an item is known to be down. */
       readonly isDown?: (item: string) => boolean;
       /** Whether an item is known to have never started. */
@@ -234,10 +232,10 @@ export class HostPlanner {
     verb: Verb,
     { ref, resolver: { pins } }: Pick<ServiceSnapshot, "ref" | "resolver">,
     items: readonly BuiltItem[],
-    { keeps, takes, host = this.host }: { keeps?: boolean; takes?: boolean; host?: HostFacts },
+    { keeps, takes, commands, host = this.host }: CacheUse & { readonly host?: HostFacts },
   ): Promise<PluginResponses> {
     const responseCache = this.#responseCache;
-    const ask = () => this.#askAll({ verb, pins, host }, items);
+    const ask = () => this.#askAll({ verb, pins, host, commands }, items);
     if (responseCache === undefined || items.length === 0) return await ask();
     const asked = items.map(({ item, plugin }) => [plugin.manifest.name, plugin.digest, item]);
     const query = [verb, pins, host.id, asked];
@@ -255,8 +253,9 @@ export class HostPlanner {
     { pins }: Pick<PluginResolver, "pins">,
     items: readonly BuiltItem[],
     options?: JsonObject,
+    commands?: CommandCache,
   ): Promise<PluginResponses> {
-    return this.#askAll({ verb, pins, options, host: this.host }, items);
+    return this.#askAll({ verb, pins, options, commands, host: this.host }, items);
   }
 
   async #askAll(query: PluginQuery, items: readonly BuiltItem[]): Promise<PluginResponses> {
@@ -274,12 +273,12 @@ export class HostPlanner {
     query: PluginQuery,
     items: Item[],
   ): Promise<PluginResponses> {
-    const { verb, pins, options, seen, host } = query;
+    const { verb, pins, options, seen, host, commands } = query;
     try {
       const { response, steps } = await this.#invoker.call(
         { name: plugin.manifest.name, digest: plugin.digest },
         { verb, host, items, options, round: 0 },
-        { pinned: pins, ...(seen && { seen }) },
+        { pinned: pins, commands, ...(seen && { seen }) },
       );
       const responses = new Map(response.items.map((each) => [each.id, each]));
       return { responses, steps, problems: new Map() };
@@ -319,7 +318,13 @@ function mergeAttributes(
   return changed.length > 0 ? new Map([...known, ...changed]) : undefined;
 }
 
-interface PluginQuery {
+interface CacheUse {
+  readonly keeps?: boolean;
+  readonly takes?: boolean;
+  readonly commands?: CommandCache;
+}
+
+interface PluginQuery extends Pick<CacheUse, "commands"> {
   readonly verb: Verb;
   readonly pins: Readonly<Record<string, string>>;
   readonly host: HostFacts;

@@ -11,10 +11,17 @@ interface CheckRecord {
 export class CheckHistory {
   readonly #records = new Map<string, CheckRecord>();
 
-  /** Whether an instance's check interval has elapsed. Each instance may have a different interval. */
-  isDue(item: string, intervalMs: number, nowMs: number): boolean {
-    const atMs = this.#records.get(item)?.atMs;
-    return atMs === undefined || nowMs - atMs >= intervalMs;
+  /** Returns the rest of an instance's check interval, or `undefined` if no result is recorded. */
+  dueInMs(item: string, intervalMs: number, nowMs: number): number | undefined {
+    const record = this.#records.get(item);
+    return record && Math.max(0, Math.ceil(record.atMs + intervalMs - nowMs));
+  }
+
+  /** Whether an instance passed its last check, in this generation and within the check interval. */
+  hasRecentSuccess(item: string, generation: number, intervalMs: number, nowMs: number): boolean {
+    const record = this.#records.get(item);
+    return record?.generation === generation && record.failures === 0 &&
+      nowMs - record.atMs < intervalMs;
   }
 
   /** Records a check result. Returns the number of consecutive failures. */

@@ -7,7 +7,7 @@ import type { PassState } from "./pass_state.ts";
  * other hosts wait. Features name these steps, which do not affect the running instance.
  */
 export async function withEarlySteps(
-  { context: { hooks, planner }, records, subject }: PassState,
+  { context: { hooks, planner }, records, subject, watch }: PassState,
   snapshot: ServiceSnapshot,
   plan: HostPlan,
 ): Promise<HostPlan> {
@@ -20,7 +20,7 @@ export async function withEarlySteps(
     planned,
   );
   if (keys.size === 0) return plan;
-  const { steps } = (await planner.plan(snapshot)).plan;
+  const { steps } = (await planner.plan(snapshot, undefined, { commands: watch.commands })).plan;
   // The steps are in execution order, so a backward scan finds their transitive dependencies.
   for (const { key, needs } of steps.toReversed()) {
     if (keys.has(key)) { for (const need of needs) keys.add(need); }

@@ -87,11 +87,11 @@ async function findingOfReady(
     return { phase: "starting", ...(why && { code: "WAIT_READY" as const, why }), attributes };
   }
   const outdated = pass.records.of(id).outdated?.why;
-  const verdict = await pass.watch.checkResult(id, pass.signal);
-  const failure = outdated === undefined ? pass.watch.changedCheckFailure(id) : undefined;
+  const verdict = await pass.watch.health.checkResult(id, pass.signal);
+  const failure = outdated === undefined ? pass.watch.health.changedCheckFailure(id) : undefined;
   if (failure !== undefined) {
     pass.records.of(id).failsChangedCheck = true;
-    pass.requeueAfter(pass.watch.checkOf(id)?.intervalMs);
+    pass.requeueAfter(pass.watch.health.checkOf(id)?.intervalMs);
     return { phase: "ready", attributes, outdated: `the changed health check fails: ${failure}` };
   }
   if (verdict === undefined || verdict.ok) return { phase: "ready", attributes, outdated };

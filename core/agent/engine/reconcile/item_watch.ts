@@ -1,16 +1,10 @@
 import { type JsonObject, type Problem, sameJson } from "../../../base/mod.ts";
 import type { ResourceId } from "../../../plan/mod.ts";
 import type { Item, ItemResponse } from "../../../plugin/mod.ts";
+import { CommandCache } from "../../../plugin_host/mod.ts";
 import type { EndSpec, ObservedItem } from "../../../store/mod.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import {
-  type CheckPorts,
-  type CheckResult,
-  type HealthCheck,
-  readHealthChecks,
-  runCheck,
-} from "../../services/items/health.ts";
 import {
   readRunState,
   type RunStateByHost,
@@ -31,11 +25,10 @@ import {
 } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { enterInstances } from "../host_plan/enter_instances.ts";
+import { ItemHealth } from "./item_health.ts";
 import { isPartOf, type ItemRecords } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
-import type { CheckRunner, CheckSubject, CheckVerdict } from "./proven_checks.ts";
 import { failedProblem, type Observation, type ReadinessOptions, waitFor } from "./readiness.ts";
 
 /** How long an item without a health check may take to become ready or to stop. */
@@ -48,23 +41,20 @@ const activityKinds = /^(unit|process|container|pod|machine|domain):/;
 
 /** Observes a service's items during a pass. Concurrent requests are batched into one call for each plugin. */
 export class ItemWatch {
+  readonly health: ItemHealth;
   readonly #context: EngineContext;
-  readonly #checks: ReadonlyMap<string, HealthCheck>;
   readonly #resolver: PluginResolver;
-  readonly #enter: CheckPorts["enter"];
   readonly #memory: PassMemory;
-  readonly #records: ItemRecords;
-  readonly #subject: PassSubject;
   readonly #touched = new Set<string>();
   /** Items that were found ready since their last step. */
   readonly #wereReady = new Set<string>();
-  readonly #verdicts = new Map<string, CheckVerdict>();
   readonly #exits = new Map<string, EndSpec>();
   /** The last log lines of failed programs. Service manager messages are left out, because they are generic. */
   readonly #lastOutput = new Map<string, readonly string[]>();
   #items: ReadonlyMap<string, BuiltItem> = new Map();
   #state: ServiceState;
   #stateReadMs: number;
+  #commands: CommandCache;
   /** Called while a wait for an item lasts longer than a second. */
   onWaiting: ReadinessOptions["waiting"];
   #next?: { readonly ids: Set<string>; readonly result: Promise<Map<string, Observation>> };
@@ -77,15 +67,22 @@ export class ItemWatch {
     records: ItemRecords,
   ) {
     const { state, snapshot } = subject;
-    this.#subject = subject;
-    this.#records = records;
     this.#context = context;
     this.#memory = memory;
     this.#resolver = snapshot.resolver;
-    this.#enter = enterInstances(context.planner, snapshot.resolver);
     this.#state = state;
     this.#stateReadMs = context.clock.monotonicMs();
-    this.#checks = readHealthChecks(state.graph!.spec.clout);
+    this.#commands = new CommandCache(context.clock);
+    this.health = new ItemHealth(context, subject, memory, records, (id) => this.#items.get(id));
+  }
+
+  /** The results of the plugins' commands since the latest observation or plan run. Planning reuses these results. */
+  get commands(): CommandCache {
+    return this.#commands;
+  }
+
+  forgetCommands(): void {
+    this.#commands = new CommandCache(this.#context.clock);
   }
 
   update(items: readonly BuiltItem[]): void {
@@ -96,29 +93,11 @@ export class ItemWatch {
   touch(item: string): void {
     this.#touched.add(item);
     this.#wereReady.delete(item);
-    this.#verdicts.delete(item);
+    this.health.forget(item);
   }
 
   touched(): string[] {
     return [...this.#touched];
-  }
-
-  /** Returns the health check of an instance. Relationships have no health checks. */
-  checkOf(item: string): HealthCheck | undefined {
-    const built = this.#items.get(item);
-    if (built?.item.kind !== "instance") return undefined;
-    return this.#checks.get(item.slice(0, item.lastIndexOf("-")));
-  }
-
-  /** Returns the cached health check result, or runs the check. Returns `undefined` if the item has no check. */
-  async checkResult(item: string, signal: AbortSignal): Promise<CheckResult | undefined> {
-    const verdict = this.#verdicts.get(item);
-    return verdict ? verdict.result : await this.#check(item, signal);
-  }
-
-  /** Returns why an item fails a changed health check, if the item still passes its previous check. */
-  changedCheckFailure(item: string): string | undefined {
-    return this.#verdicts.get(item)?.changedCheckFailure;
   }
 
   /** Observes local items through their plugins, and remote items through their hosts' status files. */
@@ -213,7 +192,7 @@ export class ItemWatch {
       check: (item, signal) =>
         this.#items.get(item)?.item.want === "absent"
           ? Promise.resolve(undefined)
-          : this.#check(item, signal),
+          : this.health.check(item, signal),
       startedInMs: (item) => isHere(item) ? crashLoops.startedInMs(item, nowMs()) : 0,
       isLocal: isHere,
       wasReady: (item) => this.#wereReady.has(item),
@@ -230,52 +209,22 @@ export class ItemWatch {
       },
       changed: (signal) => this.#changed(signal),
       waiting: this.onWaiting,
-      deadlineMs: (item) => this.checkOf(item)?.startMs ?? deadlineDefaultMs,
+      deadlineMs: (item) => this.health.checkOf(item)?.startMs ?? deadlineDefaultMs,
     };
-  }
-
-  /** Returns a function that runs the item's health check, or `undefined` if the item has no check. */
-  checkRunner(item: string): CheckRunner | undefined {
-    return this.#memory.provenChecks.runnerOf(this.#checkSubject(item), this.#verdicts.get(item));
-  }
-
-  #checkSubject(id: string): CheckSubject {
-    const { previousStatus, state } = this.#subject;
-    const has = (key: "outdated" | "held" | "waiting" | "hasBegun") => this.#records.has(id, key);
-    return {
-      id,
-      generation: state.graph!.generation,
-      newest: this.#newestCheck(id),
-      isWaiting: has("outdated") || has("held") || has("waiting"),
-      isReadyAndOutdated: has("outdated") && !has("hasBegun") &&
-        previousStatus?.items.find((each) => each.id === id)?.phase === "ready",
-    };
-  }
-
-  #newestCheck(item: string): CheckRunner | undefined {
-    const [check, built] = [this.checkOf(item), this.#items.get(item)];
-    if (check === undefined || built === undefined) return undefined;
-    const { probes, processes, redactors } = this.#context;
-    const ports = { probes, processes, enter: this.#enter };
-    const { ref } = this.#state;
-    return (signal) => runCheck(check, built, { ...ports, redactor: redactors.of(ref) }, signal);
-  }
-
-  async #check(item: string, signal: AbortSignal): Promise<CheckResult | undefined> {
-    const [built, { provenChecks }] = [this.#items.get(item), this.#memory];
-    if (built?.item.kind !== "instance") return undefined;
-    // The proven check may predate the confinement, which now forbids commands in the instance.
-    if (built.confinement?.violation !== undefined) provenChecks.forget(item);
-    const verdict = await provenChecks.judge(this.#checkSubject(item), signal);
-    this.#verdicts.set(item, verdict);
-    return verdict.result;
   }
 
   async #observeBatch(ids: readonly string[]): Promise<Map<string, Observation>> {
     const here = await this.#withOwned(ids.flatMap((id) => this.#items.get(id) ?? []));
     const observations = new Map<string, Observation>();
     const { clock, planner } = this.#context;
-    const { responses, problems } = await planner.ask("observe", this.#resolver, here);
+    this.forgetCommands();
+    const { responses, problems } = await planner.ask(
+      "observe",
+      this.#resolver,
+      here,
+      undefined,
+      this.#commands,
+    );
     const runState = await readRunState(this.#context.store, this.#state, [this.#context.host]);
     for (const { item } of here) {
       const response = responses.get(item.id);

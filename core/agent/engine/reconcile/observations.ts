@@ -147,7 +147,7 @@ function reasonOf({ why, code, fix, end }: Reason): Reason {
 
 type Reason = Pick<ObservedItem, "why" | "code" | "fix" | "end">;
 
-function isAnotherProcess(before: JsonObject, now: JsonObject): boolean {
+export function isAnotherProcess(before: JsonObject, now: JsonObject): boolean {
   return before.pid !== undefined && now.pid !== undefined && !sameJson(before.pid, now.pid);
 }
 

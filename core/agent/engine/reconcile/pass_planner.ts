@@ -119,6 +119,7 @@ async function planWithoutIdle(pass: PassState, snapshot: ServiceSnapshot) {
 function planUnheld(pass: PassState, snapshot: ServiceSnapshot) {
   return pass.context.planner.plan(snapshot, pass.records.all("held"), {
     takes: true,
+    commands: pass.watch.commands,
     isDown: (id) => pass.isDown(id),
     isUnstarted: (id) => pass.records.of(id).observation?.phase === "pending",
   });

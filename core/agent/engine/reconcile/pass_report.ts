@@ -86,9 +86,7 @@ export async function reportPass(
     membership.hint({ ref: state.ref, generation: acted + 1 });
   }
   rememberPass(pass, findings);
-  const intervals = items.flatMap(({ item }) => pass.watch.checkOf(item.id)?.intervalMs ?? []);
-  const checkEveryMs = intervals.length > 0 ? Math.min(...intervals) : undefined;
-  return { problems, checkEveryMs, isGone, hasUnreadyItem: hasUnreadyItem(pass) };
+  return { problems, isComplete: true, isGone, hasUnreadyItem: hasUnreadyItem(pass) };
 }
 
 /** On the host of a surge replica, removes the surge replicas if the update is complete, and otherwise keeps polling. */

@@ -26,8 +26,8 @@ export interface PassResult {
   readonly hasUnreadyItem?: boolean;
   /** The delay until the next pass, for example for a delayed restart or at a plugin's request. */
   readonly requeueAfterMs?: number;
-  /** The interval of the health checks until the next pass. */
-  readonly checkEveryMs?: number;
+  /** The pass has reported its findings, so `PassMemory.checks` is up to date. */
+  readonly isComplete?: boolean;
   /** The service has been removed from shared storage. */
   readonly isGone?: boolean;
 }

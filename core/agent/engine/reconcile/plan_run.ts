@@ -74,7 +74,7 @@ export function runPlan(
         : { message: outcome.problem.what, problem: outcome.problem };
       pass.publishProgress({ at, kind: "step", item, step: key, ...details, done, total });
     },
-  }, signal);
+  }, signal).finally(() => watch.forgetCommands());
 }
 
 /** Whether an item's steps apply a requested change or create a new instance, as opposed to repairing an instance. */

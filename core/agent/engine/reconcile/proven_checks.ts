@@ -60,6 +60,12 @@ export class ProvenChecks {
     return { result: earlier, changedCheckFailure: result.detail };
   }
 
+  /** Whether `judge` would only repeat a check that the instance has passed before. */
+  isProven({ id, generation, isWaiting }: CheckSubject): boolean {
+    const proven = this.#checks.get(id);
+    return proven !== undefined && (isWaiting || proven.generation === generation);
+  }
+
   /** Returns the check to run between passes, or `undefined` if no check applies. */
   runnerOf(subject: CheckSubject, verdict: CheckVerdict | undefined): CheckRunner | undefined {
     const proven = this.#checks.get(subject.id);

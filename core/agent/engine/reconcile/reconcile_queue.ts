@@ -63,8 +63,8 @@ interface Entry {
   unreadyPasses: number;
   /** The generation of the last pass. */
   generation: number;
-  /** The schedule of the health checks between passes. Each pass replaces the object. */
-  checks?: { readonly everyMs: number };
+  /** Identifies the series of health checks that the last pass has scheduled. */
+  checks?: symbol;
   resyncs: number;
 }
 
@@ -327,9 +327,10 @@ export class ReconcileQueue {
         ? entry.unreadyPasses + 1
         : 0;
       if (result.isGone) return void this.#entries.delete(formatServiceRef(ref));
-      if (result.checkEveryMs !== undefined) {
-        entry.checks = { everyMs: result.checkEveryMs };
-        this.#healthChecks.addAfter(ref, { ms: result.checkEveryMs });
+      const { checkDueInMs } = reconciler;
+      if (result.isComplete && checkDueInMs !== undefined) {
+        entry.checks = Symbol();
+        this.#healthChecks.addAfter(ref, { ms: checkDueInMs });
       }
       return this.#requeue(entry, result.problems, result.requeueAfterMs);
     } catch (error) {
@@ -365,10 +366,10 @@ export class ReconcileQueue {
     const checks = entry?.checks;
     if (entry === undefined || checks === undefined) return;
     const hasChanged = await entry.reconciler.checkHealth(signal).catch(() => true);
+    // A concurrent pass may have reused the previous result, so a changed result always needs another pass.
+    if (hasChanged) return void this.#enqueue(ref);
     // If a pass has started in the meantime, that pass schedules the checks.
-    if (entry.checks !== checks) return;
-    if (!hasChanged) return { ms: checks.everyMs };
-    this.#enqueue(ref);
+    if (entry.checks === checks) return afterMs(entry.reconciler.checkDueInMs);
   }
 
   #resyncDelay(): Delay {

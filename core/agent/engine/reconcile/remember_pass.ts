@@ -34,8 +34,8 @@ function checksOf(
   findings: Findings,
 ): PassMemory["checks"] {
   return items.flatMap(({ item }) => {
-    const check = watch.checkOf(item.id);
-    const run = watch.checkRunner(item.id);
+    const check = watch.health.checkOf(item.id);
+    const run = watch.health.checkRunner(item.id);
     const phase = findings.get(item.id)?.phase;
     const crashLoops = isServing(phase) || phase === "starting";
     return check && run && crashLoops

@@ -273,13 +273,23 @@ export class ServiceReconciler {
     return here.filter(({ id }) => reasons.some((each) => each.has(id)));
   }
 
+  /** The delay until the next health check, or `undefined` if no running instance has a check. */
+  get checkDueInMs(): number | undefined {
+    const { checkHistory, checks } = this.#memory;
+    const nowMs = this.#context.clock.monotonicMs();
+    const delays = checks.map(({ item, check: { intervalMs } }) =>
+      checkHistory.dueInMs(item, intervalMs, nowMs) ?? intervalMs
+    );
+    return delays.length > 0 ? Math.min(...delays) : undefined;
+  }
+
   /** Runs the due health checks. Returns true if a result has changed or requires a restart. */
   async checkHealth(signal: AbortSignal): Promise<boolean> {
     const { clock } = this.#context;
     const { checkHistory, checks } = this.#memory;
     const changes = await Promise.all(
       checks.map(async ({ item, generation, wasOk, check, run }) => {
-        if (!checkHistory.isDue(item, check.intervalMs, clock.monotonicMs())) return false;
+        if (checkHistory.dueInMs(item, check.intervalMs, clock.monotonicMs())) return false;
         const { ok } = await run(signal);
         if (signal.aborted) return false;
         const failures = checkHistory.record(item, generation, ok, clock.monotonicMs());

@@ -27,7 +27,7 @@ export function delayRestart(pass: PassState, id: string): boolean {
 export function markUnhealthy(pass: PassState): void {
   const { context: { clock }, generation, memory: { backoff, checkHistory }, records } = pass;
   for (const { item: { id, want } } of pass.items) {
-    const restartAfter = pass.watch.checkOf(id)?.restartAfter ?? Infinity;
+    const restartAfter = pass.watch.health.checkOf(id)?.restartAfter ?? Infinity;
     const failures = checkHistory.failures(id, generation);
     if (want !== "running" || failures < restartAfter || records.has(id, "held")) continue;
     const { delayMs, limit } = restartPace(pass, id);

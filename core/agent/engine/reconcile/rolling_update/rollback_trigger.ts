@@ -54,7 +54,8 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
     }
     const since = unreadySince.get(key) ?? inheritedUnreadySince(pass, item) ?? nowMs;
     unreadySince.set(key, since);
-    const waitMs = since + (pass.watch.checkOf(item)?.startMs ?? defaultUnreadyTimeoutMs) - nowMs;
+    const waitMs = since + (pass.watch.health.checkOf(item)?.startMs ?? defaultUnreadyTimeoutMs) -
+      nowMs;
     if (waitMs < (first?.waitMs ?? Infinity)) first = { item, why, waitMs };
   }
   if (first === undefined || first.waitMs > 0) return void pass.requeueAfter(first?.waitMs);
