@@ -1,4 +1,4 @@
-import { exec, Host, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { exec, Host, panic, readFile } from "../../plugin-pdk/assemblyscript/mod";
 
 /**
  * Shields a package manager from signals, which would leave packages half-configured. The manager gets its own session, so a stop of
@@ -121,7 +121,14 @@ export class PackageManager {
    */
   automatic(names: string[]): string[] {
     if (!this.isApt || names.length == 0) return [];
-    return exec(["apt-mark", "showauto"].concat(names)).stdout.split("\n");
+    // apt-mark loads all package lists, which can take seconds. A package without an entry in this file has no mark.
+    const marks = readFile("/var/lib/apt/extended_states");
+    const listed: string[] = [];
+    for (let i = 0; i < names.length; i++) {
+      if (marks === null || marks.text.includes(`Package: ${names[i]}\n`)) listed.push(names[i]);
+    }
+    if (listed.length == 0) return [];
+    return exec(["apt-mark", "showauto"].concat(listed)).stdout.split("\n");
   }
 
   /**

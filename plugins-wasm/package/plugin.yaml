@@ -75,6 +75,8 @@ commands:
       --setopt=install_weak_deps=False,
       "**",
     ]
+reads:
+  - /var/lib/apt/extended_states
 writes:
   - "{data}/{name}"
   - "{data}/{name}/*"

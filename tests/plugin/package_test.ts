@@ -132,6 +132,27 @@ Deno.test("a pre-existing package is neither owned nor changed", async () => {
   });
 });
 
+Deno.test("apt-mark is queried only for packages that apt's file of marks lists", async () => {
+  for (const [marked, expected] of [["default-jre-headless", 0], ["default-jre", 1]] as const) {
+    let queries = 0;
+    const counting = { ...commands(new Set(["default-jre"])), "apt-mark": () => (queries++, {}) };
+    await PluginHost.with(
+      { commands: counting, facts: { distribution: "debian" } },
+      async (host) => {
+        const marks = `Package: ${marked}\nArchitecture: amd64\nAuto-Installed: 1\n\n`;
+        host.machine.disk.makeDirectory("/var/lib/apt", 0o755, true);
+        host.machine.disk.writeNew(
+          "/var/lib/apt/extended_states",
+          new TextEncoder().encode(marks),
+          0o644,
+        );
+        await host.call("package", "reconcile", [java()]);
+      },
+    );
+    assert.equal(queries, expected);
+  }
+});
+
 Deno.test("a virtual package counts as installed if a provider is installed, and the provider is protected from autoremove", async () => {
   const awk = java({ properties: { names: { debian: "awk", fedora: "awk" } } });
   const provides = (automatic: string): Record<string, FakeCommand> => ({
