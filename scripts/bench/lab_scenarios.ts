@@ -19,11 +19,13 @@ export const rows: readonly Benchmark[] = [
   worstOf("game_day", "outage of the floating address after a power cut", {
     target: { atMost: 3_000 },
   }),
-  medianOf("source_to_site", "one-line change until it is served", {
-    floor: "podman build",
-    target: { overFloorAtMost: 10_000 },
-  }),
-  medianOf("source_to_site", "one-line change until the deploy ends", { floor: "podman build" }),
+  ...["large base image", "large folder"].flatMap((kind) => [
+    medianOf("source_change", `${kind}, until the change is served`, {
+      floor: `${kind}, podman build`,
+      target: { overFloorAtMost: 10_000 },
+    }),
+    medianOf("source_change", `${kind}, until the deploy ends`, { floor: `${kind}, podman build` }),
+  ]),
 ];
 
 function worstOf(scenario: string, name: string, rest: Partial<Benchmark>): Benchmark {
@@ -34,7 +36,7 @@ function worstOf(scenario: string, name: string, rest: Partial<Benchmark>): Benc
 
 /** `rest.floor` names the measurement that is the baseline. */
 function medianOf(scenario: string, name: string, rest: Partial<Benchmark>): Benchmark {
-  return row(scenario, name, { rounds: 2, ...rest }, (samples) => ({
+  return row(scenario, name, { rounds: 3, ...rest }, (samples) => ({
     sample: replaySamples(samplesOf(samples, name)),
     floor: replaySamples(samplesOf(samples, rest.floor!)),
   }));
