@@ -180,7 +180,7 @@ export class Deployer {
       const isLost = state.instances.some((each) =>
         each.want !== "absent" && state.away.has(each.host)
       );
-      return isLost ? {} : undefined;
+      return isLost ? { isFailover: true } : undefined;
     });
   }
 

@@ -90,6 +90,12 @@ export interface ServiceChange
   /** Inputs that instances have set keep their values, even if `spec` has other values. */
   readonly keepsProposedInputs?: boolean;
   readonly suppose?: PlacementRequest["suppose"];
+  /** Only the hosts that receive instances check their steps, so that no other host delays or blocks the recovery. */
+  readonly isFailover?: boolean;
+}
+
+interface DraftPurpose extends Pick<ServiceChange, "isFailover"> {
+  readonly isRequested?: boolean;
 }
 
 export interface DraftBasis {
@@ -173,8 +179,11 @@ export class Drafter {
   }
 
   /** Plans a change to a deployed service. Compiles only if the change has a different template, inputs or plugins. */
-  async draftChange(state: ServiceState, change: ServiceChange = {}): Promise<Draft> {
-    return await this.#finish(await this.prepareChange(state, change));
+  async draftChange(
+    state: ServiceState,
+    { isFailover, ...change }: ServiceChange = {},
+  ): Promise<Draft> {
+    return await this.#finish(await this.prepareChange(state, change), { isFailover });
   }
 
   async prepareChange(state: ServiceState, redraft: ServiceChange = {}): Promise<PreparedDraft> {
@@ -223,7 +232,7 @@ export class Drafter {
   /** Places the graph, and asks the hosts for their steps. */
   async #finish(
     { parts, problems: before, graph }: PreparedDraft,
-    { isRequested = false } = {},
+    purpose: DraftPurpose,
   ): Promise<Draft> {
     const { store } = this.#context;
     const { state } = parts;
@@ -236,7 +245,7 @@ export class Drafter {
       const change = { ...graph.change, ...choice };
       return this.#placeAndAsk(
         { parts, problems: before, graph: { ...graph, change } },
-        isRequested,
+        purpose,
       );
     });
     return { ...parts, ...placed, clout: graph.clout, redactor };
@@ -244,7 +253,7 @@ export class Drafter {
 
   async #placeAndAsk(
     { parts, problems: before, graph }: Required<PreparedDraft>,
-    isRequested: boolean,
+    { isFailover, isRequested }: DraftPurpose,
   ): Promise<PlacedDraft> {
     const { clock, membership, snapshots, store } = this.#context;
     const { state, secrets } = parts;
@@ -268,7 +277,10 @@ export class Drafter {
       ...emptiedData(state, clout, service.instances),
       ...clockChangeProblems(clout, clock.nowMs(), hostZone()),
     ];
-    const hosts = hasErrors(problems) ? [] : await this.askHosts(parts, graph, service.instances);
+    const asked = isFailover ? destinationsOf(service) : undefined;
+    const hosts = hasErrors(problems)
+      ? []
+      : await this.askHosts(parts, graph, service.instances, asked);
     const hostProblems = uniqueProblems(hosts.flatMap((each) => each.problems));
     return { service, hosts, problems: [...problems, ...hostProblems] };
   }
@@ -351,6 +363,11 @@ export class Drafter {
       return requestHostPlan(this.#context, host, { ...request, instances, clout: json });
     }));
   }
+}
+
+function destinationsOf({ changes }: ServicePlan): string[] {
+  const arriving = changes.filter(({ change }) => change === "move" || change === "create");
+  return [...new Set(arriving.map(({ host }) => host))];
 }
 
 /** Removes duplicates, because several hosts may report the same problem for a node. */

@@ -91,11 +91,16 @@ async function failOverAll(
   return waitMs;
 }
 
-/** Returns the services with instances on dead hosts. Falls back to all services if a summary cannot be read. */
+/**
+ * Returns the services with instances on dead hosts. Services with fewer surviving hosts come first, because they are more
+ * likely to be down. Falls back to all services if a summary cannot be read.
+ */
 async function affected({ context, goneSince }: FailoverState): Promise<ServiceRef[]> {
   try {
     const all = await context.summaries.all();
     return all.filter(({ hosts }) => hosts.some(({ host }) => goneSince.has(host)))
+      .map(({ hosts, view }) => ({ view, live: hosts.filter(({ host }) => !goneSince.has(host)) }))
+      .sort((a, b) => a.live.length - b.live.length)
       .map(({ view }) => view.ref);
   } catch {
     return await context.store.services();

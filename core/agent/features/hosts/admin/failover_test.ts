@@ -124,3 +124,26 @@ Deno.test("failover handles the other services if one service's documents are un
     await running;
   }
 });
+
+Deno.test("a service without a surviving host fails over before the other services", async () => {
+  const clock = new VirtualClock();
+  const context = besideDead(clock, []);
+  const all = (await context.summaries.all()).map((each) =>
+    each.view.ref.service === "aged"
+      ? { ...each, hosts: [...each.hosts, { ...each.hosts[0], host: "alpha" }] }
+      : each
+  );
+  context.summaries.all = () => Promise.resolve(all);
+  const taken: string[] = [];
+  const failOver = ({ service }: ServiceRef) => {
+    taken.push(service);
+    return Promise.resolve({ generation: 2, changed: true, problems: [] });
+  };
+  const ended = new AbortController();
+  const controller = failoverController(context, { isUnderway: () => false, failOver });
+  const running = runController(clock, controller, ended.signal);
+  await clock.advance(25_000);
+  assert.deepEqual(taken.slice(0, 3), ["broken", "cared", "aged"]);
+  ended.abort();
+  await clock.run(running);
+});
