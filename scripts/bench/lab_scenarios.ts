@@ -16,6 +16,7 @@ export const rows: readonly Benchmark[] = [
     target: { atMost: 10_000 },
   }),
   worstOf("game_day", "pause of writes after a power cut", { target: { atMost: 30_000 } }),
+  worstOf("game_day", "outage of the single replica after a power cut", {}),
   worstOf("game_day", "outage of the floating address after a power cut", {
     target: { atMost: 3_000 },
   }),
@@ -52,6 +53,7 @@ function row(
     unit: "ms",
     ...rest,
     name: `lab scenario ${scenario}: ${name}`,
+    limitMs: 45 * 60_000,
     optInFilter: "lab scenario",
     skipReason: whyNoLab,
     prepare: async () => {

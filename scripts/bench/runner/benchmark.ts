@@ -35,6 +35,8 @@ export interface Benchmark {
   readonly remark?: string;
   /** Marks a benchmark that takes minutes. The benchmark runs only if a filter contains this text. */
   readonly optInFilter?: string;
+  /** Replaces the default time limit for the setup and all samples. */
+  readonly limitMs?: number;
   /** Returns why the benchmark cannot run on this machine, or `undefined` if it can run. */
   readonly skipReason?: () => string | undefined | Promise<string | undefined>;
   /** Sets up the benchmark, with a smaller case if `isShort` is set. Called once, right before sampling. */

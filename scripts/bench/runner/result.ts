@@ -25,7 +25,7 @@ export interface BenchResult {
 export async function runBenchmark(
   row: Benchmark,
   isShort = false,
-  limitMs = rowMsMax,
+  limitMs = row.limitMs ?? rowMsMax,
 ): Promise<BenchResult> {
   const { name, unit } = row;
   try {
