@@ -47,7 +47,7 @@ export function buildStatus(
 ): {
   readonly spec: ObservedSpec;
   readonly changed: boolean;
-  /** Whether other hosts need a notification. A change of message text alone needs none. */
+  /** Whether other hosts need a notification. No host waits for a message text, or for the removal of a drain acknowledgement. */
   readonly isNews: boolean;
   readonly phases: readonly PhaseChange[];
 } {
@@ -87,7 +87,8 @@ export function buildStatus(
   }
   const { acted, removed, holds = [], draining } = now;
   const spec: ObservedSpec = { acted, items, removed, holds, ...draining };
-  const isNews = !before || !sameJson(withoutMessages(before), withoutMessages(spec));
+  const isNews = !before || !sameJson(factsOf(before), factsOf(spec)) ||
+    !new Set(spec.letGo).isSubsetOf(new Set(before.letGo));
   return { spec, changed: !sameJson(before, spec), isNews, phases };
 }
 
@@ -127,8 +128,8 @@ export function isFailing(
   return phase === "failed" && epoch === now.epoch && revision === now.revision;
 }
 
-/** Returns the status without its message texts, for comparison. */
-function withoutMessages({ items, ...others }: ObservedSpec) {
+/** Returns the status without its message texts and drain acknowledgements, for comparison. */
+function factsOf({ items, letGo: _letGo, ...others }: ObservedSpec) {
   const facts = items.map((item) => {
     const { why: _why, fix: _fix, end: _end, restarts: _restarts, busy, outdated, ...each } = item;
     return { ...each, isBusy: busy !== undefined, isOutdated: outdated !== undefined };

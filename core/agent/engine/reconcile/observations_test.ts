@@ -46,6 +46,21 @@ Deno.test("buildStatus() notifies other hosts only if more than a message text h
   ]);
 });
 
+Deno.test("buildStatus() notifies other hosts of a new drain acknowledgement, but not of its removal", () => {
+  const status = (before: ObservedSpec | undefined, letGo: string[]) =>
+    buildStatus(before, {
+      acted: 2,
+      items: [],
+      findings: new Map(),
+      removed: [],
+      at: "noon",
+      draining: { letGo },
+    });
+  const added = status(status(undefined, []).spec, ["web-0@1"]);
+  const removed = status(added.spec, []);
+  assert.deepEqual([added.isNews, removed.changed, removed.isNews], [true, true, false]);
+});
+
 Deno.test("buildStatus() keeps a failed item in the phase failed while it is being retried", () => {
   const end = { how: "It ended with exit code 3", exitCode: 3 };
   const failed = { phase: "failed", why: "exit code 3", end, attributes: { pid: 10 } } as const;
