@@ -15,14 +15,28 @@ import { WebCluster } from "../support/simulation/web_cluster.ts";
 
 const site = "shop.example.org";
 const fronts = ["alpha", "bravo"];
+/** A step fails before this version starts, like the pull of a missing image. */
+const brokenVersion = 13;
 
 /** Starts a site behind two fronts that take two seconds to react, so that a replica that does not wait loses requests. */
 async function started(template: string): Promise<WebCluster> {
   let delayMs = 0;
-  const process: PluginModel = (request, host) =>
+  const model: PluginModel = (request, host) =>
     models.process(request, async (name, input) => {
       const { step, pidPath } = input as { step: Step; pidPath: string };
       if (name === "write_file" && delayMs > 0) await web.cluster.clock.sleep(delayMs);
+      const isBroken = name === "spawn" &&
+        JSON.stringify(input).includes(`"VERSION":"${brokenVersion}"`);
+      if (isBroken) {
+        const key = `fetch ${step.item}`;
+        await host("write_file", {
+          step: { key, item: step.item, why: key },
+          path: "/own/data/file/image",
+          mode: "0644",
+          text: "",
+        });
+        return await host(name, { ...input, step: { ...step, needs: [key] } });
+      }
       const isRestart = name === "spawn" && step.item.startsWith("web") &&
         request.items.some(({ id, owned }) => id === step.item && owned.length > 0);
       if (!isRestart) return await host(name, input);
@@ -35,6 +49,17 @@ async function started(template: string): Promise<WebCluster> {
       });
       return await host(name, { ...input, step: { ...step, needs: [key] } });
     });
+  const process: PluginModel = async (request, host) => {
+    const response = await model(request, host);
+    const pidOf = (id: string) =>
+      [...web.servers().values()].find(({ unit }) => unit?.endsWith(id))?.pid;
+    const items = response.items.map((each) =>
+      request.verb === "observe" && pidOf(each.id)
+        ? { ...each, attributes: { ...each.attributes, pid: pidOf(each.id)! } }
+        : each
+    );
+    return { ...response, items };
+  };
   const web: WebCluster = await WebCluster.started(3, undefined, { process });
   await deploySites(web, "edge/front", siteFrontTemplate(...fronts));
   await deploySites(web, "shop", template, 15_000);
@@ -88,6 +113,30 @@ Deno.test("a start-first update of the only replica loses no request", async () 
   deepEqual([[...web.servers().values()].map(({ env }) => env.VERSION), lost()], [["2"], []]);
   await web.cluster.close();
 });
+
+for (const rollback of [true, false]) {
+  Deno.test(`a replica keeps its requests if its update fails before the restart (rollback: ${rollback})`, async () => {
+    const web = await started(siteTemplate([site], { rollback }));
+    const lost = watch(web);
+    for (const { host: { machine: { disk } } } of web.cluster.hosts) {
+      disk.makeDirectory("/own/data", 0o755, true);
+      disk.writeNew("/own/data/file", new Uint8Array(), 0o644);
+    }
+    const broken = siteTemplate([site], { version: brokenVersion, order: "stop-first", rollback });
+    const { generation } = await deploySites(web, "shop", broken, 0);
+    match(JSON.stringify((await web.follow("shop", generation)).at(-1)?.problem), /fetch web-0/);
+    await web.cluster.clock.advance(40_000);
+    equal(
+      (await web.run(web.handlers.why("shop", "default"))).phase,
+      rollback ? "ready" : "failed",
+    );
+
+    web.startMs = 2_000;
+    await deploySites(web, "shop", siteTemplate([site], { version: 2, rollback }), 40_000);
+    deepEqual([[...web.servers().values()].map(({ env }) => env.VERSION), lost()], [["2"], []]);
+    await web.cluster.close();
+  });
+}
 
 Deno.test("an update that adds a site loses no request to that site", async () => {
   const web = await started(siteTemplate([], { replicas: 3 }));

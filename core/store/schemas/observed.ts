@@ -52,6 +52,8 @@ export interface ObservedItem {
   readonly since: string;
   /** The time of the first failure, if the item has been retried since. Each retry resets `since`. */
   readonly failedSince?: string;
+  /** Set in the phase "failed" if only the update has failed: the old version is still healthy, and keeps its traffic. */
+  readonly serves?: true;
   readonly attributes: JsonObject;
   readonly epoch: number;
   readonly revision: number;

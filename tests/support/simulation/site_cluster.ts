@@ -16,12 +16,13 @@ interface SiteOptions {
   /** Another value restarts the replicas. */
   readonly version?: number;
   readonly order?: "stop-first";
+  readonly rollback?: boolean;
 }
 
 /** Web servers with sites. The Port is on line 5. */
 export function siteTemplate(
   sites: readonly string[],
-  { replicas = 1, port = "", hosts, version = 1, order }: SiteOptions = {},
+  { replicas = 1, port = "", hosts, version = 1, order, rollback = true }: SiteOptions = {},
 ): string {
   return `${head}
   node_templates:
@@ -38,7 +39,9 @@ export function siteTemplate(
   policies:
     - copies: { type: Redundancy, targets: [ web ], properties: { min: 1, max: ${replicas} } }
     - apart: { type: Scattering, targets: [ web ] }
-    - turns: { type: Update, targets: [ web ], properties: { ${order ? `order: ${order}` : ""} } }
+    - turns: { type: Update, targets: [ web ], properties: { rollback: ${rollback}, ${
+    order ? `order: ${order}` : ""
+  } } }
     - well: { type: HealthCheck, targets: [ web ], properties: { path: /, interval: 1 s, start: 20 s } }
     ${
     hosts

@@ -28,7 +28,11 @@ import type { Store } from "../../../store/mod.ts";
 import { readHealthChecks } from "../../services/items/health.ts";
 import { isLoadBalancer, stopsProgram } from "../../services/items/replica_clients.ts";
 import { reservesType } from "../../services/state/open_ports.ts";
-import { isDraining, phaseOf, type ServiceState } from "../../services/state/service_state.ts";
+import {
+  isDraining,
+  type ServiceState,
+  servingPhaseOf,
+} from "../../services/state/service_state.ts";
 import { instanceKey, wire } from "../../services/state/wiring.ts";
 import type { PlacementChange, PlacementRequest } from "./placement.ts";
 
@@ -198,7 +202,7 @@ function portChangesOf(
 }
 
 function isReadyProgram(state: ServiceState, instance: Instance): boolean {
-  return instance.want === "running" && phaseOf(state, instance) === "ready" &&
+  return instance.want === "running" && servingPhaseOf(state, instance) === "ready" &&
     isProgram(state.graph?.spec.clout.vertexes.get(instance.vertex));
 }
 

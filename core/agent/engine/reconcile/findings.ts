@@ -1,7 +1,7 @@
 /** Determines the status of each item at the end of a pass. */
 import { type JsonObject, lowerFirst } from "../../../base/mod.ts";
 import type { EndSpec } from "../../../store/mod.ts";
-import { runningPhases } from "../../services/state/service_state.ts";
+import { runningPhases, servingPhase } from "../../services/state/service_state.ts";
 import { withoutNode } from "../host_plan/released.ts";
 import { type Finding, type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
@@ -33,7 +33,8 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
   if (problem) {
     const { code, fix, what } = problem;
     const why = problem.why ? `${what}: ${lowerFirst(problem.why)}` : what;
-    return { phase: "failed", why, code, fix, end: exitOf(pass, id), attributes };
+    const serves = await isOldVersionServing(pass, id) || undefined;
+    return { phase: "failed", why, code, fix, end: exitOf(pass, id), serves, attributes };
   }
   if (isRemoval) {
     if (!outdated) {
@@ -68,6 +69,16 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
   return { phase, ...(phase === "pending" ? waits ?? ofPlugin : ofPlugin ?? waits), attributes };
 }
 
+/** Whether a failed update, such as a failed pull or build, has left the old process running and healthy. */
+async function isOldVersionServing(pass: PassState, id: string): Promise<boolean> {
+  const pid = pass.previous(id)?.attributes.pid;
+  if (pid === undefined || pass.wasUpToDate(id) || !pass.isReady(id)) return false;
+  // The failed step may have stopped the process after the last observation.
+  const observation = (await pass.watch.observe([id]).catch(() => undefined))?.get(id);
+  if (observation?.phase !== "ready" || observation.attributes.pid !== pid) return false;
+  return (await pass.watch.health.checkResult(id, pass.signal))?.ok ?? true;
+}
+
 /** Checks the configuration, the crash history and the health of an item that its plugin reports as ready. */
 async function findingOfReady(
   pass: PassState,
@@ -95,7 +106,7 @@ async function findingOfReady(
     return { phase: "ready", attributes, outdated: `the changed health check fails: ${failure}` };
   }
   if (verdict === undefined || verdict.ok) return { phase: "ready", attributes, outdated };
-  const before = pass.previous(id)?.phase;
+  const before = servingPhase(pass.previous(id));
   // An unhealthy replica does not have to wait for its turn in the rolling update.
   if (outdated !== undefined && before === "ready") pass.requeueAfter(0);
   const why = `its health check failed: ${verdict.detail}`;
@@ -151,7 +162,7 @@ function pendingUptimeCheck(
   // A change can break a new or healthy item in the first pass of a generation, before any step has run for the item.
   const previous = pass.previous(id);
   const mayBeBroken = previousStatus?.acted !== pass.generation &&
-    (!previous || isServing(previous.phase));
+    (!previous || isServing(servingPhase(previous)));
   if (phase === "failed" && mayBeBroken) uptimeChecks.begin(id, rollingUpdate.request);
   // A surge replica passes the check after every start, even if a newer request or a crash of the agent intervenes.
   const isUnchecked = !isServing(previous?.phase) || previous?.trial !== undefined;

@@ -10,6 +10,7 @@ export interface Finding {
   readonly code?: WaitReason["code"];
   readonly fix?: string;
   readonly end?: EndSpec;
+  readonly serves?: true;
   readonly restarts?: number;
   readonly attributes: JsonObject;
   /** Why the item still runs an older generation. */
@@ -75,6 +76,7 @@ export function buildStatus(
       id: item.id,
       phase: found.phase,
       ...(found.phase !== "ready" && reasonOf(found)),
+      ...(found.serves && { serves: true }),
       ...(found.restarts && { restarts: found.restarts }),
       ...sinceWhen(found, item, isSame ? previous.since : now.at, previous),
       attributes: found.attributes,

@@ -53,7 +53,12 @@ async function planWithoutExited(pass: PassState, snapshot: ServiceSnapshot) {
 async function planWithoutDraining(pass: PassState, snapshot: ServiceSnapshot) {
   const { drainer } = pass;
   const planned = await planRollingUpdate(pass, snapshot);
-  const used = await drainer.stillUsed(planned.plan.steps, (id) => pass.isReady(id));
+  // The retries of a failed update are not drained, because each retry would take the old version out of service.
+  const isRetry = (id: string) => pass.isKnown(id) && pass.previous(id)?.serves === true;
+  const used = await drainer.stillUsed(
+    planned.plan.steps,
+    (id) => pass.isReady(id) && !isRetry(id),
+  );
   if (used.size === 0) return planned;
   pass.hold(pass.rollingUpdate.withUsed(used), planned.items);
   for (const [id, why] of used) pass.records.of(id).outdated = why;

@@ -9,9 +9,10 @@ import { remoteReplicas } from "../../services/items/external_nodes.ts";
 import {
   isDraining,
   isUnavailable,
-  phaseOf,
   runningPhases,
   type ServiceState,
+  servingPhase,
+  servingPhaseOf,
 } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
@@ -84,7 +85,7 @@ export class PassState {
     // A drained replica has not failed, so it receives traffic as soon as it is ready again.
     const afterMs = damping.record(
       state.instances.filter((each) => !isDraining(state, each)),
-      (each) => phaseOf(state, each) === "ready",
+      (each) => servingPhaseOf(state, each) === "ready",
       this.context.clock.monotonicMs(),
     );
     this.requeueAfter(afterMs);
@@ -182,7 +183,7 @@ export class PassState {
 
   /** Whether an instance is observed as ready, and was ready or degraded in the last status. */
   serves(id: string): boolean {
-    return isServing(this.previous(id)?.phase) && !this.records.has(id, "failedChecks") &&
+    return isServing(servingPhase(this.previous(id))) && !this.records.has(id, "failedChecks") &&
       this.records.of(id).observation?.phase === "ready";
   }
 
@@ -191,7 +192,7 @@ export class PassState {
    * connection draining: replacing an unhealthy replica costs no availability, and may be the repair.
    */
   isReady(id: string): boolean {
-    return this.previous(id)?.phase === "ready" && this.serves(id);
+    return servingPhase(this.previous(id)) === "ready" && this.serves(id);
   }
 
   /** Whether the last observation found the item not running. An item whose restart failed may still have a process. */

@@ -4,6 +4,7 @@ import { type HostPlan, isLongRunning, type Step, stepText } from "../../../plan
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
+import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type ExecutionResult, isStillRunning } from "../execute/execute.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
@@ -84,7 +85,9 @@ function isRequestedChange(pass: PassState, id: string): boolean {
   const previous = pass.previous(id);
   if (previous === undefined || previous.epoch < item.epoch) return true;
   // Use only the last status, because the agent may have stopped the instance and then crashed.
-  if (pass.subject.previousStatus?.acted !== pass.generation) return isServing(previous.phase);
+  if (pass.subject.previousStatus?.acted !== pass.generation) {
+    return isServing(servingPhase(previous));
+  }
   return pass.serves(id) && previous.outdated !== undefined;
 }
 

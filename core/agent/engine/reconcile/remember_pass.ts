@@ -1,3 +1,4 @@
+import { servingPhase } from "../../services/state/service_state.ts";
 import { type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
@@ -36,7 +37,7 @@ function checksOf(
   return items.flatMap(({ item }) => {
     const check = watch.health.checkOf(item.id);
     const run = watch.health.checkRunner(item.id);
-    const phase = findings.get(item.id)?.phase;
+    const phase = servingPhase(findings.get(item.id));
     const crashLoops = isServing(phase) || phase === "starting";
     return check && run && crashLoops
       ? [{ item: item.id, generation, wasOk: phase === "ready", check, run }]

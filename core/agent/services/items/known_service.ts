@@ -1,6 +1,11 @@
 import type { KnownService, ObservedService } from "../../../mesh/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { isDraining, isUnprovenSurge, phaseOf, type ServiceState } from "../state/service_state.ts";
+import {
+  isDraining,
+  isUnprovenSurge,
+  type ServiceState,
+  servingPhaseOf,
+} from "../state/service_state.ts";
 import { valueToJson } from "../state/values.ts";
 import { instanceKey, wire } from "../state/wiring.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
@@ -15,7 +20,8 @@ export function observedService(
   return {
     ...{ clout, instances, addresses, attributes },
     relatedTo: (instance) => outgoing.get(instanceKey(instance)) ?? [],
-    phaseOf: (instance) => phaseOf(state, instance) as ReturnType<ObservedService["phaseOf"]>,
+    phaseOf: (instance) =>
+      servingPhaseOf(state, instance) as ReturnType<ObservedService["phaseOf"]>,
     isEnding: (instance) => isDraining(state, instance) || isUnprovenSurge(state, instance),
     attributesOn: (host) =>
       new Map(state.observed.get(host)?.items.map(({ id, attributes }) => [id, attributes])),

@@ -5,8 +5,8 @@ import {
   isRemoved,
   isUnprovenSurge,
   observedHere,
-  phaseOf,
   runningPhases,
+  servingPhaseOf,
 } from "../state/service_state.ts";
 import type { ItemValues } from "./item_values.ts";
 
@@ -41,11 +41,11 @@ export function overlayProperties(values: ItemValues, network: Instance): JsonOb
   const members = others.length === 0 ? [] : membersOf(values, parts);
   // A container with `may_exit` stays ready after its exit.
   const hasExited = (instance: Instance) =>
-    state !== undefined && phaseOf(state, instance) === "ready" &&
+    state !== undefined && servingPhaseOf(state, instance) === "ready" &&
     observedHere(state, instance)?.attributes.exited === true;
   const running = new Set(
     members.filter(({ instance }) =>
-      state && runningPhases.has(phaseOf(state, instance)) && !hasExited(instance) &&
+      state && runningPhases.has(servingPhaseOf(state, instance)) && !hasExited(instance) &&
       !isUnprovenSurge(state, instance)
     ),
   );

@@ -23,7 +23,7 @@ import { Mutex } from "../../runtime/controllers/mutex.ts";
 import type { ClusterSites } from "../items/built_item.ts";
 import { observedService } from "../items/known_service.ts";
 import { observedAttributes } from "../items/observed_attributes.ts";
-import { isDraining, phaseOf, readServiceState } from "../state/service_state.ts";
+import { isDraining, readServiceState, servingPhaseOf } from "../state/service_state.ts";
 import { frontAcknowledgement } from "./fronts.ts";
 import { backendName, servedSitesOf } from "./served_sites.ts";
 import { liveGraphOf, readSiteHolders } from "./site_claims.ts";
@@ -185,7 +185,7 @@ export class SiteCache {
     const addresses = await this.addressesOf(instances);
     const afterMs = damper.record(
       instances.filter((each) => !isDraining(state, each)),
-      (each) => phaseOf(state, each) === "ready",
+      (each) => servingPhaseOf(state, each) === "ready",
       clock.monotonicMs(),
     );
     const attributes = observedAttributes(state);

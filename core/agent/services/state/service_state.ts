@@ -277,6 +277,17 @@ export function phaseOf(state: ServiceState, instance: Instance): string {
   return seen !== undefined && seen.epoch >= instance.epoch ? seen.phase : "pending";
 }
 
+/** Returns the phase that matters to clients: a replica whose old version still serves after a failed update is ready. */
+export function servingPhase(status?: Pick<ObservedItem, "phase" | "serves">): string | undefined {
+  return status?.serves ? "ready" : status?.phase;
+}
+
+/** Like `phaseOf`, but returns the `servingPhase`. */
+export function servingPhaseOf(state: ServiceState, instance: Instance): string {
+  const phase = phaseOf(state, instance);
+  return phase === "failed" ? servingPhase(observedHere(state, instance))! : phase;
+}
+
 /**
  * Whether an instance has failed, is unhealthy, or is on a down host. Clients with other replicas do not wait for it.
  */

@@ -35,7 +35,11 @@ import {
   frontName,
   frontsOfReplica,
 } from "../../../services/sites/fronts.ts";
-import { isDraining, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
+import {
+  isDraining,
+  type ServiceState,
+  servingPhaseOf,
+} from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execute.ts";
 import {
@@ -291,7 +295,7 @@ export class ConnectionDrainer {
     const { currentState } = this;
     return currentState.instances.some((each) =>
       each !== replica && each.want === "running" && nodeOf(each) === nodeOf(replica) &&
-      phaseOf(currentState, each) === "ready" && !isDraining(currentState, each)
+      servingPhaseOf(currentState, each) === "ready" && !isDraining(currentState, each)
     );
   }
 

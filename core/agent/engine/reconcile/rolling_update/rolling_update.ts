@@ -22,6 +22,7 @@ import {
   observedHere,
   phaseOf,
   type ServiceState,
+  servingPhase,
   trialOf,
   whyOutdated,
 } from "../../../services/state/service_state.ts";
@@ -217,7 +218,7 @@ export class RollingUpdate {
   #hasServed(predecessor: Instance): boolean {
     const node = this.#state.graph!.spec.clout.vertexes.get(predecessor.vertex);
     const seen = observedHere(this.#state, predecessor);
-    return seen === undefined || isServing(seen.phase) ||
+    return seen === undefined || isServing(servingPhase(seen)) ||
       node !== undefined && followsOf(node) !== undefined;
   }
 

@@ -16,6 +16,7 @@ import {
   isUnprovenSurge,
   phaseOf,
   type ServiceState,
+  servingPhaseOf,
   whyOutdated,
 } from "../../../services/state/service_state.ts";
 import type { Deployer } from "../../deploy/deployer.ts";
@@ -40,10 +41,11 @@ export function surgeWait(
   const hasActed = (each: Instance) =>
     state.observed.get(each.host)?.acted === state.graph!.generation;
   const serves = (each: Instance) =>
-    hasActed(each) && phaseOf(state, each) === "ready" && !isDraining(state, each) &&
+    hasActed(each) && servingPhaseOf(state, each) === "ready" && !isDraining(state, each) &&
     (each.host !== host || isReadyHere(each.id));
   const isOutdated = (each: Instance) =>
-    whyOutdated(state, each) !== undefined || each.host === host && changing.has(each.id);
+    whyOutdated(state, each) !== undefined || phaseOf(state, each) === "failed" ||
+    each.host === host && changing.has(each.id);
   if (self.surge !== undefined) {
     // A newer request has changed the surge replica. Its restart is useful only if a replica waits for it.
     const isAwaited = programs.some((each) => !each.surge && serves(each) && isOutdated(each));
