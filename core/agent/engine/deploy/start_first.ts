@@ -1,8 +1,8 @@
 /**
  * Decides which nodes of a draft get a surge replica, and which replicas a held update leaves on the old version.
  *
- * Only the hosts' steps show whether a replica restarts. So the draft is planned first, and planned again if the decision
- * changes its instances.
+ * Only the hosts' steps show whether a replica restarts. So the draft is planned with the likely surge replicas, and
+ * planned again if the decision differs.
  */
 import { formatServiceRef, hasErrors, type Problem, problem } from "../../../base/mod.ts";
 import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
@@ -61,11 +61,19 @@ export async function planUpdate(
   const wasHeld = state.instances.some(({ onHold }) => onHold);
   const isHolding = action === "hold" && !(isAsBefore && wasHeld);
   const released = action === "release" || isHolding ? { onHold: new Set<string>() } : {};
-  const first = await plan(released);
+  const nodes = startFirstNodes(clout);
+  let assumed: ReadonlySet<string> = existing.union(
+    isAsBefore
+      ? new Set<string>()
+      : new Set([...nodes].filter((node) => readyReplicas(state, node).length > 0)),
+  );
+  let first = await plan({ ...released, ...(assumed.size > existing.size && { surges: assumed }) });
+  if (assumed.size > existing.size && hasErrors(first.problems)) {
+    [assumed, first] = [existing, await plan(released)];
+  }
   const isNew = !isAsBefore || restart?.size || restartReasons?.size || revisions ||
     "onHold" in released;
   if (!isNew || hasErrors(first.problems)) return first;
-  const nodes = startFirstNodes(clout);
   if (nodes.size === 0 && existing.size === 0 && !isHolding) return first;
 
   const restarting = Map.groupBy(restartingIn(state, clout, first), (each) => rootOf(clout, each));
@@ -77,7 +85,7 @@ export async function planUpdate(
   // A surge replica stays while it is the only replica that serves.
   const serving = [...existing].filter((node) => readyReplicas(state, node).length === 0);
   const surges = new Set([...[...startFirst].filter((node) => !obstacleOf(node)), ...serving]);
-  const isSame = surges.symmetricDifference(existing).size === 0;
+  const isSame = surges.symmetricDifference(assumed).size === 0;
   let placed = isSame ? first : await plan({ ...released, surges });
   if (isHolding && !hasErrors(placed.problems)) {
     const surging = surgeNodesOf(placed.service.instances);
