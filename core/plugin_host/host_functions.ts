@@ -152,6 +152,8 @@ export class HostFunctions {
       ...command,
       timeoutMs: timeoutMs ?? observeTimeoutMs,
       outputBytesMax: readBytesMax,
+      ...(this.invocation.plugin.manifest.environment.includes("HTTPS_PROXY") &&
+        { usesProxy: true }),
     };
     const run = () => this.ports.processes.run(limited, signal);
     const { exit, failure, stdout, stderr } =

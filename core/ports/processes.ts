@@ -4,6 +4,8 @@ export interface Command {
   readonly argv: readonly string[];
   /** The complete environment, except for the defaults that `Processes` adds (`PATH`, `LANG`). */
   readonly env?: Readonly<Record<string, string>>;
+  /** Adds the agent's proxy variables. Background commands always get them. */
+  readonly usesProxy?: boolean;
   /** The working directory; `/` by default. */
   readonly cwd?: string;
   readonly stdin?: string | Uint8Array;

@@ -13,6 +13,7 @@ import { commandEnvironment } from "./_environment.ts";
 import { toFileError } from "../files/file_errors.ts";
 import { findCommand } from "./_find_command.ts";
 import { bootId } from "./_proc.ts";
+import { proxyVariables } from "./_proxy_variables.ts";
 import { CommandDirectory } from "./_command_directory.ts";
 import { commandScript, supervisorScript } from "./_supervisor_scripts.ts";
 
@@ -58,7 +59,11 @@ export class SystemBackgroundCommands implements BackgroundCommands {
 
   async start(spec: BackgroundCommandSpec): Promise<BackgroundCommand> {
     const { note, timeoutMs } = spec;
-    const environment = commandEnvironment({ ...this.#options.environment, ...spec.env });
+    const environment = commandEnvironment({
+      ...proxyVariables(),
+      ...this.#options.environment,
+      ...spec.env,
+    });
     const found = findCommand(spec.argv[0] ?? "", environment.PATH, spec.cwd);
     if ("failure" in found) return notStarted(note, { failure: found.failure, stderr: "" });
     const name = prefix + crypto.randomUUID().slice(0, 13);

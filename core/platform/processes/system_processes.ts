@@ -21,6 +21,7 @@ import {
   startedWith,
 } from "./_proc.ts";
 import { attachProcess } from "./_attach_process.ts";
+import { proxyVariables } from "./_proxy_variables.ts";
 import { runCommand } from "./_run_command.ts";
 import { bootVariable, processVariable, spawnDetached } from "./_spawn_detached.ts";
 
@@ -40,7 +41,12 @@ export class SystemProcesses implements Processes {
   }
 
   run(command: Command, signal?: AbortSignal): Promise<CommandResult> {
-    return runCommand({ ...command, env: { ...this.#environment, ...command.env } }, signal);
+    const env = {
+      ...(command.usesProxy && proxyVariables()),
+      ...this.#environment,
+      ...command.env,
+    };
+    return runCommand({ ...command, env }, signal);
   }
 
   spawnDetached(command: DetachedCommand): Promise<ProcessIdentity> {
