@@ -4,7 +4,6 @@ import type { Feature } from "./engine/feature.ts";
 import { createKernel, installHooks } from "./engine/mod.ts";
 import { ReconcileQueue } from "./engine/reconcile/reconcile_queue.ts";
 import { driftController } from "./engine/reconcile/drift.ts";
-import { HostCheckPlugins } from "./services/packages/host_check_plugins.ts";
 import { enterCluster } from "./enter_cluster.ts";
 import { confinementFeature } from "./features/confinement/mod.ts";
 import { dataFeature } from "./features/data/mod.ts";
@@ -147,7 +146,7 @@ async function runAgent(
     pruneController(kernel),
     listenersController(kernel),
     claimReviewController(kernel, kernel.deployer),
-    driftController(kernel, new HostCheckPlugins(kernel, ports.pluginRuntime)),
+    driftController(kernel, kernel.hostChecks),
     ...features.flatMap((each) => each.controllers ?? []),
   ];
   try {

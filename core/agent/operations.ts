@@ -58,9 +58,10 @@ export function kernelHandlers(kernel: Kernel) {
 export function kernelPeerHandlers(
   kernel: Kernel,
   features: readonly Feature[],
-): Pick<PeerHandlers, "hostPlan" | "owned" | "upkeep"> {
+): Pick<PeerHandlers, "unmetRequirements" | "hostPlan" | "owned" | "upkeep"> {
   const requests = new HookChain(features.flatMap(({ peerRequests }) => peerRequests ?? []));
   return {
+    unmetRequirements: (requirements) => kernel.requirementChecker.unmet(requirements),
     hostPlan: async (request) => await planLocalHost(kernel, request, jsonToClout(request.clout)),
     owned: (filter) => ownedHere(kernel, filter),
     // The compiler cannot see that a request fits the handler of its own kind.

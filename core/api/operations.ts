@@ -227,6 +227,13 @@ export const operations = {
     summary: "Plan the steps of this host, for another host's agent",
     isReading: true,
   },
+  unmetRequirements: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/peer/requirements",
+    summary: "Check plugins' requirements on this host, for another host's agent",
+    isReading: true,
+  },
   purgeCopies: post(
     "/v1/peer/data/purge",
     "Delete data that this host has set aside, for another host's agent",

@@ -39,7 +39,7 @@ export {
   type ServiceRef,
 } from "./names.ts";
 export { livenessText } from "./liveness.ts";
-export { lowerFirst } from "./lower_first.ts";
+export { lowerFirst, upperFirst } from "./lower_first.ts";
 export { didYouMean, nearest } from "./nearest.ts";
 export { parseIp } from "./parse_ip.ts";
 export { joinPath, normalPath, parentOf, relativePath } from "./paths.ts";

@@ -72,6 +72,7 @@ export {
   isDownOrLeft,
   type Machine,
   type Resources,
+  type UnmetRequirement,
 } from "./placement/inventory.ts";
 export {
   hasFronts,

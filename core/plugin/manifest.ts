@@ -30,7 +30,7 @@ export interface Manifest {
   };
   /** The allowed commands. The first rule that matches a command determines the command's kind. */
   readonly commands: readonly CommandRule[];
-  /** The environment variables that the plugin may set for commands. */
+  /** The variables that the plugin may set for commands. With `HTTPS_PROXY`, observing commands use the agent's proxy. */
   readonly environment: readonly string[];
   /** Patterns of paths that the plugin may read, in addition to those in `writes`. See `PathPatterns`. */
   readonly reads: readonly string[];
@@ -49,6 +49,7 @@ export interface Manifest {
 
 /** The optional verbs that a plugin implements. They check the host as a whole instead of one service's items. */
 export interface HostChecks {
+  readonly requirements?: readonly HostRequirement[];
   /** `programs` are looked up in the agent's `PATH` before the call. */
   readonly doctor?: { readonly programs: readonly string[] };
   /**
@@ -58,6 +59,23 @@ export interface HostChecks {
   readonly checkDrift?: { readonly resources: string; readonly probe: readonly string[] };
   /** Whether the plugin looks up containers that belong to no service, for `khutulun adopt`. */
   readonly findContainer?: boolean;
+}
+
+/** Something that a host must have. The response to `place` names an instance's requirements in `data.requires`. */
+export interface HostRequirement {
+  /** `PLUGIN/NAME`. */
+  readonly id: string;
+  /** The feature that has the requirement, as `doctor` names it. */
+  readonly feature: string;
+  /** Only some of the plugin's instances have the requirement. */
+  readonly isOptional: boolean;
+  readonly programs: readonly string[];
+  /** The minimum of the version that the first program prints for `--version`. */
+  readonly version?: string;
+  /** The packages that contain the programs. */
+  readonly apt?: string;
+  readonly dnf?: string;
+  readonly kernelModule?: string;
 }
 
 /**

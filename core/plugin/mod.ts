@@ -38,7 +38,7 @@ export {
   type Verb,
 } from "./contract.ts";
 export { appendsStep, type HostFunctionName, hostFunctionNames } from "./host_functions.ts";
-export type { CommandKind, CommandRule, Manifest } from "./manifest.ts";
+export type { CommandKind, CommandRule, HostRequirement, Manifest } from "./manifest.ts";
 export {
   bridgePrefixes,
   hasTrait,

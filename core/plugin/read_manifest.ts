@@ -8,7 +8,6 @@ import {
 import {
   type JsonMap,
   optional,
-  readBoolean,
   readInteger,
   readList,
   readMap,
@@ -18,8 +17,9 @@ import {
   ShapeError,
 } from "./_shape.ts";
 import { type ContractVersion, contractVersions } from "./contract.ts";
-import { classifyCommand, wordProblem } from "./classify_command.ts";
-import { commandKinds, type CommandRule, type HostChecks, type Manifest } from "./manifest.ts";
+import { wordProblem } from "./classify_command.ts";
+import { commandKinds, type CommandRule, type Manifest } from "./manifest.ts";
+import { readHostChecks } from "./read_host_checks.ts";
 import { patternProblem } from "./path_patterns.ts";
 
 /** The limits that apply if the manifest sets none. */
@@ -76,7 +76,7 @@ export function readManifest(value: unknown, file: string): Outcome<Manifest | u
     limits: collect(() => readLimits(map.limits), defaultLimits),
   };
   const hostChecks = map.host_checks !== undefined &&
-    { hostChecks: collect(() => readHostChecks(map.host_checks, manifest.commands), undefined) };
+    { hostChecks: collect(() => readHostChecks(map.host_checks, manifest), undefined) };
   return { value: problems.length > 0 ? undefined : { ...manifest, ...hostChecks }, problems };
 }
 
@@ -143,25 +143,6 @@ function readCommands(value: unknown): CommandRule[] {
     });
     return { kind, words };
   });
-}
-
-function readHostChecks(value: unknown, commands: readonly CommandRule[]): HostChecks {
-  const map = readMap(value, "host_checks", ["doctor", "checkDrift", "findContainer"]);
-  return {
-    findContainer: optional(map.findContainer, "host_checks.findContainer", readBoolean),
-    doctor: optional(map.doctor, "host_checks.doctor", (each, path) => {
-      const { programs } = readMap(each, path, ["programs"]);
-      return { programs: optional(programs, `${path}.programs`, readTexts) ?? [] };
-    }),
-    checkDrift: optional(map.checkDrift, "host_checks.checkDrift", (each, path) => {
-      const drift = readMap(each, path, ["resources", "probe"]);
-      const probe = readTexts(drift.probe, `${path}.probe`);
-      if (classifyCommand(probe, commands) !== "observe") {
-        throw new ShapeError(`${path}.probe`, 'must match an "observe" rule under "commands"');
-      }
-      return { resources: readText(drift.resources, `${path}.resources`), probe };
-    }),
-  };
 }
 
 function checkedPattern(pattern: string, path: string, contract: ContractVersion): string {

@@ -133,6 +133,8 @@ export function tlsPeers(trust: HostTrust, cluster: string): Peers {
         takeBackup: async (body) => await firstProblemOnly(client().call("takeBackup", { body })),
         copyData: (id, request) => Promise.resolve(copyThrough(client(), id, request)),
         owned: (query) => firstProblemOnly(client().call("owned", { query })),
+        unmetRequirements: (requirements) =>
+          firstProblemOnly(client().call("unmetRequirements", { body: { requirements } })),
         memoryUsed: () => firstProblemOnly(client().call("memoryUsed", {})),
         upkeep: (body) => firstProblemOnly(client().call("upkeep", { body })),
         ring: async () => (await firstProblemOnly(client().call("ring", {}))).ring,

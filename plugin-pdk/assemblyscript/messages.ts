@@ -269,6 +269,11 @@ export class Answer {
     return this;
   }
 
+  /** For `place`: the names of the manifest's `host_checks.requirements` that the chosen host must meet. */
+  requires(names: string[]): Answer {
+    return this.data(this.json.objectOr("data").set("requires", Json.texts(names)));
+  }
+
   /** For `interact` and `logs`: sets the command that the agent runs and attaches the user to. */
   command(argv: string[], env: Json, directory: string): Answer {
     const command = Json.object().set("argv", Json.texts(argv)).set("env", env);

@@ -766,6 +766,7 @@ export function serveInMemory(
       moveStep: () => Promise.resolve({ isStopped: true }),
       copyData: (id) => Promise.resolve(new Response(id).body!),
       owned: () => Promise.resolve([{ ref, instance: "web-0", owned: ["unit:web.service"] }]),
+      unmetRequirements: () => Promise.resolve([]),
       memoryUsed: () => Promise.resolve([{ ref, instance: "web-0", bytes: 1_000 }]),
       upkeep: () => Promise.resolve({}),
       ring: () => Promise.resolve("{}"),

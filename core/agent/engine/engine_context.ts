@@ -1,3 +1,5 @@
+import type { HostCheckPlugins } from "../services/packages/host_check_plugins.ts";
+import type { RequirementChecker } from "../services/packages/requirement_checker.ts";
 import type { ServicesContext } from "../services/services_context.ts";
 import type { BackgroundCommandTracker } from "./execute/background_commands.ts";
 import type { HostFolders } from "./execute/host_folders.ts";
@@ -14,6 +16,8 @@ export interface EngineContext extends ServicesContext {
   /** The cache of recent plugin responses. */
   readonly responseCache: PluginResponseCache;
   readonly backgroundCommands: BackgroundCommandTracker;
+  readonly hostChecks: HostCheckPlugins;
+  readonly requirementChecker: RequirementChecker;
   readonly folders: HostFolders;
   readonly hooks: HookChain<ReconcileHooks>;
 }

@@ -9,6 +9,8 @@ import type { AgentPorts } from "../runtime/context/agent_ports.ts";
 import { filesAt } from "../runtime/context/files_at.ts";
 import { PeerAddresses } from "../runtime/members/peer_addresses.ts";
 import { type HostServices, httpService, PluginInvoker } from "../../plugin_host/mod.ts";
+import { HostCheckPlugins } from "../services/packages/host_check_plugins.ts";
+import { RequirementChecker } from "../services/packages/requirement_checker.ts";
 import type { ServicesContext } from "../services/services_context.ts";
 import { Deployer } from "./deploy/deployer.ts";
 import type { EngineContext } from "./engine_context.ts";
@@ -63,6 +65,8 @@ export function createKernel(
     ...services,
     folders,
     hooks,
+    hostChecks: new HostCheckPlugins(services, ports.pluginRuntime),
+    requirementChecker: new RequirementChecker(services),
     responseCache,
     planner: new HostPlanner(invoker, facts, { responseCache, renderedFiles, hooks }),
     freshPlanner: new HostPlanner(freshInvoker, facts, { renderedFiles }),

@@ -69,7 +69,7 @@ const table: readonly Expectation[] = [
   {
     allowed: "host",
     operations:
-      "hostPlan purgeCopies takeBackup moveStep copyData memoryUsed owned upkeep ring offerRing",
+      "hostPlan unmetRequirements purgeCopies takeBackup moveStep copyData memoryUsed owned upkeep ring offerRing",
   },
 ];
 

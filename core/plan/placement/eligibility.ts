@@ -10,6 +10,8 @@ import type { SelectorPolicy, SubnetConflicts } from "../policies/placement_poli
 export interface HostDemand {
   readonly selectors: readonly SelectorPolicy[];
   readonly commands: readonly string[];
+  /** The ids of the plugins' host requirements. */
+  readonly requirements?: readonly string[];
   readonly machines?: readonly MachineRequirements[];
   readonly folders?: readonly FolderRequirements[];
   /** The name of an elastic network whose overlay the host must be able to join. */
@@ -92,8 +94,8 @@ export class EligibleHosts {
 }
 
 /**
- * Whether existing instances may stay on a host. A cordon, a suspected failure or an outdated agent blocks only new
- * instances.
+ * Whether existing instances may stay on a host. A cordon, a suspected failure, an outdated agent or an unmet
+ * requirement blocks only new instances.
  */
 function keepsInstances(
   host: HostInventory,
@@ -102,7 +104,8 @@ function keepsInstances(
 ): boolean {
   if (!current.has(host.id) || host.isDraining && !demand.outlastsDrain) return false;
   if (host.liveness !== "alive" && host.liveness !== "suspect") return false;
-  return whyNotFitting({ ...host, unknownPlugin: undefined }, demand) === undefined;
+  return whyNotFitting({ ...host, unknownPlugin: undefined, unmet: undefined }, demand) ===
+    undefined;
 }
 
 /** Applies a policy's `count` or `ratio` limit. Prefers the hosts in use, then chooses by hash. */
@@ -174,6 +177,8 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
     const reason = whyNotFolder(host, requirements);
     if (reason !== undefined) return reason;
   }
+  const unmet = host.unmet?.find(({ id }) => demand.requirements?.includes(id));
+  if (unmet) return { why: unmet.why, lack: { kind: "requirement", fix: unmet.fix } };
   const command = demand.commands.find((each) => host.missingCommands?.includes(each));
   if (command !== undefined) {
     return { why: `command "${command}" is not installed`, lack: { kind: "command", command } };

@@ -40,10 +40,19 @@ export interface HostInventory {
   readonly noOverlay?: keyof typeof overlayObstacles;
   /** The destinations of the host's IPv4 routes, such as `10.0.0.0/24`. */
   readonly routes?: readonly string[];
+  /** The plugins' requirements that the host is known not to meet. */
+  readonly unmet?: readonly UnmetRequirement[];
   /** Commands that are known to be missing. */
   readonly missingCommands?: readonly string[];
   /** The paths of commands that are installed but are not in the service manager's search path, by command name. */
   readonly strayCommands?: ReadonlyMap<string, string>;
+}
+
+/** `why` and `fix` are clauses, and "on host NAME" can follow `fix`. */
+export interface UnmetRequirement {
+  readonly id: string;
+  readonly why: string;
+  readonly fix: string;
 }
 
 /** The reasons why a host's agent cannot join an overlay, each with its fix. */

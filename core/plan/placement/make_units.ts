@@ -18,6 +18,8 @@ export interface PlacementNeeds {
   readonly claims: readonly ClaimWanted[];
   /** The commands that must be installed on the host. */
   readonly commands: readonly string[];
+  /** The ids of the host requirements. */
+  readonly requirements?: readonly string[];
 }
 
 export interface UnitsInput {
@@ -205,6 +207,9 @@ class UnitBuilder {
         selector.templates.some((each) => templates.includes(each))
       ),
       commands: [...new Set(bundle.flatMap(({ vertex }) => needs.get(vertex.id)?.commands ?? []))],
+      requirements: [
+        ...new Set(bundle.flatMap(({ vertex }) => needs.get(vertex.id)?.requirements ?? [])),
+      ],
       ...(machines.length > 0 && { machines }),
       ...(folders.length > 0 && { folders }),
       ...(overlay !== undefined && { overlay }),
@@ -236,6 +241,7 @@ function sum(bundle: readonly WantedInstance[], resource: keyof Resources): numb
 function isSameDemand(a: HostDemand, b: HostDemand): boolean {
   return a.dataOn?.join("\n") === b.dataOn?.join("\n") &&
     a.commands.join("\n") === b.commands.join("\n") &&
+    a.requirements?.join("\n") === b.requirements?.join("\n") &&
     a.overlay === b.overlay && a.machines === undefined && b.machines === undefined &&
     JSON.stringify(a.folders) === JSON.stringify(b.folders) &&
     a.subnetConflicts === undefined && b.subnetConflicts === undefined &&

@@ -21,7 +21,7 @@ export type Lack =
   /** The host's agent is too old for this plugin. */
   | { readonly kind: "version"; readonly plugin: string }
   /** The host cannot join the overlay of an elastic network, or already uses the network's subnet. */
-  | { readonly kind: "overlay"; readonly fix: string }
+  | { readonly kind: "overlay" | "requirement"; readonly fix: string }
   /** The host cannot use a Folder artifact, or an image that came with the template. */
   | { readonly kind: "folder"; readonly fix: string }
   /** The command is installed, but is not in the service manager's search path. */

@@ -57,6 +57,7 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
     case "folder":
       return { rank: 3, text: lack.fix };
     case "overlay":
+    case "requirement":
       return { rank: 3, text: `${lack.fix} on host "${host}"` };
     case "command":
       return { rank: 3, text: `install "${lack.command}" on host "${host}"` };

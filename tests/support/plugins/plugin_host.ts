@@ -251,7 +251,8 @@ function arrange(steps: readonly Step[]): Step[] {
 const observing = [
   /^(systemctl (--user )?(show|is-enabled)|stat|ss|find|\S+-generator)\b/,
   /^podman (--version|info|images|(image|container) (exists|inspect|ls)|network exists|update --help)\b/,
-  /^(bridge fdb|ip -brief link) show\b/,
+  /^(bridge fdb|ip -brief link|ip address) show\b/,
+  /^(iptables -w -S|realpath|semodule --list-modules|id -Z|firewall-cmd --get-active-zones)\b/,
   /^(dpkg-query|rpm|apt-mark showauto|dnf --version)\b/,
   /^(systemctl is-active|nft list|firewall-cmd .*--list-all|firewall-offline-cmd --version|ufw show)\b/,
 ];

@@ -72,8 +72,15 @@ export class IncludedPluginsHost extends SimulatedHost {
     const plugins = await builtPackages();
     const runtime = new ExtismRuntime();
     const cluster = new SimulatedCluster();
-    cluster.createHost = (_options, _models, place) =>
-      new IncludedPluginsHost(runtime, plugins, { place });
+    const builtIn = {
+      digest: "sha256:0",
+      read: () => Promise.resolve({ profiles: new Map(), plugins }),
+    };
+    cluster.createHost = (_options, _models, place) => {
+      const host = new IncludedPluginsHost(runtime, plugins, { place });
+      host.options = { ...host.options, builtIn };
+      return host;
+    };
     try {
       await work(cluster);
     } finally {

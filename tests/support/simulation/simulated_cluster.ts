@@ -291,6 +291,7 @@ export class SimulatedCluster {
           moveStep: (request) => ask((peer) => peer.moveStep(request)),
           copyData: (id, request) => ask((peer) => peer.copyData(id, request)),
           owned: (wanted) => ask((peer) => peer.owned(wanted)),
+          unmetRequirements: (all) => ask((peer) => peer.unmetRequirements(all)),
           memoryUsed: () => ask((peer) => peer.memoryUsed()),
           upkeep: (request) => ask((peer) => peer.upkeep(request)),
           ring: () => ask((peer) => peer.ring()),

@@ -15,7 +15,6 @@ import {
   type HostPlan,
   hostZone,
   type Instance,
-  planService,
   type ServicePlan,
 } from "../../../plan/mod.ts";
 import { packageDigest, type PackageRef, type ServiceSpec } from "../../../store/mod.ts";
@@ -42,6 +41,7 @@ import {
   readTemplate,
   type TemplateSource,
 } from "./find_template.ts";
+import { planOnSuitableHosts } from "./host_requirements.ts";
 import { takeInventory } from "./inventory.ts";
 import { withLocalClients } from "./local_clients.ts";
 import { folderProblems } from "./packed_folders.ts";
@@ -332,11 +332,14 @@ export class Drafter {
 
   /** Assigns instances to hosts, without contacting other hosts. */
   async place(graph: PlacementRequest): Promise<ServicePlan> {
-    const { placing, inventory, problems } = await preparePlacement(this.#context, graph);
+    const { placing, inventory, requirements, problems } = await preparePlacement(
+      this.#context,
+      graph,
+    );
     const known = await takeInventory(this.#context, inventory);
     const supposed = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
     const hosts = await withLocalClients(this.#context, placing.ref, graph.clout, supposed);
-    const plan = planService({ ...placing, hosts });
+    const plan = await planOnSuitableHosts(this.#context, { ...placing, hosts }, requirements);
     const redactor = new Redactor(secretInputValues([graph.clout]));
     return { ...plan, problems: redactor.view([...problems, ...plan.problems]) };
   }

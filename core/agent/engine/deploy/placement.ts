@@ -1,6 +1,7 @@
 import type { Problem } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import {
+  followsOf,
   type HostInventory,
   type Instance,
   instanceId,
@@ -9,6 +10,7 @@ import {
   requestsOf,
   type ServicePlanInput,
 } from "../../../plan/mod.ts";
+import { hasTrait, type HostRequirement } from "../../../plugin/mod.ts";
 import { readConfinement } from "../../services/confinement/read_confinement.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { buildItems } from "../../services/items/items.ts";
@@ -58,14 +60,24 @@ export interface PlacementRequest {
   ) => readonly HostInventory[];
 }
 
+interface PreparedPlacement {
+  readonly placing: PlacementInput;
+  readonly inventory: InventoryOptions;
+  readonly requirements: readonly HostRequirement[];
+  readonly problems: readonly Problem[];
+}
+
 /** Asks plugins for each node's claims. Returns the placement input, and the options for taking the host inventory. */
 export async function preparePlacement(
   context: EngineContext,
   request: PlacementRequest,
-): Promise<{ placing: PlacementInput; inventory: InventoryOptions; problems: readonly Problem[] }> {
+): Promise<PreparedPlacement> {
   const { state, resolver, comparable, clout, change } = request;
   const { ref, graph } = state;
-  const { needs, unitCommands, problems } = await collectPlacementNeeds(context, request);
+  const { needs, unitCommands, requirements, problems } = await collectPlacementNeeds(
+    context,
+    request,
+  );
   const isConfined = [...clout.vertexes.values()].some(isElastic) &&
     await readConfinement(context.store, ref.namespace) !== undefined;
   const placing: PlacementInput = {
@@ -93,7 +105,7 @@ export async function preparePlacement(
     listeners: [...needs.values()].some(({ claims }) => claims.length > 0),
     ...(asksForResources(clout) && { requests: { except: ref } }),
   };
-  return { placing, inventory, problems };
+  return { placing, inventory, requirements, problems };
 }
 
 /** Returns the removals that hosts have acknowledged. */
@@ -114,9 +126,12 @@ function asksForResources({ vertexes }: Clout): boolean {
  * placeholder instance.
  */
 async function collectPlacementNeeds(
-  { snapshots, planner, host }: EngineContext,
+  { snapshots, planner, host, hostChecks }: EngineContext,
   { state: { ref }, clout, resolver, artifacts }: PlacementRequest,
-): Promise<{ needs: Map<string, PlacementNeeds>; unitCommands: Set<string>; problems: Problem[] }> {
+): Promise<
+  & { needs: Map<string, PlacementNeeds>; unitCommands: Set<string> }
+  & Pick<PreparedPlacement, "requirements" | "problems">
+> {
   const placeholders = placeholderInstances(clout, resolver, host);
   const snapshot = await snapshots.make({
     ref,
@@ -131,18 +146,44 @@ async function collectPlacementNeeds(
   const { responses, problems } = await planner.ask("place", resolver, items);
   const needs = new Map<string, PlacementNeeds>();
   const unitCommands = new Set<string>();
+  const requirements = new Set<HostRequirement>();
   for (const { id, vertex, plugin } of placeholders) {
     const response = responses.get(id);
     if (response === undefined) continue;
-    needs.set(vertex, { claims: response.claims ?? [], commands: response.needsCommands ?? [] });
-    const usesSystemd = resolver.named(plugin)?.manifest.calls.includes("systemd");
-    if (planner.host.systemd === "none" || !usesSystemd) continue;
-    for (const command of response.needsCommands ?? []) unitCommands.add(command);
+    const { manifest } = resolver.named(plugin)!;
+    // A package that the node depends on may install the programs.
+    const isPrepared = clout.vertexes.get(vertex)!.edges.some(({ target }) =>
+      hasTrait(clout.vertexes.get(target) ?? { types: [] }, "preparesHost")
+    );
+    const required = isPrepared ? [] : await hostChecks.requirementsIn(response.data, manifest);
+    for (const each of required) requirements.add(each);
+    const commands = [
+      ...response.needsCommands ?? [],
+      ...required.flatMap(({ programs }) => programs),
+    ];
+    needs.set(vertex, {
+      claims: response.claims ?? [],
+      commands,
+      requirements: required.map(({ id }) => id),
+    });
+    if (planner.host.systemd === "none" || !manifest.calls.includes("systemd")) continue;
+    for (const command of commands) unitCommands.add(command);
   }
+  addNeedsOfFollowers(clout, needs);
   // Ignore the problems of items with unresolved values. The host plan reports them once the values are known.
   const isResolved = new Map(items.map(({ item, waitsFor }) => [item.id, waitsFor === undefined]));
   const found = [...problems].filter(([id]) => isResolved.get(id)).map(([, each]) => each);
-  return { needs, unitCommands, problems: [...new Set(found)] };
+  return { needs, unitCommands, requirements: [...requirements], problems: [...new Set(found)] };
+}
+
+/** A network has no placement of its own, so its users must choose hosts that meet its requirements. */
+function addNeedsOfFollowers({ vertexes }: Clout, needs: Map<string, PlacementNeeds>): void {
+  for (const [id, own] of needs) {
+    const followers = vertexes.get(id)!.edges.flatMap(({ target }) => vertexes.get(target) ?? [])
+      .filter((each) => followsOf(each));
+    const added = followers.flatMap((each) => needs.get(each.id)?.requirements ?? []);
+    needs.set(id, { ...own, requirements: [...own.requirements ?? [], ...added] });
+  }
 }
 
 function placeholderInstances(clout: Clout, resolver: PluginResolver, host: string): Instance[] {

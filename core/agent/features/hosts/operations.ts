@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
 import { dnsLabel } from "../../runtime/api/schemas.ts";
-import { usedMemory } from "../../runtime/members/peers.ts";
+import { requirementsRequest, unmetRequirements, usedMemory } from "../../runtime/members/peers.ts";
 import { checkPlanAccess } from "../../services/packages/upload_access.ts";
 import type { HostHandler } from "./admin/host_handler.ts";
 import { listHosts } from "./admin/list_hosts.ts";
@@ -86,6 +86,12 @@ export const hostOperations = {
       if (body.service) await checkPlanAccess(body.service, "admin", call);
       return await agent.hosts.rehearse(body);
     },
+  }),
+  unmetRequirements: operation({
+    access: { role: "host" },
+    body: requirementsRequest,
+    response: unmetRequirements,
+    handle: (_, { body }, { peer }) => peer().unmetRequirements(body.requirements),
   }),
   memoryUsed: operation({
     access: { role: "host" },

@@ -53,7 +53,6 @@ import { examine } from "./inspect/doctor.ts";
 import { explainByName } from "./inspect/explain_by_name.ts";
 import { findLogs } from "./inspect/find_logs.ts";
 import { follow } from "./inspect/follow.ts";
-import { HostCheckPlugins } from "../../services/packages/host_check_plugins.ts";
 import { findService } from "./inspect/found_service.ts";
 import { readOutputs, showInstances, showService } from "./inspect/service_detail.ts";
 import { readOptions } from "./inspect/service_options.ts";
@@ -124,8 +123,7 @@ export function statusHandlers(
     },
     board: (namespaces?: readonly string[]) => overview.board(namespaces),
     metrics: (options: MetricsOptions) => metrics.metrics(options),
-    found: (name: string) =>
-      findService(kernel, new HostCheckPlugins(kernel, kernel.ports.pluginRuntime), name),
+    found: (name: string) => findService(kernel, kernel.hostChecks, name),
     watchEvents: (filter: EventFilter, signal: AbortSignal): AsyncIterable<StateEvent> =>
       watchFilteredEvents(kernel, filter, signal),
     ...isolation.guardAll({

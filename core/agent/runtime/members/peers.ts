@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { problem, ProblemError } from "../../../base/mod.ts";
 import type { CopyRequest } from "../../../copy/mod.ts";
-import type { HostPlan } from "../../../plan/mod.ts";
+import type { HostPlan, UnmetRequirement } from "../../../plan/mod.ts";
+import type { HostRequirement } from "../../../plugin/mod.ts";
 import type { AttachedProcess, TerminalOptions } from "../../../ports/mod.ts";
 import {
   type Infer,
@@ -25,6 +26,8 @@ export interface Peers {
 export interface PeerHandlers {
   /** Plans the host's steps for the requested state, without changing anything. */
   hostPlan(request: HostPlanRequest): Promise<HostPlan>;
+  /** Returns the requirements that the host does not meet. */
+  unmetRequirements(requirements: readonly HostRequirement[]): Promise<readonly UnmetRequirement[]>;
   /** Runs a command on the instance's host and forwards its streams. If the command cannot start, `exit` rejects. */
   attach?(request: RemoteAttachRequest, terminal?: TerminalOptions): AttachedProcess;
   /** Deletes set-aside data by its `copy` name. Returns the names that existed. */
@@ -58,6 +61,7 @@ export const unreachablePeers: Peers = {
       );
     return {
       hostPlan: refuse,
+      unmetRequirements: refuse,
       purgeData: refuse,
       copyData: refuse,
       takeBackup: refuse,
@@ -86,6 +90,23 @@ export const hostPlanRequest = z.strictObject({
   isFresh: z.boolean().optional(),
 });
 export type HostPlanRequest = Infer<typeof hostPlanRequest>;
+
+export const requirementsRequest = z.strictObject({
+  requirements: z.array(z.strictObject({
+    id: z.string(),
+    feature: z.string(),
+    isOptional: z.boolean(),
+    programs: texts,
+    version: z.string().optional(),
+    apt: z.string().optional(),
+    dnf: z.string().optional(),
+    kernelModule: z.string().optional(),
+  })),
+});
+
+export const unmetRequirements = z.array(
+  z.strictObject({ id: z.string(), why: z.string(), fix: z.string() }),
+);
 
 export const copyName = z.string().min(1).max(255);
 

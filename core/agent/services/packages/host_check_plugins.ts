@@ -3,7 +3,7 @@
  * from the executable, because during an upgrade shared storage still has the previous version.
  */
 import { commonNamespace, type JsonObject } from "../../../base/mod.ts";
-import type { HostFacts, Item, Manifest } from "../../../plugin/mod.ts";
+import type { HostFacts, HostRequirement, Item, Manifest } from "../../../plugin/mod.ts";
 import type { PluginRuntime } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import { type LoadedPlugin, PluginInvoker } from "../../../plugin_host/mod.ts";
@@ -64,10 +64,22 @@ export class HostCheckPlugins {
     return [...await this.builtIn(), ...registered.values()];
   }
 
+  /** Returns the requirements that a plugin has named in the `data` of its response to `place`. */
+  async requirementsIn(data: unknown, { hostChecks, name }: Manifest): Promise<HostRequirement[]> {
+    const names = (data as JsonObject | undefined)?.requires;
+    if (!Array.isArray(names)) return [];
+    // The registered copy of a built-in manifest has no host checks.
+    const checks = hostChecks ??
+      (await this.builtIn()).find(({ manifest }) => manifest.name === name)?.manifest.hostChecks;
+    return checks?.requirements?.filter(({ id }) =>
+      names.some((each) => id === `${name}/${each}`)
+    ) ?? [];
+  }
+
   /** Calls a host check, and returns the `data` of the answer. */
   async call(
     plugin: PinnedPlugin | LoadedPlugin,
-    verb: keyof NonNullable<Manifest["hostChecks"]>,
+    verb: Exclude<keyof NonNullable<Manifest["hostChecks"]>, "requirements">,
     options: JsonObject,
   ): Promise<unknown> {
     const { catalog, files, logger, processes } = this.context;

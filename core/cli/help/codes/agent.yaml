@@ -132,6 +132,13 @@ AGENT_SERVICE_USER:
     Give the other account a different id, or exclude the host with a Placement policy. To use an
     existing account instead, set the property `user`. If the message names a folder, rename the node.
 
+AGENT_HOST_UNSUITABLE:
+  cause: >-
+    The changed template uses a feature that needs another program, a newer version or a kernel
+    module on the instance's host. Nothing was changed.
+  fix: >-
+    Install the software that the message names, or move the instance to another host. Then deploy
+    again.
 AGENT_START_UNMET:
   cause: >-
     The template names a user, group or directory that is missing on the instance's host. This is a

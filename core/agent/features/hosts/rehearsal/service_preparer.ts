@@ -9,6 +9,7 @@ import { secretInputValues } from "../../../../clout/mod.ts";
 import { type Instance, type ServiceHostUsage, usageByHost } from "../../../../plan/mod.ts";
 import { type RehearsedService, withMemory } from "../../../../rehearse/mod.ts";
 import { Drafter, type PreparedDraft } from "../../../engine/deploy/draft.ts";
+import { withUnmetRequirements } from "../../../engine/deploy/host_requirements.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
 import { preparePlacement } from "../../../engine/deploy/placement.ts";
 import type { DeployRequest } from "../../../engine/deploy/requests.ts";
@@ -116,9 +117,13 @@ export class ServicePreparer {
     const { state } = prepared.graph;
     const memory = this.options.memory?.of(state) ?? new Map();
     const graph = { ...prepared.graph, clout: withMemory(prepared.graph.clout, memory) };
-    const { placing, inventory } = await preparePlacement(this.context, graph);
+    const { placing, inventory, requirements } = await preparePlacement(this.context, graph);
     const { requests, ...known } = inventory;
-    const hosts = await takeInventory(this.context, known);
+    const hosts = await withUnmetRequirements(
+      this.context,
+      await takeInventory(this.context, known),
+      requirements,
+    );
     const ids = state.instances.map(({ id }) => id);
     const rehearsed = {
       placing: { ...placing, ...(this.options.withData && { unbound: new Set(ids) }) },

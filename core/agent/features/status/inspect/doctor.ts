@@ -5,7 +5,6 @@ import type { Kernel } from "../../../engine/mod.ts";
 import { refusedLog } from "../../../runtime/context/refused_log.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { formatOtherVersions, hostsOfOtherVersions } from "../../../services/packages/built_in.ts";
-import { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
 import { readServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../../data/directories/data_context.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
@@ -46,7 +45,7 @@ export async function examine(
     ...await examineAccess(context),
     ...await examineVersions(context),
     await examineCommands(context),
-    ...await examinePlugins(context, new HostCheckPlugins(context, ports.pluginRuntime)),
+    ...await examinePlugins(context, context.hostChecks),
     ...await examineLogs(context),
     ...await examineHandEdits(context),
     ...await examineServices(context),

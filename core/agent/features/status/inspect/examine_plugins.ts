@@ -1,17 +1,24 @@
 /** The `doctor` checks that plugins contribute. */
-import { formatServiceRef, toProblem } from "../../../../base/mod.ts";
-import { optional, readList, readMap, readOneOf, readText } from "../../../../plugin/mod.ts";
+import { formatServiceRef, toProblem, upperFirst } from "../../../../base/mod.ts";
+import {
+  type HostRequirement,
+  optional,
+  readList,
+  readMap,
+  readOneOf,
+  readText,
+} from "../../../../plugin/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
-import { problemMessage, warning } from "./finding.ts";
+import { failed, ok, problemMessage, warning } from "./finding.ts";
 
-type Parts = Pick<EngineContext, "host" | "processes" | "store">;
+type Parts = Pick<EngineContext, "host" | "processes" | "requirementChecker" | "store">;
 
 type WantedInstance = { readonly name: string; readonly types: string[] };
 
-/** Calls each plugin that declares `doctor`. A plugin that fails yields a warning. */
+/** Checks each plugin's requirements, and calls its verb `doctor` if it has one. A plugin that fails yields a warning. */
 export async function examinePlugins(
   parts: Parts,
   plugins: HostCheckPlugins,
@@ -20,21 +27,52 @@ export async function examinePlugins(
   const findings: DoctorFinding[] = [];
   for (const plugin of await plugins.all()) {
     const { hostChecks, name, realises } = plugin.manifest;
-    if (hostChecks?.doctor === undefined) continue;
+    const instances = wanted.filter(({ types }) => types.some((t) => realises.nodes.includes(t)));
+    const { basic, features } = await examineRequirements(
+      parts,
+      hostChecks?.requirements ?? [],
+      instances,
+    );
+    if (basic.length > 0 || hostChecks?.doctor === undefined) {
+      findings.push(...basic.length > 0 ? basic : features);
+      continue;
+    }
     const programs: Record<string, string> = {};
     for (const program of hostChecks.doctor.programs) {
       const path = await parts.processes.which(program);
       if (path !== undefined) programs[program] = path;
     }
-    const instances = wanted.filter(({ types }) => types.some((t) => realises.nodes.includes(t)));
     try {
       findings.push(...readFindings(await plugins.call(plugin, "doctor", { programs, instances })));
     } catch (error) {
       const found = toProblem(error, `run the checks of plugin "${name}"`);
       findings.push(warning(`plugin ${name}`, problemMessage(found), found.fix));
     }
+    findings.push(...features);
   }
   return findings;
+}
+
+/**
+ * Reports a plugin's unmet requirements. `basic` has those that all its instances need, which are failures only if such
+ * instances should run here. `features` has the optional requirements.
+ */
+async function examineRequirements(
+  { requirementChecker }: Parts,
+  requirements: readonly HostRequirement[],
+  instances: readonly WantedInstance[],
+): Promise<Record<"basic" | "features", DoctorFinding[]>> {
+  const [basic, features]: DoctorFinding[][] = [[], []];
+  for (const { id, why, fix } of await requirementChecker.unmet(requirements)) {
+    const { feature: check, isOptional } = requirements.find((each) => each.id === id)!;
+    const names = instances.map(({ name }) => name).join(", ");
+    (isOptional ? features : basic).push(
+      isOptional || names === ""
+        ? ok(check, `Unavailable, because ${why.replace(` for ${check}`, "")}: ${fix}`)
+        : failed(check, `${upperFirst(why)}: ${names} cannot start`, upperFirst(fix)),
+    );
+  }
+  return { basic, features };
 }
 
 /** Returns the instances that should run on this host. Skips unreadable services, which another check reports. */

@@ -1,0 +1,92 @@
+/** Checks the requirements from plugin manifests against this host. */
+import { LruCache } from "../../../base/mod.ts";
+import type { UnmetRequirement } from "../../../plan/mod.ts";
+import type { HostRequirement } from "../../../plugin/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+
+const versionTimeoutMs = 10_000;
+const versionsMax = 100;
+
+export class RequirementChecker {
+  /** Versions by the identity of the program's file, so that an upgrade is noticed. */
+  readonly #versions = new LruCache<string>({ entriesMax: versionsMax });
+
+  constructor(private readonly context: Pick<AgentContext, "files" | "options" | "processes">) {}
+
+  /** A requirement counts as met if the host gives no evidence against it, as with an unreadable version. */
+  async unmet(requirements: readonly HostRequirement[]): Promise<UnmetRequirement[]> {
+    const unmet: UnmetRequirement[] = [];
+    for (const each of requirements) {
+      const found = await this.#checkPrograms(each) ?? await this.#checkKernel(each);
+      if (found) unmet.push({ id: each.id, ...found });
+    }
+    return unmet;
+  }
+
+  async #checkPrograms(
+    requirement: HostRequirement,
+  ): Promise<Omit<UnmetRequirement, "id"> | undefined> {
+    const { feature, programs, version: oldest } = requirement;
+    const paths = await Promise.all(programs.map((each) => this.context.processes.which(each)));
+    const missing = programs[paths.indexOf(undefined)];
+    if (missing !== undefined) {
+      const command = this.#installCommand(requirement);
+      const fix = command ? `run "${command}" as root` : `install "${missing}"`;
+      return { why: `command "${missing}" is not installed`, fix };
+    }
+    const version = oldest && await this.#versionOf(programs[0], paths[0]!);
+    if (!oldest || !version || !isOlder(version, oldest)) return undefined;
+    const purpose = requirement.isOptional ? ` for ${feature}` : "";
+    return {
+      why: `command "${
+        programs[0]
+      }" has version ${version}, but ${oldest} or newer is needed${purpose}`,
+      fix: `upgrade "${programs[0]}"`,
+    };
+  }
+
+  #installCommand({ apt, dnf }: HostRequirement): string | undefined {
+    const distribution = String(this.context.options.facts.distribution);
+    if (/\b(debian|ubuntu)\b/.test(distribution)) return apt && `apt-get install ${apt}`;
+    return /\b(fedora|rhel|centos)\b/.test(distribution) ? dnf && `dnf install ${dnf}` : undefined;
+  }
+
+  async #versionOf(program: string, path: string): Promise<string | undefined> {
+    const { files, processes } = this.context;
+    const file = await files.realPath(path).then((real) => files.stat(real)).catch(() => undefined);
+    const key = file && `${path} ${file.inode} ${file.modifiedMs}`;
+    const cached = key && this.#versions.get(key);
+    if (cached) return cached;
+    const result = await processes.run({
+      argv: [program, "--version"],
+      timeoutMs: versionTimeoutMs,
+    });
+    const version = result.exit === 0 ? /\bv?(\d+(\.\d+)*)/.exec(result.stdout)?.[1] : undefined;
+    if (key && version) this.#versions.set(key, version);
+    return version;
+  }
+
+  async #checkKernel(
+    { feature, kernelModule }: HostRequirement,
+  ): Promise<Omit<UnmetRequirement, "id"> | undefined> {
+    const { files, options } = this.context;
+    if (kernelModule === undefined) return undefined;
+    if (await files.stat(`/sys/module/${kernelModule}`).catch(() => undefined)) return undefined;
+    for (const list of ["modules.builtin", "modules.dep"]) {
+      const text = await files.readText(`/lib/modules/${options.facts.kernel}/${list}`).catch(() =>
+        undefined
+      );
+      if (text?.replaceAll("-", "_").includes(`/${kernelModule}.ko`) ?? true) return undefined;
+    }
+    return {
+      why: `the kernel lacks the module "${kernelModule}" for ${feature}`,
+      fix: `install the kernel module "${kernelModule}"`,
+    };
+  }
+}
+
+function isOlder(version: string, oldest: string): boolean {
+  const parts = version.split(".").map(Number);
+  const differences = oldest.split(".").map((each, index) => (parts[index] ?? 0) - Number(each));
+  return (differences.find((each) => each !== 0) ?? 0) < 0;
+}
