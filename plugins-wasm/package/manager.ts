@@ -148,7 +148,16 @@ export class PackageManager {
       return ["sh", "-c", shielded, "sh"]
         .concat(["dnf", "install", "--assumeyes", "--setopt=install_weak_deps=False"]).concat(what);
     }
-    const argv = ["env", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", aptShielded, "sh"]
+    // On Ubuntu, needrestart would restart every service that uses an outdated library.
+    const argv = [
+      "env",
+      "DEBIAN_FRONTEND=noninteractive",
+      "NEEDRESTART_SUSPEND=1",
+      "sh",
+      "-c",
+      aptShielded,
+      "sh",
+    ]
       .concat(["apt-get", "install", "--yes"]);
     const options = ["--no-install-recommends", "--no-remove"]
       .concat(["--option", "APT::Cmd::Pattern-Only=true"])
@@ -165,7 +174,7 @@ export class PackageManager {
     const installed = this.installedFor(name);
     if (this.isApt) return ["apt-mark", "auto", installed];
     const isDnf5 = exec(["dnf", "--version"]).stdout.startsWith("dnf5");
-    return ["dnf", "mark", isDnf5 ? "dependency" : "remove", installed];
+    return ["dnf", "--assumeyes", "mark", isDnf5 ? "dependency" : "remove", installed];
   }
 
   /** The extension of package files. */

@@ -13,6 +13,7 @@ commands:
   - change: [
       env,
       DEBIAN_FRONTEND=noninteractive,
+      NEEDRESTART_SUSPEND=1,
       sh,
       -c,
       'trap exit TERM; [ -z "$(ls /var/lib/dpkg/updates)" ] || setsid --wait dpkg --force-confold --configure --pending; setsid --wait "$@"',
@@ -34,7 +35,7 @@ commands:
       --setopt=install_weak_deps=False,
       "**",
     ]
-  - change: [dnf, mark, "/remove|dependency/", "/[A-Za-z0-9][\\w.+:-]*/"]
+  - change: [dnf, --assumeyes, mark, "/remove|dependency/", "/[A-Za-z0-9][\\w.+:-]*/"]
   # The same installations for `start: false`.
   - change: [
       unshare,
@@ -47,6 +48,7 @@ commands:
       sh,
       env,
       DEBIAN_FRONTEND=noninteractive,
+      NEEDRESTART_SUSPEND=1,
       sh,
       -c,
       'trap exit TERM; [ -z "$(ls /var/lib/dpkg/updates)" ] || setsid --wait dpkg --force-confold --configure --pending; setsid --wait "$@"',

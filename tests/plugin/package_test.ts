@@ -89,7 +89,8 @@ const formatSteps = (steps: readonly { do: object }[]) =>
 
 const saying = (why: RegExp) => (error: ProblemError) => why.test(error.problem.why ?? "");
 
-const aptInstall = "env DEBIAN_FRONTEND=noninteractive apt-get install --yes " +
+const aptInstall =
+  "env DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get install --yes " +
   "--no-install-recommends --no-remove --option APT::Cmd::Pattern-Only=true " +
   "--option DPkg::Lock::Timeout=300 --option Dpkg::Options::=--force-confold";
 
@@ -261,7 +262,7 @@ Deno.test("the package plugin uses dnf on Fedora-like distributions", async () =
       "dnf install --assumeyes --setopt=install_weak_deps=False java-latest",
     ]);
     const { steps: last } = await host.apply("package", "remove", [java()]);
-    assert.equal(formatSteps(last)[1], "dnf mark dependency java-latest");
+    assert.equal(formatSteps(last)[1], "dnf --assumeyes mark dependency java-latest");
   });
 });
 
