@@ -5,6 +5,7 @@ export class PathStatus {
   constructor(
     readonly path: string,
     readonly isDirectory: bool,
+    readonly isLink: bool,
     /** Permission bits. */
     readonly mode: i32,
     /** `ids` is `uid:gid`, and `names` is `user:group`. */
@@ -27,6 +28,7 @@ function isPart(wanted: string[], found: string[]): bool {
 }
 
 const directoryType: i32 = 0x4000;
+const linkType: i32 = 0xa000;
 const typeMask: i32 = 0xf000;
 
 /** Runs one `stat` for all paths, without following links. Missing paths are omitted from the result. */
@@ -43,7 +45,23 @@ export function observePaths(paths: string[]): Map<string, PathStatus> {
     const bits = parseInt(words[0], 16) as i32;
     const path = words.slice(3).join(" ");
     const isDirectory = (bits & typeMask) == directoryType;
-    observed.set(path, new PathStatus(path, isDirectory, bits & 0xfff, words[1], words[2]));
+    observed.set(
+      path,
+      new PathStatus(
+        path,
+        isDirectory,
+        (bits & typeMask) == linkType,
+        bits & 0xfff,
+        words[1],
+        words[2],
+      ),
+    );
   }
   return observed;
+}
+
+/** Resolves the symbolic links in a path, which need not exist. */
+export function canonicalPath(path: string): string {
+  const result = exec(["realpath", "--canonicalize-missing", "--", path]);
+  return result.isOk ? result.stdout.slice(0, -1) : path;
 }

@@ -17,7 +17,7 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { mountUnitOf } from "./mount_point";
+import { mountUnitOf, sourceOf } from "./mount_point";
 import {
   findNeeded,
   mountLogs,
@@ -26,7 +26,7 @@ import {
   mountUnitsOf,
   removeUnit,
 } from "./mounts";
-import { observePaths, PathStatus } from "./path_status";
+import { canonicalPath, observePaths, PathStatus } from "./path_status";
 
 /** Resource prefix for a directory that this plugin created and removes with its item. */
 const ownedPrefix = "directory:";
@@ -153,10 +153,12 @@ function unmount(
   return keys;
 }
 
+/** systemd and the kernel name a mount by its canonical path, and `/srv` is a link on hosts such as Fedora CoreOS. */
 function pathsOf(request: Request): string[] {
   const paths: string[] = [];
   for (let i = 0; i < request.items.length; i++) {
-    paths.push(pathOf(request.items[i], request.host));
+    const path = pathOf(request.items[i], request.host);
+    paths.push(sourceOf(request.items[i]).length > 0 ? canonicalPath(path) : path);
   }
   return paths;
 }
@@ -169,6 +171,9 @@ function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
     needed.push(isChanging ? findNeeded(item, mounts.formerUnits(item)) : []);
+    if (isChanging && observed.has(paths[i]) && observed.get(paths[i]).isLink) {
+      rejectLink(item, paths[i]);
+    }
     if (!isChanging || !mounts.has(item)) continue;
     mounts.check(item);
     if (!mounts.hasUnit(item)) rejectHiddenFiles(item, paths[i], mounts);
@@ -183,7 +188,7 @@ function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
     const item = request.items[i];
     const path = paths[i];
     const found = observed.has(path) ? observed.get(path) : null;
-    const answer = new Answer(item.id).attribute("path", Json.text(path));
+    const answer = new Answer(item.id).attribute("path", Json.text(pathOf(item, request.host)));
     if (isChanging) unmount(item, mounts.formerUnits(item), needed[i], request, path);
     if (!mounts.has(item)) {
       if (isChanging) change(item, path, found);
@@ -214,6 +219,12 @@ function rejectHiddenFiles(item: Item, path: string, mounts: Mounts): void {
         `Copy the files that the service needs to the source, and move "${written}" away`,
     );
   }
+}
+
+/** A link is not followed, because a move, a restore or a removal would replace the link instead of the data. */
+function rejectLink(item: Item, path: string): void {
+  const target = canonicalPath(path);
+  panic(`${item.id}: "${path}" is a symbolic link to "${target}". Set path to "${target}"`);
 }
 
 function createMountPoint(item: Item, path: string): void {

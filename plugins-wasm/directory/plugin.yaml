@@ -6,6 +6,7 @@ realises:
   nodes: ["org.khutulun:1.0::Directory"]
 commands:
   - observe: [stat, -c, "%f %u:%g %U:%G %n", --, "**"]
+  - observe: [realpath, --canonicalize-missing, --, "*"]
   - observe: [find, "/\\/.+/", -maxdepth, "0", "!", -empty]
   - observe: [find, "/\\/.+/", -maxdepth, "2", -type, d, "!", -uid, "/[0-9]+/", -print, -quit]
   - observe: [systemctl, show, --property=RequiredBy, --, "/[^-].*\\.mount/"]
