@@ -11,7 +11,7 @@ const redirected = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Pod"];
 const unrelatedMatches = ["ct ", 'iif "lo"', 'iifname "lo"', "icmp", "igmp", " sport "];
 
 /**
- * The administrator's nftables input chains with a drop policy. Such a chain drops packets even if another table
+ * The administrator's nftables input and forward chains with a drop policy. Such a chain drops packets even if another table
  * accepts them. The plugin never changes these chains, and only reports missing rules.
  */
 export class AdminRules {
@@ -19,8 +19,10 @@ export class AdminRules {
   private readonly chains: string[] = [];
   /** For each chain, the rules of its table. */
   private readonly rules: string[][] = [];
+  /** The forward chains that accept no redirected connection. */
+  private readonly closedForwarding: string[] = [];
 
-  /** Reads the input chains that have a drop policy. */
+  /** Reads the chains that have a drop policy. */
   load(): void {
     const lines = exec(["nft", "list", "chains"]).stdout.split("\n");
     let table = "";
@@ -29,8 +31,15 @@ export class AdminRules {
       const words = lines[i].trim().split(" ");
       if (words[0] == "table" && words.length > 2) table = `${words[1]} ${words[2]}`;
       if (words[0] == "chain" && words.length > 1) chain = words[1];
-      if (!lines[i].includes(" hook input ") || !lines[i].includes("policy drop")) continue;
+      if (!lines[i].includes("policy drop")) continue;
       const argv = ["nft", "list", "table"].concat(table.split(" "));
+      // The podman plugin adds its own rules to the chain FORWARD of iptables.
+      const isForward = lines[i].includes(" hook forward ") && chain != "FORWARD" &&
+        !table.startsWith("ip6 ") && !table.startsWith("bridge ");
+      if (isForward && !mayForward(exec(argv).stdout, chain)) {
+        this.closedForwarding.push(`${table} ${chain}`);
+      }
+      if (!lines[i].includes(" hook input ")) continue;
       this.chains.push(`${table} ${chain}`);
       this.rules.push(exec(argv).stdout.split("\n"));
     }
@@ -50,9 +59,9 @@ export class AdminRules {
   }
 
   private missingFor(port: Port): string {
-    for (let i = 0; i < port.item.relations.length; i++) {
-      const types = port.item.relations[i].other.at("types").asTexts();
-      for (let t = 0; t < types.length; t++) if (redirected.includes(types[t])) return "";
+    if (isRedirected(port)) {
+      const closed = this.closedForwarding;
+      return closed.length == 0 ? "" : `nft insert rule ${closed[0]} ct status dnat accept`;
     }
     for (let i = 0; i < this.chains.length; i++) {
       if (isAccepted(port, this.rules[i])) continue;
@@ -92,6 +101,33 @@ function hasNumber(text: string, number: string): bool {
   for (let i = 0; i < words.length; i++) {
     const ends = words[i].split("-");
     if (parseInt(ends[0]) <= port && port <= parseInt(ends[ends.length - 1])) return true;
+  }
+  return false;
+}
+
+function isRedirected(port: Port): bool {
+  for (let i = 0; i < port.item.relations.length; i++) {
+    const other = port.item.relations[i].other;
+    const types = other.at("types").asTexts();
+    for (let t = 0; t < types.length; t++) {
+      if (redirected.includes(types[t])) {
+        return !other.objectOr("properties").booleanOr("host_network", false);
+      }
+    }
+  }
+  return false;
+}
+
+/** Whether any rule of a chain in a table's listing might accept a new connection to a container. */
+function mayForward(listing: string, chain: string): bool {
+  const start = listing.indexOf(`chain ${chain} {`);
+  const rules = listing.substring(start, listing.indexOf("\n\t}", start)).split("\n");
+  for (let i = 0; i < rules.length; i++) {
+    const rule = rules[i];
+    if (rule.includes("jump ") || rule.includes("goto ")) return true;
+    const isForOthers = rule.includes("established") && !rule.includes("new") ||
+      rule.includes('iifname "podman') || rule.includes("icmp");
+    if (rule.includes("accept") && !isForOthers) return true;
   }
   return false;
 }

@@ -4,20 +4,42 @@ import { isIpv6 } from "./address";
 import { Port } from "./port";
 
 /**
- * One of firewalld's two configurations: runtime or permanent. The plugin changes both instead of reloading firewalld,
+ * One of a zone's two configurations: runtime or permanent. The plugin changes both instead of reloading firewalld,
  * because a reload breaks podman's published ports on Debian 12.
  */
 class Configuration extends AddedRules {
-  constructor(
-    private readonly command: string[],
-    mark: string,
-    private readonly when: string,
-  ) {
-    super(mark);
+  /** The output of `--list-all`. Empty if the zone does not exist. */
+  listing: string = "";
+
+  /** @param zone Empty for the default zone. */
+  constructor(readonly zone: string, readonly isPermanent: bool) {
+    super(`${zone == "" ? "rule:firewalld" : zoneMark + zone}${isPermanent ? ", permanent" : ""}:`);
+  }
+
+  get zoneOptions(): string[] {
+    return this.zone == "" ? [] : [`--zone=${this.zone}`];
+  }
+
+  private get command(): string[] {
+    const command = this.isPermanent ? ["firewall-cmd", "--permanent"] : ["firewall-cmd"];
+    return command.concat(this.zoneOptions);
+  }
+
+  private get when(): string {
+    return (this.zone == "" ? "" : ` zone ${this.zone}`) +
+      (this.isPermanent ? ", permanently" : "");
+  }
+
+  /** A zone needs no rules if it accepts everything, or if it only blocks a list of addresses. */
+  get needsRules(): bool {
+    if (this.zone == "") return true;
+    const target = valueIn(this.listing, "target");
+    return target == "default" || target != "ACCEPT" && valueIn(this.listing, "interfaces") != "";
   }
 
   load(): void {
-    this.setCurrent(readRules(exec(this.command.concat(["--list-all"])).stdout));
+    this.listing = exec(this.command.concat(["--list-all"])).stdout;
+    this.setCurrent(readRules(this.listing));
   }
 
   /** Adds all missing rules in one command, because each `firewall-cmd` call takes a third of a second. */
@@ -49,46 +71,87 @@ class Configuration extends AddedRules {
 
 const timeoutMs: i32 = 60_000;
 
-/** Opens ports in firewalld if it is running. Pre-existing rules are never owned or removed. */
+const zoneMark = "rule:firewalld zone ";
+
+class Zone {
+  readonly runtime: Configuration;
+  readonly permanent: Configuration;
+
+  constructor(readonly name: string) {
+    this.runtime = new Configuration(name, false);
+    this.permanent = new Configuration(name, true);
+  }
+}
+
+/** Opens ports in the default zone and the active zones if firewalld runs. Pre-existing rules are never owned or removed. */
 export class Firewalld {
-  private readonly runtime: Configuration = new Configuration(
-    ["firewall-cmd"],
-    "rule:firewalld:",
-    "",
-  );
-  private readonly permanent: Configuration = new Configuration(
-    ["firewall-cmd", "--permanent"],
-    "rule:firewalld, permanent:",
-    ", permanently",
-  );
+  private readonly zones: Zone[] = [new Zone("")];
   isActive: bool = false;
   private isInstalled: bool = false;
 
   constructor(request: Request, ports: Port[]) {
+    for (let i = 0; i < ports.length; i++) this.addZonesOf(ports[i].item.owned);
     this.observe(request, ports);
   }
 
+  private addZonesOf(owned: string[]): void {
+    for (let i = 0; i < owned.length; i++) {
+      if (!owned[i].startsWith(zoneMark)) continue;
+      this.addZone(owned[i].substring(zoneMark.length).split(":")[0].split(",")[0]);
+    }
+  }
+
+  private addZone(name: string): void {
+    for (let i = 0; i < this.zones.length; i++) if (this.zones[i].name == name) return;
+    this.zones.push(new Zone(name));
+  }
+
   private observe(request: Request, ports: Port[]): void {
-    const work = new PendingWork(ports, [this.runtime, this.permanent], desiredRules);
+    const places: AddedRules[] = [];
+    for (let i = 0; i < this.zones.length; i++) {
+      places.push(this.zones[i].runtime);
+      places.push(this.zones[i].permanent);
+    }
+    const work = new PendingWork(ports, places, desiredRules);
     if (request.host.systemd == "none" || work.isNone) return;
     this.isActive = exec(["systemctl", "is-active", "--quiet", "firewalld.service"]).isOk;
-    if (this.isActive && work.needsRules(request)) {
-      this.runtime.load();
-      this.permanent.load();
-    }
+    if (this.isActive && work.needsRules(request)) this.load();
     if (!this.isActive && work.hasExtra && request.host.mode == "system") {
       this.isInstalled = exec(["firewall-offline-cmd", "--version"]).failure.length == 0;
     }
   }
 
+  private load(): void {
+    this.zones[0].runtime.load();
+    const defaultZone = this.zones[0].runtime.listing.split("\n")[0].split(" ")[0];
+    const lines = exec(["firewall-cmd", "--get-active-zones"]).stdout.split("\n");
+    for (let i = 0; i < lines.length; i++) {
+      const name = lines[i].split(" ")[0];
+      // Podman activates the zone "trusted", which accepts everything.
+      if (name != defaultZone && name != "trusted") this.addZone(name);
+    }
+    for (let i = 0; i < this.zones.length; i++) {
+      if (i > 0) this.zones[i].runtime.load();
+      this.zones[i].permanent.load();
+    }
+  }
+
   /** Appends the steps that add missing rules and remove obsolete rules. */
   change(port: Port): void {
-    if (this.isActive) {
-      this.runtime.open(port);
-      this.permanent.open(port);
-      this.runtime.close(port);
-      this.permanent.close(port);
-    } else if (this.isInstalled) this.permanent.close(port, ["firewall-offline-cmd"]);
+    for (let i = 0; i < this.zones.length; i++) {
+      const runtime = this.zones[i].runtime;
+      const permanent = this.zones[i].permanent;
+      if (this.isInstalled) {
+        permanent.close(port, ["firewall-offline-cmd"].concat(permanent.zoneOptions));
+      }
+      if (!this.isActive) continue;
+      if (runtime.needsRules) {
+        runtime.open(port);
+        permanent.open(port);
+      }
+      runtime.close(port);
+      permanent.close(port);
+    }
   }
 
   /** Returns the commands that open a port, for a user to run as root. Only root can list firewalld's rules. */
@@ -100,7 +163,13 @@ export class Firewalld {
 
   /** Returns the existing rules that were added for a port. */
   ownedBy(port: Port): string[] {
-    return this.runtime.ownedBy(port).concat(this.permanent.ownedBy(port));
+    let owned: string[] = [];
+    for (let i = 0; i < this.zones.length; i++) {
+      owned = owned.concat(this.zones[i].runtime.ownedBy(port)).concat(
+        this.zones[i].permanent.ownedBy(port),
+      );
+    }
+    return owned;
   }
 }
 
@@ -149,4 +218,10 @@ function readRules(text: string): string[] {
     for (let p = 0; p < ports.length; p++) rules.push(`port=${ports[p]}`);
   }
   return rules;
+}
+
+/** Returns the value of a line such as `target: default` in the output of `--list-all`. */
+function valueIn(listing: string, key: string): string {
+  const parts = listing.split(` ${key}:`);
+  return parts.length > 1 ? parts[1].split("\n")[0].trim() : "";
 }

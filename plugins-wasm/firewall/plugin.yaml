@@ -9,6 +9,9 @@ commands:
   - observe: [systemctl, is-active, --quiet, firewalld.service]
   - observe: [firewall-cmd, --list-all]
   - observe: [firewall-cmd, --permanent, --list-all]
+  - observe: [firewall-cmd, --get-active-zones]
+  - observe: [firewall-cmd, "/--zone=.+/", --list-all]
+  - observe: [firewall-cmd, --permanent, "/--zone=.+/", --list-all]
   - observe: [ufw, show, added]
   - change: [nft, "/add table inet khutulun\\..+/"]
   - change: [nft, delete, table, inet, "/khutulun\\.[\\w.\\/-]+/"]
@@ -16,12 +19,19 @@ commands:
   - change: [firewall-cmd, "/--(add|remove)-(port|rich-rule)=.+/", "**"]
   - change: [firewall-cmd, --permanent, "/--(add|remove)-(port|rich-rule)=.+/", "**"]
   - change: [firewall-offline-cmd, "/--remove-(port|rich-rule)=.+/", "**"]
+  - change: [
+      "/firewall-cmd|firewall-offline-cmd/",
+      "/--zone=.+/",
+      "/--(add|remove)-(port|rich-rule)=.+/",
+      "**",
+    ]
+  - change: [firewall-cmd, --permanent, "/--zone=.+/", "/--(add|remove)-(port|rich-rule)=.+/", "**"]
   - change: [ufw, allow, "**"]
   - change: [ufw, delete, allow, "**"]
 reads:
   - "{units}/{name}.service"
   - /etc/ufw/ufw.conf
 calls: [systemd]
-limits: { deadline: 5 s, memory: 32 MiB }
+limits: { deadline: 30 s, memory: 32 MiB }
 host_checks:
   checkDrift: { resources: "rule:nftables:", probe: [nft, list, tables] }

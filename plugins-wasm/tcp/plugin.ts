@@ -70,7 +70,7 @@ function placePort(item: Item, host: Host): Answer {
     if (from > to) panic(`${item.id}: "from" (${from}) is greater than "to" (${to})`);
     answer.claimRange(claimName, protocol, from, to);
   }
-  if (host.mode == "system" && restrictsClients(item)) answer.needsCommands(["nft"]);
+  if (host.mode == "system" && restrictsClients(item)) answer.requires(["open_to"]);
   return item.claims.has(claimName) ? addPortAttributes(answer, item, host.address) : answer;
 }
 

@@ -22,4 +22,12 @@ reads:
   - /proc/*/stat
   - "{runtime}/*.pid"
 calls: [firewall]
-limits: { deadline: 5 s, memory: 32 MiB }
+limits: { deadline: 30 s, memory: 32 MiB }
+host_checks:
+  requirements:
+    open_to:
+      optional: true
+      programs: [nft]
+      apt: nftables
+      dnf: nftables
+      kernel_module: nf_tables

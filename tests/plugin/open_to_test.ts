@@ -72,7 +72,7 @@ Deno.test("clients that are not in open_to are blocked before the port's workloa
   await firewall.with(async (host) => {
     const opened = port(["cluster", "192.168.0.0/16"]);
     const { items: [placed] } = await host.call("tcp", "place", [opened]);
-    assert.deepEqual(placed.needsCommands, ["nft"]);
+    assert.deepEqual(placed.data, { requires: ["open_to"] });
     const made = await host.apply("tcp", "reconcile", [opened]);
     assert.deepEqual(formatSteps(made.steps), [
       `write ${unit}`,
@@ -167,13 +167,29 @@ class Firewalld {
   readonly running = new Set(["port=22/tcp"]);
   readonly permanent = new Set(["port=22/tcp"]);
 
-  readonly command: FakeCommand = (argv) => {
+  /** The active zones besides the default zone. */
+  readonly zones = new Map<string, Firewalld>();
+
+  constructor(private readonly settings = "target: default") {}
+
+  readonly command: FakeCommand = (argv, ...rest) => {
+    if (argv[1] === "--get-active-zones") {
+      return {
+        stdout: ["public (default)", ...this.zones.keys(), ""].join("\n  interfaces: eth0\n"),
+      };
+    }
+    const zone = this.zones.get(/--zone=(\w+)/.exec(argv.join(" "))?.[1] ?? "");
+    if (zone) return zone.command(argv, ...rest);
     const rules = argv.includes("--permanent") ? this.permanent : this.running;
     if (argv.includes("--list-all")) {
       const listed = (kind: string) =>
         [...rules].flatMap((each) => each.startsWith(kind) ? [each.slice(kind.length)] : []);
       const rich = listed("rich-rule=").map((each) => `\n\t${each}`).join("");
-      return { stdout: `public\n  ports: ${listed("port=").join(" ")}\n  rich rules: ${rich}\n` };
+      return {
+        stdout: `public\n  ${this.settings}\n  ports: ${
+          listed("port=").join(" ")
+        }\n  rich rules: ${rich}\n`,
+      };
     }
     for (const word of argv) {
       const [, verb, rule] = word.match(/^--(add|remove)-(.+)$/s) ?? [];
@@ -229,6 +245,22 @@ Deno.test("a port is opened in firewalld's runtime and permanent rules without a
       "port=22/tcp",
       "port=22/tcp",
     ]);
+  });
+});
+
+Deno.test("a port is opened in firewalld's active zones, except in a blocklist, and closed there again", async () => {
+  const firewalld = new Firewalld();
+  firewalld.zones.set("internal", new Firewalld())
+    .set("drop", new Firewalld("target: DROP\n  interfaces: \n  sources: 192.0.2.1"))
+    .set("strict", new Firewalld("target: DROP\n  interfaces: eth1"));
+  const opened = () =>
+    [...firewalld.zones].filter(([, { running, permanent }]) => running.size + permanent.size > 2)
+      .map(([name]) => name);
+  await firewalld.with(async (host) => {
+    await host.apply("tcp", "reconcile", [port(["all"])]);
+    assert.deepEqual(opened(), ["internal", "strict"]);
+    await host.apply("tcp", "remove", [port([], { want: "absent", properties: {} })]);
+    assert.deepEqual(opened(), []);
   });
 });
 
@@ -380,6 +412,11 @@ Deno.test("the missing nftables rule is reported if the administrator's rules dr
       "ready",
       "podman's redirect bypasses the input chain",
     );
+    rules = rules.replaceAll("input", "forward").replace('iif "lo" accept', "");
+    const { items: [{ fix }] } = await host.call("tcp", "reconcile", [
+      port(["all"], { relations }),
+    ]);
+    assert.match(fix!, /: nft insert rule inet filter forward ct status dnat accept$/);
   }, { commands: { nft } });
 });
 
@@ -428,7 +465,7 @@ Deno.test("an invalid open_to entry is rejected, except in derived types that de
       const types = ["org.example:1.0::Door", "org.khutulun:1.0::Port"];
       const properties = { open_to: [{ hours: 3 }] };
       const place = host.call("tcp", "place", [port([], { types, properties })]);
-      assert.equal((await place).items[0].needsCommands, undefined);
+      assert.equal((await place).items[0].data, undefined);
       assert.deepEqual((await host.call("tcp", "reconcile", [port([wrong], { types })])).steps, []);
     }
   });
