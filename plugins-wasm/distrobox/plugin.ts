@@ -12,7 +12,7 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { MissingPackages, needsSystemd } from "../_shared/doctor";
+import { needsSystemd } from "../_shared/doctor";
 import { durationMs } from "../_shared/duration";
 import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import { stopInvocationScript } from "../_shared/stop_invocation";
@@ -36,12 +36,8 @@ class Distrobox extends UnitPlugin {
   }
 
   override doctor(request: Request): Finding[] {
-    const missing = new MissingPackages(request).need("distrobox", "distrobox").need(
-      "podman",
-      "podman",
-    );
     return [
-      new Finding("boxes", "ok", request.host.systemd == "none" ? needsSystemd : missing.summary),
+      new Finding("boxes", "ok", request.host.systemd == "none" ? needsSystemd : "Can run"),
     ];
   }
 
@@ -64,7 +60,7 @@ class Distrobox extends UnitPlugin {
       );
     }
     optionsOf(item);
-    answer.needsCommands(["distrobox", "podman"])
+    answer.requires(["boxes"])
       .attribute("machine", Json.text(machineName(item.name)))
       .attribute("enter", Json.texts(runCommand(folderPath(item, host, this.suffix), ["join"])))
       .attribute("leave", Json.texts(["/bin/sh", "-c", stopInvocationScript]));

@@ -18,4 +18,6 @@ writes:
 calls: [process]
 limits: { deadline: 30 s, memory: 128 MiB }
 host_checks:
-  doctor: { programs: [distrobox, podman] }
+  doctor: {}
+  requirements:
+    boxes: { programs: [distrobox, podman], apt: distrobox podman, dnf: distrobox podman }

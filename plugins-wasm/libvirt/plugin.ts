@@ -18,6 +18,7 @@ import { checkLibvirt } from "./doctor";
 import { durationMs } from "../_shared/duration";
 import { ScriptFolder } from "../_shared/script_folder";
 import {
+  directoriesOf,
   rejectProgramFeatures,
   rejectSettings,
   relationsOf,
@@ -29,12 +30,11 @@ import { machineName } from "../_shared/texts";
 import { Machine, UnitPlugin } from "../_shared/unit_plugin";
 import { DomainEnvironment, domainXml } from "./domain";
 import { script } from "./script";
-import { hasSeed, setSeedFiles } from "./seed";
+import { hasSeed, seedNotices, setSeedFiles } from "./seed";
 
 const kind = "a virtual machine";
 
-/** The first libvirt version that forwards ports with passt (9.2), encoded as major * 1000 + minor. */
-const portsFrom: f64 = 9_002;
+const compressedSuffixes = ["xz", "gz", "bz2", "zst", "zip"];
 
 const sectorBytes: f64 = 512;
 
@@ -70,9 +70,16 @@ class Libvirt extends UnitPlugin {
     if (!isBootable && !item.properties.has("disk")) {
       panic(`${item.id}: it has nothing to boot from`, 'Give it an "image", "iso" or "kernel"');
     }
-    const commands = ["virsh", "qemu-img"];
-    if (hasSeed(item)) commands.push("genisoimage");
-    if (relationsOf(item, "port").length > 0) commands.push("passt");
+    const image = item.artifacts.objectOr("image").textOr(
+      "fileName",
+      item.properties.textOr("image", ""),
+    );
+    if (compressedSuffixes.includes(image.substring(image.lastIndexOf(".") + 1))) {
+      panic(
+        `${item.id}: the image "${image}" is compressed`,
+        "Unpack the image, and use the unpacked file",
+      );
+    }
     if (item.properties.has("bridge")) {
       rejectSettings(
         item,
@@ -81,7 +88,10 @@ class Libvirt extends UnitPlugin {
         "Remove the port: on a bridge, the machine has its own address",
       );
     }
-    answer.needsCommands(commands).attribute("machine", Json.text(machineName(item.name)))
+    answer.requires(requirementsOf(item, host)).attribute(
+      "machine",
+      Json.text(machineName(item.name)),
+    )
       .attribute("fronts", Json.texts(["passt", "passt.avx2"]));
   }
 
@@ -156,7 +166,7 @@ class VirtualMachine extends Machine {
   setDesiredFiles(): void {
     const item = this.item;
     const folder = this.folder;
-    this.rejectOldLibvirt();
+    this.notices = this.notices.concat(seedNotices(item, folder));
     const prepare: string[][] = [];
     if (this.environment.hasSeed) prepare.push(["seed"].concat(setSeedFiles(item, folder)));
     const secrets = secretNames(item);
@@ -181,18 +191,6 @@ class VirtualMachine extends Machine {
     folder.setDesired("domain.xml", domainXml(item, this.host, this.environment));
   }
 
-  private rejectOldLibvirt(): void {
-    if (relationsOf(this.item, "port").length == 0) return;
-    if (this.folder.read("domain.xml").includes("<portForward")) return;
-    const version = exec(["virsh", "--version"]).stdout.trim();
-    const parts = version.split(".");
-    if (parts.length < 2 || parseInt(parts[0]) * 1_000 + parseInt(parts[1]) >= portsFrom) return;
-    panic(
-      `${this.item.id}: libvirt ${version} cannot forward host ports to a machine; this needs libvirt 9.2 or newer`,
-      'Use a "bridge" instead of ports, or exclude this host with a Placement policy',
-    );
-  }
-
   create(after: string[]): string[] {
     return this.storage.create(this.folder, after);
   }
@@ -214,6 +212,18 @@ class VirtualMachine extends Machine {
       this.scriptDirective("ExecStopPost", "clear"),
     ]);
   }
+}
+
+function requirementsOf(item: Item, host: Host): string[] {
+  const names = ["libvirt"];
+  if (hasSeed(item)) names.push("cloud_init");
+  if (relationsOf(item, "port").length > 0) names.push("ports");
+  const directories = directoriesOf(item);
+  if (directories.length > 0 && host.systemd == "user") names.push("user_directories");
+  for (let i = 0; i < directories.length; i++) {
+    if (directories[i].isReadOnly) return names.concat(["read_only"]);
+  }
+  return names;
 }
 
 function uriOf(host: Host): string {

@@ -14,10 +14,40 @@ commands:
 reads:
   - "/run/{name}/trouble"
   - "{runtime}/{name}/trouble"
+  - "{data}/{name}/*"
 writes:
   - "{data}/{name}.libvirt"
   - "{data}/{name}.libvirt/*"
 calls: [process]
 limits: { deadline: 30 s, memory: 128 MiB }
 host_checks:
-  doctor: { programs: [virsh, qemu-img, genisoimage, passt] }
+  doctor: {}
+  requirements:
+    libvirt:
+      feature: virtual machines
+      programs: [virsh, qemu-img]
+      apt: libvirt-daemon-system libvirt-clients qemu-utils qemu-kvm
+      dnf: libvirt-daemon-kvm libvirt-client qemu-img
+    cloud_init:
+      feature: cloud-init
+      optional: true
+      programs: [genisoimage]
+      apt: genisoimage
+      dnf: genisoimage
+    ports:
+      feature: ports of machines
+      optional: true
+      programs: [virsh, passt]
+      version: "9.2"
+      apt: passt
+      dnf: passt
+    user_directories:
+      feature: rootless virtiofs directories
+      optional: true
+      programs: [virsh]
+      version: "10.0"
+    read_only:
+      feature: read-only virtiofs directories
+      optional: true
+      programs: [virsh]
+      version: "11.0"

@@ -40,6 +40,9 @@ fill() {
     [ -z "$size" ] || qemu-img create -q -f qcow2 "$1/disk.qcow2" "$size"
     return
   fi
+  case $(od -An -tx1 -N4 "$image" | tr -d ' ') in
+    fd377a58 | 1f8b08* | 425a68* | 28b52ffd | 504b0304) fail "The image \\"$image_name\\" is compressed: unpack it" ;;
+  esac
   format=$(info 'file format: \\(.*\\)' "$image" 2>/dev/null)
   case $format:$image_name in
     :* | raw:*.qcow2) false ;;

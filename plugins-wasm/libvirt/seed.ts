@@ -1,4 +1,4 @@
-import { Item } from "../../plugin-pdk/assemblyscript/mod";
+import { digestFile, Item } from "../../plugin-pdk/assemblyscript/mod";
 import { ScriptFolder } from "../_shared/script_folder";
 import { directoriesOf } from "../_shared/requirements";
 import { machineName, shellWords } from "../_shared/texts";
@@ -31,6 +31,26 @@ export function setSeedFiles(item: Item, folder: ScriptFolder): string[] {
   }
   if (directories.length > 0) files.push(written(folder, "vendor-data", hook));
   return files;
+}
+
+/** Warns about changed settings that cloud-init applies only once for each instance id. */
+export function seedNotices(item: Item, folder: ScriptFolder): string[] {
+  const notices: string[] = [];
+  const properties = ["user_data", "network_config"];
+  for (let i = 0; folder.has("meta-data") && i < properties.length; i++) {
+    const artifact = item.artifacts.find(properties[i]);
+    const isChanged = artifact === null
+      ? folder.read(properties[i].replace("_", "-")) != item.properties.textOr(properties[i], "")
+      : digestFile(artifact.at("hostPath").asText()) != artifact.at("digest").asText();
+    if (!isChanged || artifact === null && !item.properties.has(properties[i])) continue;
+    notices.push(
+      `${
+        properties[i]
+      } has changed, but cloud-init applies most settings only at the first boot, so old keys stay valid. ` +
+        "Make the change in the guest too, or rename the node to start from a new disk",
+    );
+  }
+  return notices;
 }
 
 function given(item: Item, folder: ScriptFolder, property: string, name: string): string {

@@ -4,6 +4,7 @@
  */
 import {
   Answer,
+  exec,
   Finding,
   Host,
   Item,
@@ -13,7 +14,7 @@ import {
   Request,
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { MissingPackages, needsSystemd } from "../_shared/doctor";
+import { isBefore, needsSystemd } from "../_shared/doctor";
 import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import {
   directoriesOf,
@@ -27,6 +28,7 @@ import { Storage } from "../_shared/storage";
 import { isPlain, machineName } from "../_shared/texts";
 import { commandLine, Machine, UnitPlugin } from "../_shared/unit_plugin";
 import { fitsUnitFile } from "../_shared/variables";
+import { rejectUnmappableDirectories } from "./id_mapping";
 import { script } from "./script";
 
 const kind = "a system container";
@@ -40,12 +42,8 @@ class Nspawn extends UnitPlugin {
   }
 
   override doctor(request: Request): Finding[] {
-    const missing = new MissingPackages(request).need("systemd-nspawn", "systemd-container").need(
-      "machinectl",
-      "systemd-container",
-    );
     const message = request.host.systemd == "system"
-      ? missing.summary
+      ? "Can run"
       : `${needsSystemd}, and an agent that runs as root`;
     return [new Finding("system containers", "ok", message)];
   }
@@ -67,7 +65,9 @@ class Nspawn extends UnitPlugin {
         "Use a port of 1024 or higher, or set private_users to false",
       );
     }
-    answer.needsCommands(["systemd-nspawn", "machinectl", "nsenter"])
+    const needsNewer = hasPrivateUsers(item) && directoriesOf(item).length > 0 ||
+      item.properties.objectOr("secret_values").keys().length > 0;
+    answer.requires(needsNewer ? ["nspawn", "id_mapping"] : ["nspawn"])
       .attribute("machine", Json.text(machineName(item.name)))
       .attribute("enter", Json.texts(runCommand(folderPath(item, host, this.suffix), ["join"])));
   }
@@ -84,6 +84,8 @@ class Nspawn extends UnitPlugin {
 
 class SystemContainer extends Machine {
   private readonly storage: Storage;
+  /** Whether `--setenv=NAME` works without a value. */
+  private canInherit: bool = true;
 
   constructor(item: Item, host: Host, folder: ScriptFolder) {
     super(item, host, folder);
@@ -96,6 +98,11 @@ class SystemContainer extends Machine {
 
   setDesiredFiles(): void {
     const item = this.item;
+    if (hasPrivateUsers(item)) rejectUnmappableDirectories(item);
+    if (item.properties.objectOr("environment").keys().length > 0) {
+      const version = exec(["systemd-nspawn", "--version"]).stdout.replace("systemd ", "");
+      this.canInherit = !isBefore(version, 250, 0);
+    }
     const path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     const settings = this.storage.settings(this.host).set("machine", machineName(item.name))
       .set("unit_word", quoteArgument(`${item.name}.service`))
@@ -118,7 +125,7 @@ class SystemContainer extends Machine {
     for (let i = 0; i < names.length; i++) {
       const value = all.at(names[i]).asText();
       const isPrivate = !secrets.has(names[i]) && !affectsNspawn(names[i]) && fitsUnitFile(value);
-      if (isPrivate) environment.setText(names[i], value);
+      if (isPrivate && this.canInherit) environment.setText(names[i], value);
     }
     return environment;
   }

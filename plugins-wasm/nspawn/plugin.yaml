@@ -7,6 +7,8 @@ realises:
 commands:
   - observe: [cat, --, "/\\/.*\\.tree\\/image/"]
   - observe: [test, -r, "/\\/.*/"]
+  - observe: [systemd-nspawn, --version]
+  - observe: [df, --output=fstype, --, "*"]
   - change: [/bin/sh, "/\\/.+\\.nspawn\\/run/", "/make|remove/"]
   - attach: [/bin/sh, "/\\/.+\\.nspawn\\/run/", enter, "**"]
   - attach: [journalctl, "**"]
@@ -16,4 +18,15 @@ writes:
 calls: [process]
 limits: { deadline: 30 s, memory: 128 MiB }
 host_checks:
-  doctor: { programs: [systemd-nspawn, machinectl] }
+  doctor: {}
+  requirements:
+    nspawn:
+      feature: system containers
+      programs: [systemd-nspawn, machinectl, nsenter]
+      apt: systemd-container
+      dnf: systemd-container
+    id_mapping:
+      feature: directories and secret_values
+      optional: true
+      programs: [systemd-nspawn]
+      version: "250"

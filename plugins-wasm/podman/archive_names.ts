@@ -59,15 +59,15 @@ export function isBorrowed(resource: string): bool {
 }
 
 /** Wraps a command in a host-wide lock, because archives of different services may contain the same image name. */
-export function withImageLock(argv: string[]): string[] {
-  return ["flock", "/usr/bin/podman"].concat(argv);
+export function withImageLock(lock: string, argv: string[]): string[] {
+  return ["flock", lock].concat(argv);
 }
 
 /**
  * Appends the step that restores a borrowed name to its previous image, or removes the name if it was new. Returns the
  * step's key.
  */
-export function restoreName(item: Item, resource: string, needs: string[]): string {
+export function restoreName(item: Item, resource: string, needs: string[], lock: string): string {
   const name = nameOf(resource);
   const key = `give back ${name}${needs.length > 0 ? ` after ${needs[needs.length - 1]}` : ""}`;
   const why = isBorrowed(resource)
@@ -77,9 +77,14 @@ export function restoreName(item: Item, resource: string, needs: string[]): stri
     .sole(resource).within(lockTimeoutMs);
   if (isBorrowed(resource)) {
     step.exec(
-      withImageLock(["podman", "tag", resource.substr(borrowedPrefix.length, idLength), name]),
+      withImageLock(lock, [
+        "podman",
+        "tag",
+        resource.substr(borrowedPrefix.length, idLength),
+        name,
+      ]),
     );
-  } else step.exec(withImageLock(["podman", "image", "rm", name]), [1, 2]);
+  } else step.exec(withImageLock(lock, ["podman", "image", "rm", name]), [1, 2]);
   return key;
 }
 

@@ -39,6 +39,8 @@ export class Container {
   readonly volumes: Volume[] = [];
   /** The mount points inside the container. */
   readonly mounted: string[] = [];
+  /** The paths of the mounted directories that keep their SELinux labels. */
+  readonly unlabelled: string[] = [];
   /** Names of the artifacts that are mounted in the container or used as environment files. */
   readonly artifacts: string[] = [];
   readonly reload: Reload;
@@ -125,10 +127,9 @@ export class Container {
   private addPorts(): void {
     const hasHostNetwork = this.item.properties.booleanOr("host_network", false);
     if (hasHostNetwork) this.options.add("Network", "--network", "host");
-    for (let i = 0; i < this.item.relations.length; i++) {
-      const relation = this.item.relations[i];
-      if (relation.side != "source" || !relation.isOf(reserves) || hasHostNetwork) continue;
-      this.options.add("PublishPort", "--publish", published(relation));
+    const ports = publishedPorts(this.item);
+    for (let i = 0; i < ports.length; i++) {
+      this.options.add("PublishPort", "--publish", published(ports[i]));
     }
   }
 
@@ -141,14 +142,23 @@ export class Container {
       const properties = relation.other.at("properties");
       const path = relation.other.at("attributes").textOr("path", properties.textOr("path", ""));
       const inside = relation.properties.textOr("inside", path);
-      const end = relation.properties.booleanOr("read_only", false) ? ":ro" : "";
+      const given = containerMap(this.item, "mount_options").textsOr(inside, []);
+      const hasLabel = given.includes("z") || given.includes("Z");
+      // A new label could lock other programs out of an explicit path or a mounted file system.
+      const isForeign = properties.has("path") || properties.has("source");
+      if (isForeign && !hasLabel) this.unlabelled.push(path);
+      const label = isForeign || hasLabel ? "" : this.label;
+      const end = relation.properties.booleanOr("read_only", false)
+        ? `:ro${label}`
+        : label == ""
+        ? ""
+        : `:rw${label}`;
       // Bind-mount an explicit path instead of using a volume, so that the image changes neither its owner nor its
       // content.
       if (properties.has("path")) this.mount(path, inside, end);
       else if (hasServiceUser(this.item)) {
         // Podman would give a volume the owner that its mount point has in the image.
-        const flags = end.length > 0 || this.label.length == 0 ? end : ":rw";
-        this.mount(path, inside, flags + this.label);
+        this.mount(path, inside, end);
       } else {
         const name = podmanName(path.substring(path.lastIndexOf("/") + 1));
         this.volumes.push(new Volume(name, path));
@@ -288,6 +298,12 @@ export class Container {
 /** Returns a name that podman accepts, by replacing the backslashes of systemd's escapes. */
 export function podmanName(name: string): string {
   return name.split("\\").join("_");
+}
+
+/** Returns the relations to the ports that podman publishes for a container or a pod. */
+export function publishedPorts(item: Item): Relation[] {
+  if (item.properties.booleanOr("host_network", false)) return [];
+  return item.relations.filter((each: Relation) => each.side == "source" && each.isOf(reserves));
 }
 
 /** Returns the `--publish` value for a reserved port: `[ADDRESS:]HOST_PORT:CONTAINER_PORT[/udp]`. */

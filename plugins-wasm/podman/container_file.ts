@@ -8,12 +8,11 @@ import {
   readFile,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { packagedPodman, podmanPath } from "../_shared/podman_path";
 import { runningMarker } from "./container";
 import { isJob } from "./job";
 import { quadletImage } from "./options";
 import { isPod } from "./pod";
-
-const generators = "/usr/lib/systemd/system-generators";
 
 /** The file that defines a container on its host: a quadlet or a plain service unit. */
 export class ContainerFile {
@@ -102,30 +101,17 @@ export function isPodInUnit(item: Item, form: ContainerFile, host: Host): bool {
     : supportsQuadlets(host);
 }
 
-/**
- * Rejects new containers if podman is older than the oldest tested version, because it may not support the units'
- * options.
- */
-export function rejectOldPodman(items: Item[], files: ContainerFile[]): void {
-  for (let i = 0; i < items.length; i++) {
-    if (items[i].want != "running" || files[i].text.length > 0) continue;
-    const found = podmanRelease();
-    if (found.number == 0 || found.number >= oldest) return;
-    panic(
-      `${items[i].id}: containers need podman 4.3 or newer, and this host has ${found.text}`,
-      "Upgrade podman on this host, or exclude the host with a Placement policy",
-    );
-  }
+/** Returns the folder of the generator that belongs to the podman in use. Another generator would run another podman. */
+export function generatorsFolder(): string {
+  return `${podmanPath() == packagedPodman ? "/usr" : "/usr/local"}/lib/systemd/system-generators`;
 }
 
 /** Whether podman supports all required quadlet features, which needs version 4.6 or newer. */
 export function supportsQuadlets(host: Host): bool {
-  const found = host.quadlets.length > 0 ? listDirectory(generators) : null;
+  const found = host.quadlets.length > 0 ? listDirectory(generatorsFolder()) : null;
   if (found === null || !found.includes("podman-system-generator")) return false;
   return podmanRelease().number >= 4_006;
 }
-
-const oldest: f64 = 4_003;
 
 /** A podman version as text (`5.4.2`) and as a number (5004). The number is 0 if the version is unknown. */
 export class Release {

@@ -9,9 +9,10 @@ import {
   readFile,
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { isBefore, MissingPackages, programPath } from "../_shared/doctor";
+import { isBefore, programPath } from "../_shared/doctor";
+import { generatorsFolder } from "./container_file";
+import { hasStrictForwardPorts, strictPortsFix, strictPortsWhy } from "./port_checks";
 
-const generators = "/usr/lib/systemd/system-generators";
 const quadletGenerator = "podman-system-generator";
 /** Many images do not fit into less space. */
 const freeBytesMin: f64 = 1_000_000_000;
@@ -21,15 +22,14 @@ const firstSubordinateId: i64 = 100_000;
 
 export function checkPodman(request: Request): Finding[] {
   const host = request.host;
-  if (programPath(request, "podman") == "") return [checkAbsence(request)];
   if (host.systemd == "none") {
     return [new Finding("podman", "ok", "Not used: containers need systemd")];
   }
   const isUser = host.systemd == "user";
-  const missing = new MissingPackages(request).need("newuidmap", "uidmap", "shadow-utils");
-  if (isUser && !missing.isEmpty) {
+  if (isUser && programPath(request, "newuidmap") == "") {
     const message = "podman cannot run rootless containers: the command newuidmap is missing";
-    return [new Finding("podman", "warning", message, missing.fix)];
+    const fix = "Install the package uidmap, or shadow-utils on Fedora and RHEL";
+    return [new Finding("podman", "warning", message, fix)];
   }
   const result = exec(["podman", "info", "--format", "json"], 30_000);
   if (!result.isOk) {
@@ -42,7 +42,11 @@ export function checkPodman(request: Request): Finding[] {
   const findings = checkVersion(host, info.at("version").at("Version").asText());
   if (isUser) findings.push(checkIds(info.at("host").at("idMappings")));
   findings.push(checkStorage(info.at("store")));
-  findings.push(new Finding("firewalld", "ok", describeFirewall(isUser)));
+  findings.push(
+    !isUser && hasStrictForwardPorts()
+      ? new Finding("firewalld", "warning", strictPortsWhy, strictPortsFix)
+      : new Finding("firewalld", "ok", describeFirewall(isUser)),
+  );
   return isUser ? findings : findings.concat(checkOverlay(request));
 }
 
@@ -81,29 +85,8 @@ function firewalldStates(): string {
   return exec(["systemctl", "is-active", "firewalld", "netavark-firewalld-reload"]).stdout;
 }
 
-/** A missing podman is a failure only if containers should run on this host. */
-function checkAbsence(request: Request): Finding {
-  const list = request.options.find("instances");
-  const instances: Json[] = list === null ? [] : list.asList();
-  const waiting: string[] = [];
-  for (let i = 0; i < instances.length; i++) {
-    if (!instances[i].at("types").asTexts().includes("org.khutulun:1.0::Container")) continue;
-    waiting.push(instances[i].at("name").asText());
-  }
-  if (waiting.length == 0) {
-    return new Finding("podman", "ok", "Not installed: only containers need it");
-  }
-  const fix = new MissingPackages(request).need("podman", "podman").fix;
-  return new Finding("podman", "failed", `Not installed: ${waiting.join(", ")} cannot start`, fix);
-}
-
-/** 4.3 is the oldest tested release, and 4.6 is the first whose quadlets have all required settings. */
+/** 4.6 is the first release whose quadlets have all required settings. */
 function checkVersion(host: Host, version: string): Finding[] {
-  if (isBefore(version, 4, 3)) {
-    const message = `podman ${version} is too old: containers may not start`;
-    const fix = "Upgrade the distribution to one with podman 4.3 or newer";
-    return [new Finding("podman", "warning", message, fix)];
-  }
   const isOld = isBefore(version, 4, 6);
   const limits = isOld && host.systemd == "user"
     ? "; before 4.6, memory and CPU limits do not apply to rootless containers"
@@ -120,6 +103,7 @@ function checkVersion(host: Host, version: string): Finding[] {
 
 function whyNoQuadlets(host: Host): string {
   if (host.quadlets == "") return "because the agent runs with --root";
+  const generators = generatorsFolder();
   const names = listDirectory(generators);
   return names !== null && names.includes(quadletGenerator)
     ? ""

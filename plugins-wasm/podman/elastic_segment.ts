@@ -1,7 +1,7 @@
 import { Host, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { quoteAll } from "./options";
 import { RemoteNames } from "./remote_names";
-import { mtu, VxlanSegment } from "./vxlan";
+import { VxlanSegment } from "./vxlan";
 
 /** The claim with the subnet of an elastic network. Without it, the network is a plain podman network. */
 export const subnetClaim = "subnet";
@@ -49,7 +49,7 @@ export class ElasticSegment extends VxlanSegment {
   }
 
   override options(): string[] {
-    return [`--opt=mtu=${mtu}`].concat(this.subnetOptions());
+    return [`--opt=mtu=${this.mtu}`].concat(this.subnetOptions());
   }
 
   /** The unit depends only on the graph. The agent applies reported changes without rewriting the unit. */

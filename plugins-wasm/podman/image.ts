@@ -157,7 +157,7 @@ export class Image {
     if (this.stored !== null) return this.loadStored(this.stored!, before);
     if (isFolder(this.shipped)) return this.loadFolder(this.shipped!.at("path").asText());
     if (this.shipped !== null) {
-      return this.load(this.shipped!.at("path").asText(), before, pulled.loaded);
+      return this.load(this.shipped!.at("path").asText(), before, pulled);
     }
     if (this.isBuilt) return this.build();
     const login = this.item.properties.textOr("registry_login", "");
@@ -178,7 +178,18 @@ export class Image {
     return [pulled.record(this.item, this.name, [key]), key];
   }
 
+  /** Returns a warning if `fetch` pulls a name without a registry, or else an empty string. */
+  get shortNameNotice(): string {
+    const parts = this.name.split("/");
+    const hasRegistry = parts.length > 1 &&
+      (parts[0].includes(".") || parts[0].includes(":") || parts[0] == "localhost");
+    if (hasRegistry || this.stored !== null) return "";
+    return `The image "${this.name}" names no registry, and most distributions refuse to guess one. ` +
+      `For Docker Hub, write "docker.io/${parts.length == 1 ? "library/" : ""}${this.name}"`;
+  }
+
   private pullFix(login: string): string {
+    if (this.shortNameNotice != "") return this.shortNameNotice;
     const access = login.length > 0
       ? `the secret "${login}" has a valid login for it`
       : "the registry needs no login (otherwise set registry_login)";
@@ -194,7 +205,8 @@ export class Image {
     return key;
   }
 
-  private load(path: string, name: string, loaded: Map<string, string>): string[] {
+  private load(path: string, name: string, pulled: PulledImages): string[] {
+    const loaded = pulled.loaded;
     const key = `load ${this.name}`;
     const step = new Step(key, this.item.id, `load the image of ${this.item.id}`).lasting().whole()
       .owning(imagePrefix + this.name).owning(name).fix(
@@ -203,8 +215,10 @@ export class Image {
       );
     const isFirst = !loaded.has(this.given) || loaded.get(this.given).endsWith(` after ${key}`);
     if (!isFirst) step.needing(loaded.get(this.given));
-    step.exec(withImageLock(["sh", "-c", loading, "load", path, this.given, this.name]));
-    const restoreKey = restoreName(this.item, name, [key]);
+    step.exec(
+      withImageLock(pulled.lock, ["sh", "-c", loading, "load", path, this.given, this.name]),
+    );
+    const restoreKey = restoreName(this.item, name, [key], pulled.lock);
     loaded.set(this.given, restoreKey);
     return [restoreKey, key];
   }

@@ -9,6 +9,7 @@ import {
 import { podmanName } from "./container";
 import { checkPodman } from "./doctor";
 import { elasticSuffix } from "./elastic_segment";
+import { lostForwardingRules } from "./forwarding";
 import { Network, networkPrefix } from "./podman_network";
 import { networkType } from "./network";
 
@@ -27,6 +28,10 @@ export class WithNetworks extends Plugin {
 
   override doctor(request: Request): Finding[] {
     return checkPodman(request);
+  }
+
+  override checkDrift(resources: string[], output: string): string[] {
+    return lostForwardingRules(resources, output);
   }
 
   override place(request: Request): Answer[] {

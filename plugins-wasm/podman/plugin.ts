@@ -9,36 +9,34 @@ import {
   Json,
   panic,
   Plugin,
-  readFile,
   Request,
   serve,
-  Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { cachePrefix, removeCache } from "./build_cache";
+import { podmanPath } from "../_shared/podman_path";
+import { cachePrefix } from "./build_cache";
 import { Container, podmanName, runningMarker } from "./container";
 import { cleanupCommand, unitExecPrefix, userExecPrefix } from "./enter";
-import { ContainerFile, isPodInUnit, readContainerFiles, rejectOldPodman } from "./container_file";
+import { ContainerFile, isPodInUnit, readContainerFiles } from "./container_file";
+import { Forwarding, forwardingPrefix, hasForwardingRules } from "./forwarding";
 import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
 import { ImageCache } from "./image_facts";
 import { describeExport } from "./image_store";
 import { isJob, mayExit } from "./job";
 import { reportIneffectiveLimits } from "./limits";
-import { ArchiveNames, borrowedBy, isBorrowed, restoreName } from "./archive_names";
+import { ArchiveNames, borrowedBy, restoreName } from "./archive_names";
 import { placeOnNetworks } from "./network";
 import { WithNetworks } from "./networks";
 import { addHostNames } from "./host_resolver";
 import { addOwnAddress } from "./own_address";
 import { isPod, placePod, podPrefix, podText } from "./pod";
+import { rejectUnusablePorts } from "./port_checks";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
 import { findReplaced, Replaced, replacedName } from "./replaced";
-import { quadletText, serviceText } from "./unit_texts";
+import { imageOf, isPodmanResource, removeAll, volume } from "./resources";
+import { relabelOption, selinuxNotices } from "./selinux";
+import { quadletText, serviceText, withRunningPodman } from "./unit_texts";
 import { keepsUserLine, userNotices } from "./user";
-
-/**
- * Resource prefix for the podman volume of a directory. Removing the volume does not remove the directory's contents.
- */
-const volume = "other:volume:";
 
 /** Helper processes that listen on host ports on behalf of containers. */
 const fronts = ["conmon", "pasta", "pasta.avx2", "rootlessport"];
@@ -89,7 +87,7 @@ class Podman extends Plugin {
       new Container(item, host, "");
       new Image(item);
       replacedName(item);
-      const answer = new Answer(item.id).needsCommands(["podman"])
+      const answer = new Answer(item.id).requires(["podman"])
         .attribute("enter", Json.texts(unitExecPrefix(item, host)))
         .attribute("leave", Json.texts(cleanupCommand(host)))
         .attribute("host", Json.text(host.id))
@@ -103,8 +101,10 @@ class Podman extends Plugin {
 
   override reconcile(request: Request): Answer[] {
     const files = readContainerFiles(request.items, request.host);
-    rejectOldPodman(request.items, files);
-    const label = labelOf(request);
+    podmanPath();
+    const label = relabelOption();
+    const forwarding = new Forwarding(request.host);
+    const notices: string[][] = [];
     const pulled = new PulledImages(request.host);
     const images = new ImageCache();
     const found = new ImageState(images, new ArchiveNames(request.items, images), pulled);
@@ -112,6 +112,8 @@ class Podman extends Plugin {
     const pods: Map<string, string> = new Map();
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
+      rejectUnusablePorts(item, request.host, files[i].text);
+      notices.push(forwarding.notices(item));
       if (isPod(item)) {
         const isInUnit = isPodInUnit(item, files[i], request.host);
         pods.set(item.id, podText(item, request.host, isInUnit, files[i]));
@@ -120,7 +122,11 @@ class Podman extends Plugin {
         addOwnAddress(container.options, item, request.host, files[i].text);
         addHostNames(container.options, item, request.host, files[i]);
         const replaced = findReplaced(item, request.host, files[i].text);
-        wanted.set(item.id, observeContainer(item, files[i], container, found, replaced));
+        const desired = observeContainer(item, files[i], container, found, replaced);
+        wanted.set(item.id, desired);
+        const shortName = desired.needsFetch ? desired.image.shortNameNotice : "";
+        if (shortName != "") notices[i].push(shortName);
+        if (label != "") notices[i] = notices[i].concat(selinuxNotices(item, container));
       }
     }
     const units = Json.object();
@@ -128,11 +134,13 @@ class Podman extends Plugin {
       const item = request.items[i];
       const unit = files[i].unit();
       units.set(item.id, unit);
+      const rules = forwarding.apply(item, files[i].text);
       if (wanted.has(item.id)) planUnit(unit, item, request, files[i], wanted.get(item.id), pulled);
       else if (pods.has(item.id)) {
         unit.setText("text", pods.get(item.id))
           .set("owns", Json.texts([podPrefix + podmanName(item.name)]));
       }
+      adaptUnitText(unit, item, files[i], rules);
     }
     const processAnswers = callPlugin(
       "process",
@@ -148,7 +156,8 @@ class Podman extends Plugin {
       if (wanted.has(item.id)) {
         removeUnused(item, files[i], wanted.get(item.id), stepsOf(processAnswers[i]), pulled);
       }
-      const answer = answerOf(item, processAnswers[i]);
+      const answer = answerOf(item, files[i], processAnswers[i]);
+      if (notices[i].length > 0) answer.attribute("notices", Json.texts(notices[i]));
       reportIneffectiveLimits(answer, item, files[i], request.host);
       if (wanted.has(item.id)) {
         const desired = wanted.get(item.id);
@@ -168,7 +177,7 @@ class Podman extends Plugin {
     const images = new ImageCache();
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      const answer = answerOf(item, found[i]);
+      const answer = answerOf(item, files[i], found[i]);
       reportIneffectiveLimits(answer, item, files[i], request.host);
       const isReady = item.want == "running" && found[i].textOr("phase", "") == "ready";
       const hasExited = isReady && mayExit(item) && !found[i].objectOr("attributes").has("pid");
@@ -306,7 +315,7 @@ function planUnit(
     ? desired.image.fetch(host, desired.before, !desired.isMissing, pulled)
     : [];
   for (let i = 0; i < desired.borrowed.length; i++) {
-    fetchKeys.push(restoreName(item, desired.borrowed[i], []));
+    fetchKeys.push(restoreName(item, desired.borrowed[i], [], pulled.lock));
   }
   const owns = desired.isOwned ? [imagePrefix + name] : [];
   if (desired.isOwned && desired.image.isPulled) {
@@ -334,6 +343,16 @@ function planUnit(
     .set("readAgain", Json.texts(desired.container.reload.files));
 }
 
+/** Appends `[Service]` lines to both forms of a unit's text, and keeps the podman of a running container. */
+function adaptUnitText(unit: Json, item: Item, form: ContainerFile, lines: string): void {
+  const written = item.owns(runningMarker) && form.hasRevision(item.revision) ? form.text : "";
+  const keys = ["text", "inlineText"];
+  for (let i = 0; i < keys.length; i++) {
+    if (!unit.has(keys[i])) continue;
+    unit.setText(keys[i], withRunningPodman(unit.at(keys[i]).asText(), written) + lines);
+  }
+}
+
 /**
  * Removes the item's unused images and volumes after it has restarted. The previous image is kept for rollback until
  * the next update.
@@ -359,58 +378,6 @@ function removeUnused(
     }
   }
   removeAll(item, unused, steps, pulled);
-}
-
-/** Appends steps that remove images, volumes and pods. Podman refuses to remove any that a container still uses. */
-function removeAll(item: Item, resources: string[], after: string[], pulled: PulledImages): void {
-  const needs = after.slice(0);
-  // Restore borrowed names first, so that no image is left without a name.
-  for (let i = 0; i < resources.length; i++) {
-    if (isBorrowed(resources[i])) needs.push(restoreName(item, resources[i], after));
-  }
-  for (let i = 0; i < resources.length; i++) {
-    const each = resources[i];
-    if (!isPodmanResource(each) || isBorrowed(each)) continue;
-    if (each.startsWith(cachePrefix)) {
-      removeCache(item, each, needs.concat(imageRemovals(resources)));
-      continue;
-    }
-    if (each.startsWith(pullRecordPrefix)) {
-      const image = each.substring(pullRecordPrefix.length);
-      const isThere = resources.includes(imagePrefix + image);
-      pulled.deleteRecord(item, image, isThere ? needs.concat([`remove image ${image}`]) : needs);
-      continue;
-    }
-    const kind = each.startsWith(imagePrefix)
-      ? "image"
-      : each.startsWith(volume)
-      ? "volume"
-      : "pod";
-    const name = each.substring(each.indexOf(`${kind}:`) + kind.length + 1);
-    new Step(`remove ${kind} ${name}`, item.id, `remove the ${kind} "${name}"`).needingAll(needs)
-      .sole(each).exec(["podman", kind, "rm", name], [1, 2]);
-  }
-}
-
-/** Returns the keys of the steps that remove the images among `resources`. */
-function imageRemovals(resources: string[]): string[] {
-  const keys: string[] = [];
-  for (let i = 0; i < resources.length; i++) {
-    if (resources[i].startsWith(imagePrefix)) keys.push(`remove image ${imageOf(resources[i])}`);
-  }
-  return keys;
-}
-
-/** Returns the image name in an image resource or a pull record, or an empty string for other resources. */
-function imageOf(resource: string): string {
-  if (resource.startsWith(imagePrefix)) return resource.substring(imagePrefix.length);
-  return resource.startsWith(pullRecordPrefix) ? resource.substring(pullRecordPrefix.length) : "";
-}
-
-/** Whether a resource is a podman image, image name, build cache, volume or pod. */
-function isPodmanResource(resource: string): bool {
-  return imageOf(resource).length > 0 || isBorrowed(resource) || resource.startsWith(volume) ||
-    resource.startsWith(podPrefix) || resource.startsWith(cachePrefix);
 }
 
 /** Describes how to export an item's image to the cluster's store. A named image must be the one in the item's unit. */
@@ -455,7 +422,7 @@ function reportUnpersistedVolumes(
 }
 
 /** Combines the process plugin's answer with the item's podman resources. */
-function answerOf(item: Item, found: Json): Answer {
+function answerOf(item: Item, form: ContainerFile, found: Json): Answer {
   const answer = new Answer(item.id);
   const phase = found.textOr("phase", "");
   answer.phase(phase, found.textOr("why", ""));
@@ -477,11 +444,15 @@ function answerOf(item: Item, found: Json): Answer {
     const each = item.owned[i];
     if (isPodmanResource(each) && !owned.includes(each)) owned.push(each);
   }
-  const at = owned.indexOf(runningMarker);
-  if (at >= 0) owned.splice(at, 1);
+  const current = owned.filter((each: string) =>
+    each != runningMarker && !each.startsWith(forwardingPrefix)
+  );
   // Jobs are not marked as running, so that their image is checked before each run.
-  if (phase == "ready" && !isJob(item)) owned.push(runningMarker);
-  return answer.owned(owned);
+  if (phase == "ready" && !isJob(item)) {
+    current.push(runningMarker);
+    if (hasForwardingRules(form.text)) current.push(forwardingPrefix + podmanName(item.name));
+  }
+  return answer.owned(current);
 }
 
 /** Forwards a verb to the process plugin, passing only the units' locations. */
@@ -515,11 +486,6 @@ function withUnits(request: Request, units: Json): Json {
 
 function stepsOf(found: Json): string[] {
   return found.objectOr("data").textsOr("steps", []);
-}
-
-/** Returns the mount option that relabels agent-managed files if SELinux is enabled. */
-function labelOf(request: Request): string {
-  return readFile("/sys/fs/selinux/enforce") === null ? "" : ",z";
 }
 
 export function call(): i32 {

@@ -13,7 +13,7 @@ commands:
   - change: [podman, pull, "/--authfile=.+/", "/[^-].*/"]
   - change: [
       flock,
-      /usr/bin/podman,
+      "/\\/.+\\.images\\.lock/",
       sh,
       -c,
       'podman load --input "$1" && podman tag "$2" "$3"',
@@ -22,8 +22,8 @@ commands:
       "/[^-].*/",
       "/[^-].*/",
     ]
-  - change: [flock, /usr/bin/podman, podman, tag, "/[0-9a-f]+/", "/[^-].*/"]
-  - change: [flock, /usr/bin/podman, podman, image, rm, "/[^-].*/"]
+  - change: [flock, "/\\/.+\\.images\\.lock/", podman, tag, "/[0-9a-f]+/", "/[^-].*/"]
+  - change: [flock, "/\\/.+\\.images\\.lock/", podman, image, rm, "/[^-].*/"]
   - change: [podman, tag, "/[^-].*/", "/[^-].*/"]
   - change: [podman, build, "/--layers=(true|false)/", --tag, "/[^-].*/", "**"]
   - observe: [
@@ -141,7 +141,18 @@ commands:
   - change: [podman, stop, "/[^-].*/"]
   - change: [podman, update, --restart=no, "/[^-].*/"]
   - change: [podman, rename, "/[^-].*/", "/.+\\.before/"]
-  - observe: [id, -un]
+  - observe: [id, "/-un|-Z/"]
+  - observe: [stat, -L, --format=%C, --, "*"]
+  - observe: [semodule, --list-modules]
+  - observe: [ip, address, show, to, "*"]
+  - observe: [iptables, -w, -S]
+  - change: [
+      sh,
+      -c,
+      '{ echo "*filter"; iptables -w -S | grep -F "\"$0 " | sed s/^-A/-D/; printf "%s\n" "$@" COMMIT; } | iptables-restore -w --noflush',
+      "/khutulun\\..+/",
+      "**",
+    ]
   - observe: [cat, "/\\/etc\\/sub[ug]id/"]
   - observe: [df, --block-size=1, --output=avail, "*"]
   - observe: [systemctl, is-active, firewalld, netavark-firewalld-reload]
@@ -156,6 +167,11 @@ reads:
   - /etc/systemd/system/khutulun-names.service
   - "{data}/khutulun.images"
   - /run/containers/networks/aardvark-dns/*
+  - /usr/local/lib/systemd/system-generators
+  - /usr/local/bin
+  - /usr/local/sbin
+  - /proc/sys/net/ipv4/ip_unprivileged_port_start
+  - /etc/firewalld/firewalld.conf
   - /etc/ufw/ufw.conf
   - /sys/fs/selinux/enforce
 writes:
@@ -165,4 +181,15 @@ calls: [process, systemd]
 sees: service
 limits: { deadline: 60 s, memory: 128 MiB }
 host_checks:
-  doctor: { programs: [podman, newuidmap, ip] }
+  doctor: { programs: [newuidmap, ip] }
+  checkDrift: { resources: "rule:iptables:", probe: [iptables, -w, -S] }
+  requirements:
+    podman: { programs: [podman], version: "4.3", apt: podman, dnf: podman }
+    across_hosts:
+      feature: networks with across_hosts
+      optional: true
+      programs: [podman, ip, bridge]
+      version: "4.6" # Earlier versions cannot be given the name of the bridge.
+      apt: iproute2
+      dnf: iproute
+      kernel_module: vxlan

@@ -1,4 +1,5 @@
 import { Answer, Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
+import { podmanPath } from "../_shared/podman_path";
 import { podmanName, published } from "./container";
 import { ContainerFile } from "./container_file";
 import { addHostNames } from "./host_resolver";
@@ -6,7 +7,7 @@ import { addNetworks, networkType, placeOnNetworks } from "./network";
 import { Options, quoteAll } from "./options";
 import { addOwnAddress } from "./own_address";
 import { addPodPrivileges } from "./privileges";
-import { unitSection } from "./unit_texts";
+import { serviceSection, unitSection } from "./unit_texts";
 
 /** Resource prefix for a podman pod that an item owns. */
 export const podPrefix = "pod:";
@@ -15,8 +16,6 @@ const podType = "org.khutulun:1.0::Pod";
 const inside = "org.khutulun:1.0::Inside";
 const reserves = "org.khutulun:1.0::Reserves";
 const uses = "org.khutulun:1.0::Uses";
-
-const podman = "/usr/bin/podman";
 
 /** Shell commands that create and start a pod. `$0` is the pod's name, and the remaining arguments are its options. */
 const creating = 'podman pod create --name "$0" "$@"';
@@ -70,7 +69,7 @@ export function addPod(options: Options, item: Item): void {
 /** Returns the pod attributes that follow from its placement alone. */
 export function placePod(item: Item, host: Host): Answer {
   podOptions(item);
-  const answer = new Answer(item.id).needsCommands(["podman"])
+  const answer = new Answer(item.id).requires(["podman"])
     .attribute("host", Json.text(host.id))
     .attribute("address", Json.text(host.address))
     .attribute("unit", Json.text(`${item.name}.service`));
@@ -85,6 +84,7 @@ export function placePod(item: Item, host: Host): Answer {
  */
 export function podText(item: Item, host: Host, isInUnit: bool, written: ContainerFile): string {
   const name = podmanName(item.name);
+  const podman = podmanPath();
   const pidFile = `%t/${name}.pid`;
   const script = isInUnit ? starting : startingAndWaiting;
   const start = [
@@ -94,8 +94,7 @@ export function podText(item: Item, host: Host, isInUnit: bool, written: Contain
   const options = podOptions(item);
   addOwnAddress(options, item, host, written.text);
   addHostNames(options, item, host, written);
-  return unitSection(item, host).concat([
-    "[Service]",
+  return unitSection(item, host).concat(serviceSection(host)).concat([
     "Type=forking",
     `PIDFile=${pidFile}`,
     `ExecStart=${start.concat(options.words()).join(" ")}`,

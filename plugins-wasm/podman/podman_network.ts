@@ -4,12 +4,10 @@ import {
   Host,
   Item,
   Json,
-  panic,
   readFile,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName, runningMarker } from "./container";
-import { supportsQuadlets } from "./container_file";
 import { ElasticSegment, elasticSuffix, subnetClaim } from "./elastic_segment";
 import { overlayUnit } from "./network";
 import { isSpanning, VxlanSegment } from "./vxlan";
@@ -45,6 +43,7 @@ export class Network {
     else if (item.want != "absent" && isSpanning(item.properties)) {
       span = new VxlanSegment(item, host, item.properties);
     }
+    if (span !== null && recordedMtu(item) > 0) span.mtu = recordedMtu(item);
     this.span = span;
     this.isMissing = !item.owns(networkPrefix + name);
     this.hasFormer = item.owns(networkPrefix + this.formerName);
@@ -59,8 +58,9 @@ export class Network {
   }
 
   place(): Answer {
-    const commands = isSpanning(this.item.properties) ? ["podman", "ip", "bridge"] : ["podman"];
-    return this.named().needsCommands(commands);
+    return this.named().requires(
+      isSpanning(this.item.properties) ? ["podman", "across_hosts"] : ["podman"],
+    );
   }
 
   /**
@@ -84,13 +84,7 @@ export class Network {
     }
     const span = this.span;
     if (span === null) return;
-    // Podman before 4.6 cannot be given the name of the bridge to use.
-    if (this.isMissing && !this.isElastic && !supportsQuadlets(this.host)) {
-      panic(
-        `${this.item.id}: a network across hosts needs podman 4.6 or newer`,
-        "Update podman on this host, or exclude the host for the network's containers with a Placement policy",
-      );
-    }
+    if (this.isMissing && recordedMtu(this.item) == 0) span.observeMtu();
     span.observe();
   }
 
@@ -198,4 +192,13 @@ export class Network {
     if (this.isElastic) return answer.attribute("subnet", this.item.claims.at(subnetClaim));
     return this.span === null ? answer : answer.attribute("unit", Json.text(this.unit));
   }
+}
+
+/** Returns the MTU with which the network was created, or 0. Podman cannot change a network's MTU. */
+function recordedMtu(item: Item): i32 {
+  for (let i = 0; i < item.owned.length; i++) {
+    const parts = item.owned[i].split("--opt=mtu=");
+    if (parts.length > 1 && parts[0].startsWith(optionsPrefix)) return I32.parseInt(parts[1]);
+  }
+  return 0;
 }

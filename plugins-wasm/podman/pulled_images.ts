@@ -16,6 +16,8 @@ export class PulledImages {
    * time.
    */
   readonly loaded: Map<string, string> = new Map();
+  /** The lock for changes of image names. It is beside the agent's runtime directory, which a `service script` may lack. */
+  readonly lock: string;
   private readonly directory: string;
   private readonly names: string[];
 
@@ -23,6 +25,7 @@ export class PulledImages {
   constructor(host: Host) {
     const directory = `${host.data}/khutulun.images`;
     const found = listDirectory(directory);
+    this.lock = `${host.runtime}.images.lock`;
     this.directory = directory;
     this.names = found === null ? [] : found;
   }

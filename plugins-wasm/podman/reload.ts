@@ -1,4 +1,5 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
+import { podmanPath } from "../_shared/podman_path";
 import { quoteAll } from "./options";
 
 const renderedType = "org.khutulun:1.0::RenderedFile";
@@ -52,7 +53,7 @@ export class Reload {
       lines.push(`ExecStartPre=${quoteAll(install)}`);
       lines.push(`ExecReload=${quoteAll(["cp"].concat(words))}`);
     }
-    const kill = ["/usr/bin/podman", "kill", `--signal=${this.signal}`, container];
+    const kill = [podmanPath(), "kill", `--signal=${this.signal}`, container];
     lines.push(`ExecReload=${quoteAll(kill)}`);
     if (this.paths.length > 0) {
       lines.push(`ExecStopPost=-${quoteAll(["rm", "--recursive", this.copies])}`);

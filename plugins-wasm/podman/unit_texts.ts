@@ -1,11 +1,24 @@
 import { Host, Item, plainValue } from "../../plugin-pdk/assemblyscript/mod";
+import { podmanPath } from "../_shared/podman_path";
 import { Container, Volume } from "./container";
 import { isJob, mayExit, withRetries } from "./job";
 import { networkUnitLines } from "./network";
 import { quadletImage, quadletWords, quoteAll } from "./options";
 import { podUnit } from "./pod";
 
-const podman = "/usr/bin/podman";
+/**
+ * Waits up to 30 seconds for a default route while the user's manager starts. A rootless container copies the host's
+ * addresses and name servers only once, and a user unit cannot depend on network-online.target.
+ */
+const awaitingNetwork =
+  "case $(systemctl --user is-system-running) in initializing|starting) for _ in $(seq 30); do " +
+  '[ -z "$(ip route show default; ip -6 route show default)" ] || break; sleep 1; done; esac';
+
+/** Returns the start of the `[Service]` section. */
+export function serviceSection(host: Host): string[] {
+  if (host.systemd != "user") return ["[Service]"];
+  return ["[Service]", `ExecStartPre=-${quoteAll(["sh", "-c", awaitingNetwork])}`];
+}
 
 /**
  * Returns the line that treats exit code 143 as success. Podman exits with that code if SIGTERM stopped the container.
@@ -29,7 +42,7 @@ export function quadletText(item: Item, container: Container, image: string, hos
   for (let i = 0; i < options.length; i++) lines.push(options[i]);
   if (container.command.length > 0) lines.push(`Exec=${quadletWords(container.command)}`);
   lines.push("");
-  lines.push("[Service]");
+  lines.push(serviceSection(host).join("\n"));
   for (let i = 0; i < container.volumes.length; i++) {
     lines.push(`ExecStartPre=${createVolumeCommand(container.volumes[i], ["--ignore"])}`);
   }
@@ -42,6 +55,7 @@ export function quadletText(item: Item, container: Container, image: string, hos
  * Returns a plain service unit for the container, for jobs and for podman versions without sufficient quadlet support.
  */
 export function serviceText(item: Item, container: Container, image: string, host: Host): string {
+  const podman = podmanPath();
   const isUsers = host.systemd == "user";
   // A job's output goes through its unit, so that the journal can distinguish the runs.
   const how = isJob(item)
@@ -56,7 +70,7 @@ export function serviceText(item: Item, container: Container, image: string, hos
   words.push(image);
   if (container.command.length > 0) words.push(quoteAll(container.command));
   const removal = quoteAll([podman, "rm", "--force", "--volumes", "--ignore", container.name]);
-  let lines = unitSection(item, host).concat(["[Service]"]);
+  let lines = unitSection(item, host).concat(serviceSection(host));
   if (isJob(item)) {
     lines = lines.concat(isUsers ? ["Type=oneshot"] : ["Type=oneshot", "Delegate=yes"]);
   } else if (isUsers) lines.push("Type=exec");
@@ -105,7 +119,15 @@ function agentLines(item: Item, container: Container): string[] {
  */
 function createVolumeCommand(volume: Volume, options: string[]): string {
   return quoteAll(
-    [podman, "volume", "create"].concat(options)
+    [podmanPath(), "volume", "create"].concat(options)
       .concat(["--opt=type=none", "--opt=o=bind", `--opt=device=${volume.path}`, volume.name]),
   );
+}
+
+/** Keeps the podman of a running container's `ExecStart`, so that the installation of another podman restarts nothing. */
+export function withRunningPodman(text: string, written: string): string {
+  const at = written.indexOf("/podman run ");
+  const before = written.substring(written.lastIndexOf("\n", at), at);
+  if (at < 0 || !before.startsWith("\nExecStart=/usr/")) return text;
+  return text.replace(`\nExecStart=${podmanPath()} run `, `${before}/podman run `);
 }

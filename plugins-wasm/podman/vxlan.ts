@@ -14,8 +14,11 @@ import { Subnet } from "./subnet";
 /** The standard VXLAN UDP port (RFC 7348). */
 const port = 4789;
 
-/** The MTU that remains of 1500 bytes after VXLAN encapsulation, for both IPv4 and IPv6 hosts. */
-export const mtu = 1430;
+/** The size of the VXLAN encapsulation between IPv6 hosts, which also suffices for IPv4. */
+const overheadBytes = 70;
+
+/** Jumbo frames are not used, because other hosts of the network may lack them. */
+const hostMtuMax = 1500;
 
 /**
  * The all-zero MAC address. Its forwarding entries list the hosts that receive broadcast and unknown-destination
@@ -34,6 +37,7 @@ export function isSpanning(properties: Json): bool {
  */
 export class VxlanSegment {
   readonly unit: string;
+  mtu: i32 = hostMtuMax - overheadBytes;
   protected readonly network: string;
   protected readonly subnet: Subnet;
   protected readonly id: u32;
@@ -83,6 +87,13 @@ export class VxlanSegment {
     this.observePeers();
   }
 
+  /** Derives the MTU from the interface that has the host's address. */
+  observeMtu(): void {
+    if (this.host.address == "") return;
+    const parts = exec(["ip", "address", "show", "to", this.host.address]).stdout.split(" mtu ");
+    if (parts.length > 1) this.mtu = min(I32.parseInt(parts[1]), hostMtuMax) - overheadBytes;
+  }
+
   /** A VXLAN device supports only one IP version. */
   protected canReach(address: string): bool {
     return address.length > 0 && address.includes(":") == this.host.address.includes(":");
@@ -104,7 +115,7 @@ export class VxlanSegment {
   /** Returns the options for `podman network create`. */
   options(): string[] {
     // Podman's DNS would resolve only this host's containers.
-    return ["--disable-dns", `--interface-name=${this.bridge}`, `--opt=mtu=${mtu}`]
+    return ["--disable-dns", `--interface-name=${this.bridge}`, `--opt=mtu=${this.mtu}`]
       .concat(this.subnetOptions());
   }
 
@@ -133,7 +144,7 @@ export class VxlanSegment {
   protected addVxlan(): string {
     // Without a local IPv6 address, the VXLAN device would use only IPv4.
     const local = this.host.address.includes(":") ? ` local ${this.host.address}` : "";
-    return `ip link add name ${this.vxlan} mtu ${mtu} type vxlan id ${this.id} dstport ${port}${local}`;
+    return `ip link add name ${this.vxlan} mtu ${this.mtu} type vxlan id ${this.id} dstport ${port}${local}`;
   }
 
   protected unitWith(start: string[], peers: string[], stop: string[]): string {

@@ -40,10 +40,7 @@ class Tofu extends Plugin {
 
   override doctor(request: Request): Finding[] {
     const path = programPath(request, "tofu");
-    const message = path == ""
-      ? "Cannot run here yet: put tofu 1.8 or newer (opentofu.org) into /usr/local/bin"
-      : `Can run, with ${path}`;
-    return [new Finding("modules", "ok", message)];
+    return path == "" ? [] : [new Finding("modules", "ok", `Use ${path}`)];
   }
 
   override place(request: Request): Answer[] {
@@ -60,10 +57,11 @@ class Tofu extends Plugin {
       }
       settingsOf(item, request.host);
       const program = programOf(item);
-      const commands = program.includes("/") || program.length == 0
+      const commands = program.includes("/") || program.length == 0 || program == "tofu"
         ? ["flock"]
         : ["flock", program];
-      answers.push(placementAnswer(item, request.host).needsCommands(commands));
+      const answer = placementAnswer(item, request.host).needsCommands(commands);
+      answers.push(program == "tofu" ? answer.requires(["modules"]) : answer);
     }
     return answers;
   }

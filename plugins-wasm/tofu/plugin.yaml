@@ -10,9 +10,13 @@ commands:
   - change: [/bin/sh, "/\\/.+\\.module\\/run/", "/plan|apply|destroy/", "**"]
   - attach: [/bin/sh, "/\\/.+\\.module\\/run/", exec, "**"]
   - attach: [tail, "**"]
+  - observe: [tofu, --version]
+environment: [HTTPS_PROXY] # The preview downloads providers.
 writes:
   - "{data}/{name}.module"
   - "{data}/{name}.module/*"
 limits: { deadline: 60 s, memory: 128 MiB }
 host_checks:
   doctor: { programs: [tofu] }
+  requirements:
+    modules: { optional: true, programs: [tofu], version: "1.8" }

@@ -10,6 +10,7 @@ import {
   readFile,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { podmanPath } from "../_shared/podman_path";
 import { isLimited } from "./drop_in";
 import { systemctl } from "./unit_state";
 
@@ -19,7 +20,7 @@ const facts = "{{.State.Status}}|{{.ConmonPidFile}}|{{.HostConfig.AutoRemove}}|"
 /** Resource prefix that records a container's podman restart policy from before its adoption. */
 const policy = "other:restart-policy:";
 
-const startLine = "ExecStart=/usr/bin/podman start ";
+const startWords = "/podman start ";
 
 /** The upper bound on waiting for a container to stop. The container's own stop timeout applies first. */
 const stopMs: i32 = 300_000;
@@ -31,6 +32,7 @@ const stopMs: i32 = 300_000;
 export class AdoptedContainer {
   private readonly path: string;
   private readonly unit: string;
+  private readonly podman: string;
   private readonly isWritten: bool;
   /** The container name in the existing unit file. Empty if the file does not exist. */
   private readonly written: string;
@@ -43,7 +45,11 @@ export class AdoptedContainer {
     this.unit = unit;
     this.path = path;
     const file = readFile(path);
-    const parts = (file === null ? "" : file.text).split(`\n${startLine}`);
+    const parts = (file === null ? "" : file.text).split(startWords);
+    // An existing unit keeps its podman, because another `ExecStart` would restart the container.
+    this.podman = parts.length > 1
+      ? `${parts[0].substring(parts[0].lastIndexOf("=") + 1)}/podman`
+      : podmanPath();
     this.isWritten = file !== null;
     this.written = parts.length > 1 ? parts[1].split("\n")[0].replaceAll('"', "") : "";
   }
@@ -80,8 +86,8 @@ export class AdoptedContainer {
       "[Service]",
       "Type=forking",
       `PIDFile=${plainValue(this.words[1])}`,
-      startLine + name,
-      `ExecStop=/usr/bin/podman stop --ignore ${name}`,
+      `ExecStart=${this.podman} start ${name}`,
+      `ExecStop=${this.podman} stop --ignore ${name}`,
     ];
     const restart = this.item.properties.textOr("restart", "on-failure");
     return Json.object().setText("restart", restart)

@@ -18,6 +18,7 @@ commands:
   - change: [systemctl, --no-reload, disable, "/[^-].*\\.service/"]
   - change: [systemctl, --user, --no-reload, disable, "/[^-].*\\.service/"]
   - attach: ["**"]
+reads: [/usr/local/bin, /usr/local/sbin]
 writes:
   - "{units}/{name}.service"
   - "{units}/*/50-khutulun.conf"

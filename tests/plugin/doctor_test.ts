@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { EngineContext } from "../../core/agent/engine/engine_context.ts";
 import { examinePlugins } from "../../core/agent/features/status/inspect/examine_plugins.ts";
+import { RequirementChecker } from "../../core/agent/services/packages/requirement_checker.ts";
 import {
   FakeMachine,
   FakeProcesses,
@@ -66,6 +67,7 @@ async function examine(
     ...version !== undefined && { podman: () => ({ stdout: JSON.stringify(info) }) },
     ...!lacksNewuidmap && { newuidmap: () => ({}) },
     ...Object.fromEntries(programs.map((name) => [name, () => ({ stdout: "9.0.0\n" })])),
+    ...{ ip: () => ({}), bridge: () => ({}) },
     ...overlayRules !== undefined && {
       ip: () => ({ stdout: "vxlan-14644995 UNKNOWN\n" }),
       "firewall-cmd": () => ({ stdout: overlayRules }),
@@ -102,26 +104,31 @@ async function examine(
     },
   } as unknown as EngineContext;
   const checks = await hostCheckPlugins(parts, plugins);
-  const findings = await examinePlugins(parts, checks);
+  const findings = await examinePlugins({
+    ...parts,
+    requirementChecker: new RequirementChecker(parts),
+  }, checks);
   return findings.map(({ check, status, message, fix }) =>
     `${check} ${status} ${message}${fix ? ` > ${fix}` : ""}`
   );
 }
 
 Deno.test("doctor reports a missing podman as a failure only if containers should run on the host", async () => {
-  const calm = ["podman ok Not installed: only containers need it"];
+  const calm = [
+    'podman ok Unavailable, because command "podman" is not installed: run "apt-get install podman" as root',
+  ];
   assert.deepEqual(await examine({}), calm);
   assert.deepEqual(await examine({ wanted: ["Process"] }), calm);
-  const lacking = "podman failed Not installed: shop/web-1 cannot start";
+  const lacking = 'podman failed Command "podman" is not installed: shop/web-1 cannot start';
   const wanted = ["Process", "Container"];
   assert.deepEqual(await examine({ wanted }), [
-    `${lacking} > Run, as root: apt-get install podman`,
+    `${lacking} > Run "apt-get install podman" as root`,
   ]);
   assert.deepEqual(await examine({ wanted, distribution: "rocky rhel centos fedora" }), [
-    `${lacking} > Run, as root: dnf install podman`,
+    `${lacking} > Run "dnf install podman" as root`,
   ]);
   assert.deepEqual(await examine({ wanted, distribution: "arch" }), [
-    `${lacking} > Install the package podman`,
+    `${lacking} > Install "podman"`,
   ]);
   assert.deepEqual(await examine({ systemd: "none", version: "5.4.2" }), [
     "podman ok Not used: containers need systemd",
@@ -142,6 +149,7 @@ Deno.test("doctor reports the podman version and the limitations of old versions
     "podman ok podman 4.3.1",
     'quadlets ok Containers are units with "podman run" before podman 4.6',
     ...rest,
+    'networks with across_hosts ok Unavailable, because command "podman" has version 4.3.1, but 4.6 or newer is needed: upgrade "podman"',
   ]);
   const limits = "before 4.6, memory and CPU limits do not apply to rootless containers";
   assert.equal(
@@ -150,8 +158,7 @@ Deno.test("doctor reports the podman version and the limitations of old versions
   );
   assert.equal(
     (await examine({ version: "3.4.4" }))[0],
-    "podman warning podman 3.4.4 is too old: containers may not start > " +
-      "Upgrade the distribution to one with podman 4.3 or newer",
+    'podman ok Unavailable, because command "podman" has version 3.4.4, but 4.3 or newer is needed: upgrade "podman"',
   );
 });
 
@@ -169,7 +176,7 @@ Deno.test("doctor prints the usermod command with a free id range if the user ha
   ]);
   assert.deepEqual(await findings({ lacksNewuidmap: true }), [
     "podman warning podman cannot run rootless containers: the command newuidmap is missing > " +
-    "Run, as root: apt-get install uidmap",
+    "Install the package uidmap, or shadow-utils on Fedora and RHEL",
   ]);
 });
 
@@ -214,16 +221,21 @@ Deno.test("doctor warns if a network spans hosts and the firewall has no rule fo
 
 Deno.test("doctor lists the packages that machines, boxes and modules need", async () => {
   const plugins = ["nspawn", "libvirt", "distrobox", "tofu"];
-  const install = "ok Cannot run here yet: run, as root: apt-get install";
-  assert.deepEqual(await examine({}, plugins), [
-    `system containers ${install} systemd-container`,
-    `virtual machines ${install} libvirt-daemon-system libvirt-clients qemu-utils qemu-system-x86`,
-    `boxes ${install} distrobox podman`,
-    "modules ok Cannot run here yet: put tofu 1.8 or newer (opentofu.org) into /usr/local/bin",
+  const fixes = async (machine: Machine) =>
+    (await examine(machine, plugins)).map((line) =>
+      line.replace(/ ok Unavailable.*?(?=, but|:)/, "")
+    );
+  assert.deepEqual(await fixes({}), [
+    'system containers: run "apt-get install systemd-container" as root',
+    'virtual machines: run "apt-get install libvirt-daemon-system libvirt-clients qemu-utils qemu-kvm" as root',
+    'boxes: run "apt-get install distrobox podman" as root',
+    'modules: install "tofu"',
   ]);
   const programs = [
     "systemd-nspawn",
     "machinectl",
+    "nsenter",
+    "passt",
     "virsh",
     "qemu-img",
     "test",
@@ -231,11 +243,15 @@ Deno.test("doctor lists the packages that machines, boxes and modules need", asy
     "podman",
     "tofu",
   ];
-  assert.deepEqual(await examine({ programs }, plugins), [
+  assert.deepEqual(await fixes({ programs }), [
     "system containers ok Can run",
-    "virtual machines ok Can run, with libvirt 9.0.0; forwarding host ports needs libvirt 9.2; " +
-    "for cloud-init and ports, run, as root: apt-get install genisoimage",
+    'directories and secret_values, but 250 or newer is needed: upgrade "systemd-nspawn"',
+    "virtual machines ok Can run, with libvirt 9.0.0",
+    'cloud-init: run "apt-get install genisoimage" as root',
+    'ports of machines, but 9.2 or newer is needed: upgrade "virsh"',
+    'rootless virtiofs directories, but 10.0 or newer is needed: upgrade "virsh"',
+    'read-only virtiofs directories, but 11.0 or newer is needed: upgrade "virsh"',
     "boxes ok Can run",
-    "modules ok Can run, with /usr/bin/tofu",
+    "modules ok Use /usr/bin/tofu",
   ]);
 });

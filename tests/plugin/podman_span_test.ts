@@ -129,12 +129,10 @@ Deno.test("an invalid or unsupported cross-host network is rejected before any c
   };
   await refuse({ systemd: "user" }, "place", back(), /^a network .* needs an agent in system mode/);
   await refuse({ systemd: "none" }, "place", back(), /^networks .* need a host with systemd/);
-  await refuse(
-    { version: "4.3.1" },
-    "reconcile",
-    back(),
-    /^a network .* needs podman 4\.6 or newer/,
-  );
+  await withPodman({}, async (host) => {
+    const { items: [{ data }] } = await host.call("podman", "place", [back()]);
+    assert.deepEqual(data, { requires: ["podman", "across_hosts"] });
+  });
   const subnets = {
     "": /it has none/,
     "10.78.0.0/24": /found "10.78.0.0\/24"/,

@@ -340,20 +340,7 @@ Deno.test("an image name ending in .image or .build is escaped so that the gener
   });
 });
 
-Deno.test("a podman version that is too old rejects new containers but keeps running containers", async () => {
-  const found = (version: string) => {
-    let why: string | undefined;
-    return withPodman({ version }, async (host) => {
-      await host.call("podman", "reconcile", [db()]).catch(({ problem }: ProblemError) => {
-        assert.equal(problem.code, "PLUGIN_REFUSED");
-        assert.match(problem.fix!, /^Upgrade podman/);
-        why = problem.why;
-      });
-    }).then(() => why);
-  };
-  assert.match(await found("3.4.4") ?? "", /need podman 4\.3 or newer, and this host has 3\.4\.4$/);
-  assert.equal(await found("4.3.1"), undefined);
-  assert.equal(await found("unknown"), undefined);
+Deno.test("a podman version that is too old keeps running containers", async () => {
   await withPodman({}, async (host, podman) => {
     await host.apply("podman", "reconcile", [db()]);
     podman.version = "3.4.4";

@@ -1,0 +1,68 @@
+/** The podman objects that items own, and their removal. */
+import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { isBorrowed, restoreName } from "./archive_names";
+import { cachePrefix, removeCache } from "./build_cache";
+import { podPrefix } from "./pod";
+import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
+
+/**
+ * Resource prefix for the podman volume of a directory. Removing the volume does not remove the directory's contents.
+ */
+export const volume = "other:volume:";
+
+/** Appends steps that remove images, volumes and pods. Podman refuses to remove any that a container still uses. */
+export function removeAll(
+  item: Item,
+  resources: string[],
+  after: string[],
+  pulled: PulledImages,
+): void {
+  const needs = after.slice(0);
+  // Restore borrowed names first, so that no image is left without a name.
+  for (let i = 0; i < resources.length; i++) {
+    if (isBorrowed(resources[i])) needs.push(restoreName(item, resources[i], after, pulled.lock));
+  }
+  for (let i = 0; i < resources.length; i++) {
+    const each = resources[i];
+    if (!isPodmanResource(each) || isBorrowed(each)) continue;
+    if (each.startsWith(cachePrefix)) {
+      removeCache(item, each, needs.concat(imageRemovals(resources)));
+      continue;
+    }
+    if (each.startsWith(pullRecordPrefix)) {
+      const image = each.substring(pullRecordPrefix.length);
+      const isThere = resources.includes(imagePrefix + image);
+      pulled.deleteRecord(item, image, isThere ? needs.concat([`remove image ${image}`]) : needs);
+      continue;
+    }
+    const kind = each.startsWith(imagePrefix)
+      ? "image"
+      : each.startsWith(volume)
+      ? "volume"
+      : "pod";
+    const name = each.substring(each.indexOf(`${kind}:`) + kind.length + 1);
+    new Step(`remove ${kind} ${name}`, item.id, `remove the ${kind} "${name}"`).needingAll(needs)
+      .sole(each).exec(["podman", kind, "rm", name], [1, 2]);
+  }
+}
+
+/** Returns the keys of the steps that remove the images among `resources`. */
+function imageRemovals(resources: string[]): string[] {
+  const keys: string[] = [];
+  for (let i = 0; i < resources.length; i++) {
+    if (resources[i].startsWith(imagePrefix)) keys.push(`remove image ${imageOf(resources[i])}`);
+  }
+  return keys;
+}
+
+/** Returns the image name in an image resource or a pull record, or an empty string for other resources. */
+export function imageOf(resource: string): string {
+  if (resource.startsWith(imagePrefix)) return resource.substring(imagePrefix.length);
+  return resource.startsWith(pullRecordPrefix) ? resource.substring(pullRecordPrefix.length) : "";
+}
+
+/** Whether a resource is a podman image, image name, build cache, volume or pod. */
+export function isPodmanResource(resource: string): bool {
+  return imageOf(resource).length > 0 || isBorrowed(resource) || resource.startsWith(volume) ||
+    resource.startsWith(podPrefix) || resource.startsWith(cachePrefix);
+}
