@@ -63,7 +63,7 @@ export async function playCommand(args: readonly string[]): Promise<void> {
 }
 
 function isPlain({ transcript }: Scenario): boolean {
-  return transcript.packages.length === 0 && !transcript.hasOwnKernels;
+  return transcript.packages.length === 0 && !transcript.kernels;
 }
 
 /** Rejects a filter that selects no scenario, because an empty run would pass. */

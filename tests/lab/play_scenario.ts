@@ -3,6 +3,7 @@ import { formatDurationMs } from "../../core/base/mod.ts";
 import { Host } from "./host.ts";
 import { boot, type HostContext, type LabHost } from "./lab_host.ts";
 import { play } from "./play.ts";
+import { QemuHost } from "./qemu_host.ts";
 import type { Result, Scenario } from "./scenarios.ts";
 import { UmlHost } from "./uml_host.ts";
 
@@ -29,10 +30,12 @@ export async function playScenario(
     lines.push(line);
     onLine?.(line);
   };
-  const hosts = Array.from(
-    { length: transcript.hosts },
-    (_, index) => image ? new UmlHost(context, index + 1, image) : new Host(context, index + 1),
-  );
+  const hosts = Array.from({ length: transcript.hosts }, (_, index): LabHost => {
+    const { kernels } = transcript;
+    if (!image || !kernels) return new Host(context, index + 1);
+    if (kernels === "own") return new UmlHost(context, index + 1, image);
+    return new QemuHost(context, index + 1, image, kernels);
+  });
   const limitMs = transcript.takesMs + hangTimeoutMs;
   const timeout = AbortSignal.timeout(limitMs);
   let detail: string | undefined;

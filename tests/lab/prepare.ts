@@ -1,6 +1,7 @@
 /** Prepares a run: builds the root file systems and stages the files that the selected scenarios need. */
 import { labCache, type Laboratory } from "./laboratory.ts";
 import { whyNoInterface } from "./machine.ts";
+import { ensureQemuImage, qemuPackages } from "./qemu_image.ts";
 import { ensureRoot, pruneRoots } from "./root.ts";
 import { needsOf, type Scenario } from "./scenarios.ts";
 import { copyStaged, stage } from "./stage.ts";
@@ -42,13 +43,18 @@ export async function prepare(
 function buildRoots(cache: string, scenarios: readonly Scenario[]): Promise<Prepared[]> {
   const builds = new Map<string, Promise<string>>();
   return Promise.all(scenarios.map(async (scenario) => {
-    const { debian, transcript: { packages: named, hasOwnKernels } } = scenario;
-    const packages = hasOwnKernels ? [...umlPackages, ...named] : named;
+    const { debian, transcript: { packages: named, kernels } } = scenario;
+    const ofKernel = kernels === "own" ? umlPackages : kernels ? qemuPackages[kernels] : [];
+    const packages = [...ofKernel, ...named];
     const key = [`Debian ${debian}`, ...packages].join(", ");
     if (!builds.has(key)) builds.set(key, ensureRoot(cache, console.log, { debian, packages }));
     try {
       const root = await builds.get(key)!;
-      return { scenario, root, ...(hasOwnKernels && { image: await ensureUmlImage(cache, root) }) };
+      if (kernels === undefined) return { scenario, root };
+      const image = kernels === "own"
+        ? ensureUmlImage(cache, root)
+        : ensureQemuImage(cache, root, kernels);
+      return { scenario, root, image: await image };
     } catch (error) {
       const problem = `Cannot build the root file system (${key}). Check that the machine's APT ` +
         `mirror is reachable and that ${cache} has free space.\n${(error as Error).message}`;

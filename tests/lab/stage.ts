@@ -16,6 +16,7 @@ const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
  * Copies the files that scenarios need into the folder that all hosts mount at `/mnt/lab`:
  *
  * - `khutulun`: the executable for this machine's architecture, compiled from this checkout
+ * - `khutulun-aarch64`: the executable for an emulated aarch64 host
  * - `khutulun-next`: a second build to upgrade to; requires `khutulun`
  * - `khutulun-released-RELEASE`: the executable of a released commit
  * - `khutulun-packages`: the APT repositories `packages/1` (`khutulun`) and `packages/2` (`khutulun-next`); requires
@@ -49,7 +50,8 @@ export async function stage(
 async function stageNeed(shared: string, need: string): Promise<void> {
   const commit = releasedCommits.find((each) => need === `${releasedNeed}-${releaseName(each)}`);
   if (commit) await must(["cp", await ensureReleased(commit), `${shared}/${need}`]);
-  else if (need === "khutulun") await stageExecutable(shared);
+  else if (need === "khutulun") await stageExecutable(`${shared}/${need}`, Deno.build.arch);
+  else if (need === "khutulun-aarch64") await stageExecutable(`${shared}/${need}`, "aarch64");
   else if (need === "khutulun-next") await stageNext(shared);
   else if (need === "khutulun-packages") await stagePackages(shared);
   else if (need === "examples") await stageExamples(shared);
@@ -61,10 +63,10 @@ async function stageNeed(shared: string, need: string): Promise<void> {
   else await stageProgram(shared, need);
 }
 
-async function stageExecutable(shared: string): Promise<void> {
-  const [{ path, how }] = await compile([Deno.build.arch]);
+async function stageExecutable(target: string, machine: typeof Deno.build.arch): Promise<void> {
+  const [{ path, how }] = await compile([machine]);
   console.error(`compiled the executable: ${how}`);
-  await must(["cp", path, `${shared}/khutulun`]);
+  await must(["cp", path, target]);
 }
 
 async function stageNext(shared: string): Promise<void> {

@@ -48,8 +48,11 @@ export interface Transcript {
   readonly debian?: string;
   /** A network interface type that the hosts' kernel must support. */
   readonly kernel?: string;
-  /** `kernels: own`: each host runs User-Mode Linux, and can be an NFS client or server. */
-  readonly hasOwnKernels: boolean;
+  /**
+   * With `own`, each host runs User-Mode Linux, and can be an NFS client or server. With the other values, QEMU emulates
+   * a host with Debian's kernel. By default, hosts are containers.
+   */
+  readonly kernels?: Kernels;
   /** Size of each host's disk, as truncate(1) takes it. */
   readonly disk?: string;
   /** The approximate duration on two cores, used to start long scenarios first. */
@@ -60,6 +63,10 @@ export interface Transcript {
 }
 
 export type Mode = "system" | "user";
+
+const kernelKinds = ["own", "apparmor", "selinux", "aarch64"] as const;
+
+export type Kernels = (typeof kernelKinds)[number];
 
 export type Account = "root" | "user" | "mode";
 
@@ -144,6 +151,10 @@ export function parseTranscript(text: string, follow?: (page: string) => Entry[]
     at = typed.last;
   }
   const words = (name: string) => (header.get(name) ?? "").split(/[ ,]+/).filter(Boolean);
+  const kernels = kernelKinds.find((each) => each === header.get("kernels"));
+  if (header.has("kernels") && !kernels) {
+    throw new Error(`"kernels" must be one of ${kernelKinds.join(", ")}`);
+  }
   return {
     title: lines[titleAt].slice(2),
     hosts: Number(header.get("hosts") ?? 1),
@@ -152,7 +163,7 @@ export function parseTranscript(text: string, follow?: (page: string) => Entry[]
     packages: words("packages"),
     debian: header.get("debian"),
     kernel: header.get("kernel"),
-    hasOwnKernels: header.get("kernels") === "own",
+    kernels,
     disk: header.get("disk"),
     takesMs: header.has("takes") ? parseInt(header.get("takes")!) * 1000 : defaultDurationMs,
     isAlone: header.get("alone") === "yes",

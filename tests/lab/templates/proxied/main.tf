@@ -1,0 +1,7 @@
+terraform {
+  required_providers {
+    random = { source = "registry.terraform.io/hashicorp/random" }
+  }
+}
+
+resource "random_pet" "name" {}
