@@ -21,6 +21,10 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     files: ["core/api/browser/password_sign_in.ts"],
   },
   {
+    why: "A program's modification time is only compared for equality, as part of a cache key",
+    files: ["core/agent/services/packages/requirement_checker.ts"],
+  },
+  {
     why: "A WebAssembly plugin may request the time; no built-in plugin does",
     files: ["core/platform/extism/wasi_shim.ts"],
   },

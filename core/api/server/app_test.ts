@@ -104,6 +104,7 @@ Deno.test("every operation's response matches its schema", async () => {
     revealSecret: { path: hello },
     removeSecret: { path: hello },
     hostPlan: { body: planning },
+    unmetRequirements: { body: { requirements: [] } },
     moveStep: {
       body: {
         ref: { namespace: "default", service: "hello" },
