@@ -2,6 +2,9 @@ import type { BusSignal } from "./bus.ts";
 
 export const managerPath = "/org/freedesktop/systemd1";
 const unitPathPrefix = `${managerPath}/unit/`;
+const serviceInterface = "org.freedesktop.systemd1.Service";
+
+type Properties = [name: string, variant: [signature: unknown, value: unknown]][];
 
 export interface UnitChangeFilterOptions {
   /** Only units with this name prefix are reported, plus those that `isWatched` selects. */
@@ -26,6 +29,8 @@ export class UnitChangeFilter {
   readonly #dropped = new Set<string>();
   /** The last signalled state of each loaded unit. */
   readonly #states = new Map<string, string>();
+  /** The last signalled status text of each loaded service. */
+  readonly #statusTexts = new Map<string, string>();
   #isReloading = false;
   #fingerprints: ReadonlyMap<string, string>;
 
@@ -41,6 +46,10 @@ export class UnitChangeFilter {
     if (unit === undefined) return [];
     const { isWatched, prefix } = this.#options;
     if (!unit.startsWith(prefix) && !isWatched?.(unit)) return [];
+    if (signal.body[0] === serviceInterface) {
+      return this.#hasNewStatusText(unit, signal) ? [unit] : [];
+    }
+    if (signal.member === "UnitRemoved" && !this.#isReloading) this.#statusTexts.delete(unit);
     const wasUntouched = this.#untouched.delete(unit);
     if (this.#isRepeated(unit, signal)) return [];
     if (signal.member === "UnitNew") {
@@ -71,6 +80,16 @@ export class UnitChangeFilter {
     return now !== undefined && now === before;
   }
 
+  /** A program reports trouble without a state change through its status text, as a paused virtual machine does. */
+  #hasNewStatusText(unit: string, { body }: BusSignal): boolean {
+    const text = String(
+      (body[1] as Properties).find(([name]) => name === "StatusText")?.[1][1] ?? "",
+    );
+    const before = this.#statusTexts.get(unit);
+    this.#statusTexts.set(unit, text);
+    return text !== "" && text !== before;
+  }
+
   #reloading(isBeginning: boolean): readonly string[] {
     this.#isReloading = isBeginning;
     if (isBeginning) return [];
@@ -97,7 +116,7 @@ const stateProperties = new Set([
 /** Returns the state in a `PropertiesChanged` signal as text, or `undefined` if the signal has no state. */
 function stateOf({ member, body }: BusSignal): string | undefined {
   if (member !== "PropertiesChanged") return undefined;
-  const state = (body[1] as [name: string, variant: [signature: unknown, value: unknown]][])
+  const state = (body[1] as Properties)
     .filter(([name]) => stateProperties.has(name)).map(([, [, value]]) => value);
   return state.length > 0 ? JSON.stringify(state) : undefined;
 }

@@ -6,12 +6,14 @@ import { managerPath, UnitChangeFilter } from "./unit_change_filter.ts";
 const manager = "org.freedesktop.systemd1";
 
 /**
- * D-Bus match rules. `PropertiesChanged` signals a state change, and `UnitRemoved` an unloaded unit. Only the `Unit`
- * interface is matched, because it has the state, and other interfaces would repeat each change two or three times.
+ * D-Bus match rules. `PropertiesChanged` signals a state change, and `UnitRemoved` an unloaded unit. The interface
+ * `Unit` has the state, and `Service` has the status text. Other interfaces would only repeat each change.
  */
 const matches = [
-  `type='signal',sender='${manager}',interface='org.freedesktop.DBus.Properties',` +
-  `member='PropertiesChanged',path_namespace='${managerPath}/unit',arg0='${manager}.Unit'`,
+  ...["Unit", "Service"].map((name) =>
+    `type='signal',sender='${manager}',interface='org.freedesktop.DBus.Properties',` +
+    `member='PropertiesChanged',path_namespace='${managerPath}/unit',arg0='${manager}.${name}'`
+  ),
   ...["UnitNew", "UnitRemoved", "Reloading"].map((member) =>
     `type='signal',sender='${manager}',interface='${manager}.Manager',member='${member}'`
   ),

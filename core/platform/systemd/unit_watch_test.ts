@@ -45,13 +45,13 @@ class HastyClock implements Clock {
   };
 }
 
-function changed(label: string, state: Record<string, unknown> = {}): BusSignal {
+function changed(label: string, state: Record<string, unknown> = {}, kind = "Unit"): BusSignal {
   return {
     path: `/org/freedesktop/systemd1/unit/${label}`,
     interface: "org.freedesktop.DBus.Properties",
     member: "PropertiesChanged",
     body: [
-      "org.freedesktop.systemd1.Unit",
+      `org.freedesktop.systemd1.${kind}`,
       Object.entries(state).map(([name, value]) => [name, [[], [value]]]),
       [],
     ],
@@ -125,6 +125,19 @@ Deno.test("SystemdUnitWatch ignores a signal that repeats a unit's state, as eac
     1,
     1,
   ]);
+  await stop();
+});
+
+Deno.test("SystemdUnitWatch reports each new status text of a service once", async () => {
+  const { bus, told, start } = await watched();
+  const stop = await start();
+  const reportsOf = (StatusText: string) => {
+    bus.connections[0].signal(
+      changed("khutulun_2eshop_2evm_2d0_2eservice", { StatusText }, "Service"),
+    );
+    return told.splice(0).length;
+  };
+  assert.deepEqual(["", "paused", "paused", "running"].map(reportsOf), [0, 1, 0, 1]);
   await stop();
 });
 
@@ -212,6 +225,7 @@ Deno.test("SystemdUnitWatch adds its match rules before subscribing, so that no 
   const stop = await start();
   assert.deepEqual(bus.asked.map((each) => each.replace(/.*member='(\w+)'.*/, "$1")), [
     "Get",
+    "PropertiesChanged",
     "PropertiesChanged",
     "UnitNew",
     "UnitRemoved",
