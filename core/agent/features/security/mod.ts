@@ -24,7 +24,8 @@ import { holderChecker } from "./trust/holder_checker.ts";
 import type { HostTrust } from "./trust/host_trust.ts";
 import { ReaderFiles } from "./trust/reader_files.ts";
 import { SecretFiles } from "./trust/secret_files.ts";
-import { followRing, trustController, TrustHandler } from "./trust/trust_handler.ts";
+import { trustController, type TrustTasks } from "./trust/trust_controller.ts";
+import { followRing, TrustHandler } from "./trust/trust_handler.ts";
 import { TrustedFiles } from "./trust/trusted_files.ts";
 
 export type SecurityFeature = Awaited<ReturnType<typeof securityFeature>>;
@@ -56,8 +57,8 @@ export async function securityFeature(
         artifacts: kernel.stateFiles,
       }),
   });
-  const maintain = () =>
-    trust.maintain().then(() => keys.maintain((spec) => isObsolete(spec, clock.nowMs())));
+  const maintain = (tasks: TrustTasks) =>
+    trust.maintain(tasks).then(() => keys.maintain((spec) => isObsolete(spec, clock.nowMs())));
   return {
     trust,
     openSecret,

@@ -11,12 +11,13 @@ export interface OtherHost {
   readonly liveness: "alive" | "suspect" | "dead" | "left";
 }
 
-/** Returns the other hosts that are registered in shared storage, sorted by id. */
+/** Returns the other hosts that are registered in shared storage, sorted by id or in the order of `only`. */
 export async function otherHosts(
   { store, host, membership }: MembersContext,
+  only?: readonly string[],
 ): Promise<OtherHost[]> {
   const found: OtherHost[] = [];
-  for (const id of await store.hosts()) {
+  for (const id of only ?? await store.hosts()) {
     if (id === host) continue;
     const spec = await store.host(id).read();
     if (spec) found.push({ id, api: parseEndpoint(spec.api), liveness: membership.liveness(id) });

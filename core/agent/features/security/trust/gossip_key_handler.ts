@@ -134,10 +134,11 @@ export class GossipKeyHandler {
 
   /** Adopts the newest key ring of a few random hosts, to catch up with changes that this host has missed. */
   async sync(): Promise<void> {
-    const hosts = await otherHosts(this.#context);
-    const sample = hosts.map((host) => ({ host, order: this.#context.random.next() }))
-      .sort((a, b) => a.order - b.order).slice(0, syncPeersMax);
-    await this.#syncFrom({ hosts: sample.map(({ host }) => host) });
+    const { host, random, store } = this.#context;
+    const sample = (await store.hosts()).filter((id) => id !== host)
+      .map((id) => ({ id, order: random.next() }))
+      .sort((a, b) => a.order - b.order).slice(0, syncPeersMax).map(({ id }) => id);
+    await this.#syncFrom({ hosts: await otherHosts(this.#context, sample) });
   }
 
   async #syncFrom(asked: HostSelection): Promise<void> {

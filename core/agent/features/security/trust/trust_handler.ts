@@ -21,13 +21,7 @@ import {
   parseRing,
   ringKeys,
 } from "../../../../trust/mod.ts";
-import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { RequestedBy } from "../../../runtime/context/progress.ts";
-import {
-  type Controller,
-  type ControllerTrigger,
-  onStart,
-} from "../../../runtime/controllers/controller.ts";
 import type { Membership } from "../../../runtime/members/membership.ts";
 import { type OtherHost, otherHosts } from "../../../runtime/members/other_hosts.ts";
 import { refuseOlderHost } from "../../../services/packages/built_in.ts";
@@ -39,6 +33,7 @@ import { CaRotationHandler } from "./ca_rotation_handler.ts";
 import { ContextHandler } from "./context_handler.ts";
 import { HostSeals } from "./host_seals.ts";
 import { HostTrust } from "./host_trust.ts";
+import type { TrustTasks } from "./trust_controller.ts";
 import { GossipKeyHandler } from "./gossip_key_handler.ts";
 import { contractsOf, proofPath } from "./proof.ts";
 import { type NewSecret, SecretHandler } from "./secret_handler.ts";
@@ -232,7 +227,7 @@ export class TrustHandler {
   }
 
   /** Periodic maintenance: renews the host's certificate, syncs the key ring, and re-encrypts secrets for new hosts. */
-  async maintain(): Promise<void> {
+  async maintain({ syncsKeys }: TrustTasks): Promise<void> {
     if (!this.#handlers) return;
     const { trust, tokens, keys, secrets, authorities } = this.#handlers;
     const { store, host, logger } = this.#context;
@@ -245,7 +240,7 @@ export class TrustHandler {
       await store.sealOf(host).write({ certificate });
     }
     const before = trust.refusal;
-    await keys.sync();
+    if (syncsKeys) await keys.sync();
     await this.#createRingIfAlone(trust);
     if (trust.refusal && !before) {
       const { what, why, fix } = trust.refusal;
@@ -272,37 +267,6 @@ export class TrustHandler {
         "lost credentials if possible, and otherwise explains how to restore them or rejoin",
     });
   }
-}
-
-const intervalMs = 60_000;
-/** A host that has just joined or returned needs secrets and keys soon, so maintenance runs more often after a membership change. */
-const fastIntervalMs = 2_000;
-const fastPeriodMs = 30_000;
-
-/** Renews the host's certificate, learns new gossip keys, and seals secrets and keys for new hosts. */
-export function trustController(
-  { clock, logger, membership }: AgentContext,
-  maintain: () => Promise<void>,
-): Controller {
-  let fastUntilMs = -Infinity;
-  const onChange: ControllerTrigger = (enqueue) =>
-    membership.onChange(() => {
-      if (clock.monotonicMs() >= fastUntilMs) enqueue();
-      fastUntilMs = clock.monotonicMs() + fastPeriodMs;
-    });
-  return {
-    name: "trust",
-    action: "maintain certificates, keys and secrets",
-    triggers: [onStart, onChange],
-    async reconcile() {
-      await maintain().catch((error) => {
-        logger.log("warning", "The maintenance of certificates, keys and secrets failed", {
-          error: String(error),
-        });
-      });
-      return { ms: clock.monotonicMs() < fastUntilMs ? fastIntervalMs : intervalMs };
-    },
-  };
 }
 
 /** Updates the keys of the running gossip if the host's key ring changes. Returns the function that unsubscribes. */

@@ -1,0 +1,57 @@
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { Backoff } from "../../../runtime/controllers/backoff.ts";
+import {
+  type Controller,
+  type ControllerTrigger,
+  onStart,
+} from "../../../runtime/controllers/controller.ts";
+
+const intervalMs = 60_000;
+/** A host that has just joined or returned needs secrets and keys soon, so maintenance runs more often after a membership change. */
+const fastIntervalMs = 2_000;
+const fastPeriodMs = 30_000;
+
+/**
+ * A key sync opens TLS connections, and every host sees every membership change. Without a backoff, a series of joins or
+ * suspicions would load the whole cluster, and cause more suspicions.
+ */
+const syncBackoff = new Backoff(fastIntervalMs, intervalMs);
+
+export interface TrustTasks {
+  readonly syncsKeys: boolean;
+}
+
+/** Renews the host's certificate, learns new gossip keys, and seals secrets and keys for new hosts. */
+export function trustController(
+  { clock, logger, membership }: Pick<AgentContext, "clock" | "logger" | "membership">,
+  maintain: (tasks: TrustTasks) => Promise<void>,
+): Controller {
+  let fastUntilMs = -Infinity;
+  let sync = { count: 0, dueMs: -Infinity };
+  let away = "";
+  const onChange: ControllerTrigger = (enqueue) =>
+    membership.onChange(() => {
+      const [wasCalm, awayBefore] = [clock.monotonicMs() >= fastUntilMs, away];
+      away = membership.away().join();
+      fastUntilMs = clock.monotonicMs() + fastPeriodMs;
+      // A change of the key ring skips dead hosts, so either side of a partition may have missed one.
+      if (wasCalm || away !== awayBefore) sync = { count: 0, dueMs: -Infinity };
+      if (wasCalm) enqueue();
+    });
+  return {
+    name: "trust",
+    action: "maintain certificates, keys and secrets",
+    triggers: [onStart, onChange],
+    async reconcile() {
+      const nowMs = clock.monotonicMs();
+      const syncsKeys = nowMs >= Math.min(sync.dueMs, fastUntilMs);
+      if (syncsKeys) sync.dueMs = nowMs + syncBackoff.delayMs(++sync.count);
+      await maintain({ syncsKeys }).catch((error) => {
+        logger.log("warning", "The maintenance of certificates, keys and secrets failed", {
+          error: String(error),
+        });
+      });
+      return { ms: clock.monotonicMs() < fastUntilMs ? fastIntervalMs : intervalMs };
+    },
+  };
+}
