@@ -25,6 +25,7 @@ export class FilesThread {
     worker.onmessage = ({ data }: MessageEvent<FilesAnswers>) => {
       if (!("ready" in data)) return this.events.onAnswers(data);
       clearTimeout(this.#startTimer);
+      worker.postMessage(this.#progress satisfies FilesMessage);
       this.#isReady = true;
       this.events.onReady();
     };
@@ -46,7 +47,7 @@ export class FilesThread {
   send(batch: readonly FilesRequest[]): void {
     Atomics.store(this.#progress, 0, 0);
     const requests = batch.map(({ id, operation, args }) => ({ id, operation, args }));
-    this.#worker.postMessage({ requests, progress: this.#progress } satisfies FilesMessage);
+    this.#worker.postMessage(requests satisfies FilesMessage);
   }
 
   /** Releases the worker's locks. A thread that is blocked in the kernel exits only when its call returns. */

@@ -13,11 +13,11 @@ export interface FilesRequest {
   readonly args: readonly unknown[];
 }
 
-/** A batch. Before each request, the worker stores the request's index in `progress`, which is shared memory; at the end, -1. */
-export interface FilesMessage {
-  readonly requests: readonly FilesRequest[];
-  readonly progress: Int32Array;
-}
+/**
+ * The first message is shared memory, and each later message is a batch. Before each request, the worker stores the request's
+ * index in the shared memory; at the end of the batch, -1.
+ */
+export type FilesMessage = Int32Array | readonly FilesRequest[];
 
 /**
  * The worker first sends `ready`, and then the results of each batch, in order. If a batch is slow or its results are
@@ -42,7 +42,9 @@ const answerBytesMax = 4 * 1_024 * 1_024;
 
 const heldLocks = new Map<number, () => void>();
 
-function answerBatch({ requests, progress }: FilesMessage): readonly FilesAnswer[] {
+let progress: Int32Array;
+
+function answerBatch(requests: readonly FilesRequest[]): readonly FilesAnswer[] {
   const answers: FilesAnswer[] = [];
   const endMs = performance.now() + batchBudgetMs;
   let bytes = 0;
@@ -93,10 +95,15 @@ const scope = self as unknown as {
   postMessage(message: FilesAnswers, transfer?: readonly ArrayBufferLike[]): void;
 };
 scope.onmessage = ({ data }) => {
+  if (data instanceof Int32Array) return void (progress = data);
   const answers = answerBatch(data);
   const buffers = answers.flatMap((each) =>
     "value" in each && each.value instanceof Uint8Array ? [each.value.buffer] : []
   );
-  scope.postMessage(answers, buffers);
+  // The runtime has a fast path for messages without a transfer list.
+  if (buffers.length === 0) scope.postMessage(answers);
+  else scope.postMessage(answers, buffers);
 };
+// Missing files are routine, and no stack trace leaves this thread.
+Error.stackTraceLimit = 0;
 scope.postMessage({ ready: true });

@@ -116,7 +116,8 @@ export class IsolatedFiles {
       if (urgent.has(operation)) this.#queue.unshift(call);
       else this.#queue.push(call);
       if (this.#blockersOf(call).length > 0) this.#abandonUnmounted();
-      this.#dispatch();
+      // Concurrent reads are requested in the same turn, and share a batch.
+      queueMicrotask(() => this.#dispatch());
     });
   }
 

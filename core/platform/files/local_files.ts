@@ -11,11 +11,11 @@ import { isAbsence, refuseDirectory, runFileOperation, toFileInfo } from "./_syn
  */
 export class LocalFiles implements Files {
   readText(path: string): Promise<string> {
-    return attempt("readText", path, () => fs.readFile(path, "utf8"));
+    return attempt("readText", path, () => Deno.readTextFile(path));
   }
 
   readBytes(path: string): Promise<Uint8Array> {
-    return attempt("readBytes", path, async () => new Uint8Array(await fs.readFile(path)));
+    return attempt("readBytes", path, () => Deno.readFile(path));
   }
 
   readPart(path: string, offset: number, length: number): Promise<Uint8Array> {

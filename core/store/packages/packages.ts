@@ -91,28 +91,26 @@ export class DirectoryPackages implements Packages {
 
   currents(namespace: string, kind: PackageRef["kind"]): Promise<CurrentPackage[]> {
     return guarded(this.#context, `look up the packages of kind ${kind}`, async () => {
-      const found: CurrentPackage[] = [];
-      for (
-        const each of await listAndSweep(this.#context, this.#layout.packages(namespace, kind))
-      ) {
+      const names = await listAndSweep(this.#context, this.#layout.packages(namespace, kind));
+      const found = await Promise.all(names.map(async (each): Promise<CurrentPackage[]> => {
         const where = { namespace, kind, name: decodeName(each) };
         const pointer = await this.#current(where).listed();
-        if (pointer === undefined) continue;
+        if (pointer === undefined) return [];
         const { digest, by } = pointer.spec;
         const succession = successionIn(pointer.spec);
         const ref = { ...where, digest };
         const { facts = {}, registered = "" } = await this.#facts(ref).read() ?? {};
         const isFirst = pointer.generation === 1;
-        found.push({
+        return [{
           ...ref,
           facts,
           registered,
           isFirst,
           ...(by && { by }),
           ...(succession && { succession }),
-        });
-      }
-      return found;
+        }];
+      }));
+      return found.flat();
     });
   }
 

@@ -145,16 +145,16 @@ async function findHosts(
   { membership, store }: Pick<ServicesContext, "membership" | "store">,
 ): Promise<string[]> {
   const names: string[] = [];
-  for (const host of await store.hosts()) {
+  await Promise.all((await store.hosts()).map(async (host) => {
     const liveness = membership.liveness(host);
-    if (liveness === "left") continue;
+    if (liveness === "left") return;
     const [spec, wanted] = await Promise.all([
       store.host(host).read(),
       store.wanted(host).listed(),
     ]);
     const isLost = wanted?.spec.lost && liveness === "dead";
     if (spec && matches(spec) && !isLost) names.push(spec.name);
-  }
+  }));
   return names.sort(compareStrings);
 }
 

@@ -1,7 +1,15 @@
-import { coversNamespace, didYouMean, fail, formatServiceRef } from "../../../../base/mod.ts";
+import {
+  coversNamespace,
+  didYouMean,
+  fail,
+  formatServiceRef,
+  mapConcurrently,
+} from "../../../../base/mod.ts";
 import type { HostSpec } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostView } from "./views.ts";
+
+const readsMax = 128;
 
 /** Returns all hosts with their desired state, claims and load. With `namespaces`, only their claims and instances count. */
 export async function listHosts(
@@ -10,23 +18,27 @@ export async function listHosts(
 ): Promise<HostView[]> {
   const isVisible = ({ namespace }: { readonly namespace: string }): boolean =>
     coversNamespace({ namespaces }, namespace);
-  const shares = (await summaries.all()).filter(({ view }) => isVisible(view.ref)).flatMap((
-    { hosts },
-  ) => hosts);
-  const views: HostView[] = [];
   const ids = await store.hosts();
-  const hostLoads = await loads.of(ids);
-  for (const id of ids) {
-    const spec = await store.host(id).read();
-    if (spec === undefined) continue;
-    const claims = (await store.claims(id).list()).filter(({ holder }) => isVisible(holder));
-    const wanted = (await store.wanted(id).listed())?.spec;
+  const [services, hostLoads] = await Promise.all([summaries.all(), loads.of(ids)]);
+  const shares = Map.groupBy(
+    services.filter(({ view }) => isVisible(view.ref)).flatMap(({ hosts }) => hosts),
+    ({ host }) => host,
+  );
+  const views = await mapConcurrently(ids, readsMax, async (id): Promise<HostView[]> => {
+    const [spec, allClaims, desired] = await Promise.all([
+      store.host(id).read(),
+      store.claims(id).list(),
+      store.wanted(id).listed(),
+    ]);
+    if (spec === undefined) return [];
+    const claims = allClaims.filter(({ holder }) => isVisible(holder));
+    const wanted = desired?.spec;
     const load = hostLoads.get(id);
-    views.push({
+    return [{
       ...withoutCapabilities(spec),
       liveness: membership.liveness(id),
       ...(membership.isRestarting(id) && { restarting: true }),
-      instances: shares.filter(({ host }) => host === id)
+      instances: (shares.get(id) ?? [])
         .reduce((sum, { wanted }) => sum + wanted, 0),
       claims: claims.map(({ kind, key, holder }) => ({
         claim: `${kind}/${key}`,
@@ -37,9 +49,9 @@ export async function listHosts(
       drained: wanted?.drained ?? false,
       ...(wanted?.lost && { lost: true }),
       ...(load && { load }),
-    });
-  }
-  return views;
+    }];
+  });
+  return views.flat();
 }
 
 /** Removes the capability flags, which only other agents need. */
