@@ -15,7 +15,7 @@ export interface ExtismRuntimeOptions {
   readonly workerScript?: URL;
   /** The maximum number of threads; 2 by default. Calls that wait for the host can share a thread. */
   readonly threadsMax?: number;
-  /** How long an idle thread is kept; 10 s by default. Each thread uses about 14 MB. */
+  /** How long an idle thread is kept. The default of 30 s covers the pauses of an update. A thread uses about 14 MB. */
   readonly idleMs?: number;
   /** Returns free memory to the operating system some time after the last thread has exited. */
   readonly returnMemory?: () => void;
@@ -25,7 +25,7 @@ export interface ExtismRuntimeOptions {
 const modulesPerThreadMax = 64;
 
 /** Free memory is returned to the operating system after this many `idleMs` periods without a thread. */
-const idlePeriodsBeforeTrim = 12;
+const idlePeriodsBeforeTrim = 3;
 
 /** The size of the cache of validated modules. */
 const modulesMax = 128;
@@ -50,7 +50,7 @@ export class ExtismRuntime implements PluginRuntime {
   constructor(options: ExtismRuntimeOptions = {}) {
     this.#script = options.workerScript ?? new URL("./plugin_worker.ts", import.meta.url);
     this.#threadsMax = options.threadsMax ?? 2;
-    this.#idleMs = options.idleMs ?? 10_000;
+    this.#idleMs = options.idleMs ?? 30_000;
     this.#returnMemory = options.returnMemory ?? releaseMemory;
   }
 
@@ -114,8 +114,8 @@ export class ExtismRuntime implements PluginRuntime {
 
   #leastBusy(): PluginThread {
     const free = [...this.#threads].filter((each) => each.modules < modulesPerThreadMax)
-      .sort((a, b) => a.calls - b.calls);
-    if (free.length > 0 && (free[0].calls === 0 || this.#threads.size >= this.#threadsMax)) {
+      .sort((a, b) => a.activeCalls - b.activeCalls);
+    if (free.length > 0 && (free[0].activeCalls === 0 || this.#threads.size >= this.#threadsMax)) {
       return free[0];
     }
     const thread = new PluginThread(this.#script, (ended) => {

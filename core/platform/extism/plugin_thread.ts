@@ -70,6 +70,11 @@ export class PluginThread {
     return this.#calls.size;
   }
 
+  /** The number of calls that need the thread now, because they are not waiting for the host. */
+  get activeCalls(): number {
+    return [...this.#calls.values()].filter(({ resumedAtMs }) => resumedAtMs !== undefined).length;
+  }
+
   /** The number of compiled modules that the worker has cached. The worker never evicts any. */
   get modules(): number {
     return this.#digests.size;

@@ -13,7 +13,7 @@ export interface JinjaRendererOptions {
    * 0.3 s. The timeout catches expensive filters, and is long enough that a valid file does not fail on a busy host.
    */
   readonly deadlineMs?: number;
-  /** How long an idle worker thread is kept; 10 s by default. */
+  /** How long an idle worker thread is kept; 30 s by default. */
   readonly idleMs?: number;
 }
 
@@ -30,7 +30,7 @@ export class JinjaRenderer implements Renderer {
   /** Settles the running render. A string is the reason why the worker did not return a result. */
   #answer: ((answer: Rendered | string) => void) | undefined;
 
-  constructor({ deadlineMs = 10_000, idleMs = 10_000 }: JinjaRendererOptions = {}) {
+  constructor({ deadlineMs = 10_000, idleMs = 30_000 }: JinjaRendererOptions = {}) {
     this.#deadlineMs = deadlineMs;
     this.#idleMs = idleMs;
   }
