@@ -21,7 +21,7 @@ import { commandScript, supervisorScript } from "./_supervisor_scripts.ts";
 const prefix = "khutulun-step-";
 
 const startMsMax = 30_000;
-const pollMsMax = 250;
+const pollMsMax = 100;
 
 /** The exit code after SIGKILL, which also kills the supervisor before it can record anything. */
 const killedExit = 137;

@@ -27,6 +27,9 @@ import type { HostFolders } from "./host_folders.ts";
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
 const foregroundWaitMs = 3_000;
 
+/** The same for a command that reads a folder. Most incremental builds end in this time, and a second pass would delay the start. */
+const buildWaitMs = 5_000;
+
 /** The time between SIGTERM and SIGKILL, in which a command can save its progress. */
 const graceMs = 60_000;
 
@@ -65,6 +68,8 @@ interface Services {
 interface Run {
   readonly step: Step;
   readonly startedMs: number;
+  /** Until when a pass waits for the command. Postponed once, when the command's folders have been unpacked. */
+  foregroundEndMs: number;
   readonly stop: AbortController;
   /** Resolves when the command has ended, or the agent has detached from it. */
   readonly finished: Promise<void>;
@@ -124,7 +129,10 @@ export class BackgroundCommandTracker {
     const items = new Set([...run.requesters.get(key)?.items ?? [], ...itemsOf(step)]);
     const self: Requester = { ...requester, items, isWaiting: true };
     run.requesters.set(key, self);
-    await this.#waitFor(run, run.startedMs + foregroundWaitMs - this.#clock.monotonicMs(), signal);
+    for (let endMs = -Infinity; endMs < run.foregroundEndMs;) {
+      endMs = run.foregroundEndMs;
+      await this.#waitFor(run, endMs - this.#clock.monotonicMs(), signal);
+    }
     self.isWaiting = false;
     if (run.outcome !== undefined && !signal.aborted) {
       this.#leave(run, key);
@@ -211,9 +219,13 @@ export class BackgroundCommandTracker {
       background.start({ ...command, description, note, graceMs });
     // Unpacking a large folder is part of the wait that the reconcile pass can leave.
     const started = folders && foldersNamedIn(step.do).length > 0
-      ? folders.provide(ref.namespace, step, this.#detach.signal).then(start)
+      ? folders.provide(ref.namespace, step, this.#detach.signal).then(() => {
+        run.foregroundEndMs = this.#clock.monotonicMs() + buildWaitMs;
+        return start();
+      })
       : start();
-    return this.#follow(step, started, 0);
+    const run: Run = this.#follow(step, started, 0);
+    return run;
   }
 
   #follow(step: Step, started: Promise<BackgroundCommand>, ageMs: number): Run {
@@ -222,6 +234,7 @@ export class BackgroundCommandTracker {
     const run: Run = {
       step,
       startedMs: this.#clock.monotonicMs() - ageMs,
+      foregroundEndMs: this.#clock.monotonicMs() - ageMs + foregroundWaitMs,
       stop,
       finished: over.promise,
       requesters: new Map(),

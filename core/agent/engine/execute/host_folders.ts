@@ -99,10 +99,14 @@ export class HostFolders {
     const isOwn = !isCommon || (await chunks.missing(own, [folder])).length === 0;
     const namespace = isOwn ? own : commonNamespace;
     const { data } = await chunks.listOf(namespace, folder);
-    for (let at = 0; at < data.length; at += chunksPerBatch) {
+    const read = (at: number): Promise<Uint8Array[]> =>
+      Promise.all(data.slice(at, at + chunksPerBatch).map((each) => chunks.read(namespace, each)));
+    for (let at = 0, next = read(0); at < data.length; at += chunksPerBatch) {
+      const batch = await next;
       signal?.throwIfAborted();
-      const batch = data.slice(at, at + chunksPerBatch);
-      yield joinBytes(await Promise.all(batch.map((digest) => chunks.read(namespace, digest))));
+      // The next batch is read while this batch is written. If the write fails, nothing awaits the read.
+      (next = read(at + chunksPerBatch)).catch(() => {});
+      yield joinBytes(batch);
     }
   }
 
