@@ -4,6 +4,7 @@ import {
   hasErrors,
   isDnsLabel,
   type JsonObject,
+  mapConcurrently,
   type Problem,
   Redactor,
   sameJson,
@@ -52,6 +53,9 @@ import { type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
 import { type PlacedDraft, planUpdate } from "./start_first.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
+
+/** Limits concurrent plan requests, because hundreds of TLS handshakes at once would exceed the connect timeout. */
+const askedHostsMax = 16;
 
 /** A planned deploy that has not been written yet. */
 export interface Draft extends Compiled, Pick<PlacedDraft, "restarting"> {
@@ -360,11 +364,11 @@ export class Drafter {
     let json: JsonObject | undefined;
     // `stopped` affects no step, and older agents reject unknown fields.
     const instances = request.instances.map(({ stopped: _, ...each }) => each);
-    return await Promise.all(hosts.map((host) => {
+    return await mapConcurrently(hosts, askedHostsMax, (host) => {
       if (host === this.#context.host) return planLocalHost(this.#context, request, clout);
       json ??= cloutToJson(clout);
       return requestHostPlan(this.#context, host, { ...request, instances, clout: json });
-    }));
+    });
   }
 }
 
