@@ -136,6 +136,7 @@ async function runAgent(
     heartbeatController(kernel),
     ...membership.controllers(),
     ...queue.controllers(),
+    ...kernel.rollouts.controllers(),
     peerAddresses.controller(() => {
       recent.forget();
       bus.requestReconcile("all", "peer-addresses");

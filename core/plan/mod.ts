@@ -160,3 +160,4 @@ export { hostZone, toLocal } from "./schedules/time_zone.ts";
 export { withStorage } from "./graph/storage.ts";
 export { isElastic, subnetClaim } from "./policies/elastic_networks.ts";
 export { kernelArchitecture } from "./graph/machines.ts";
+export { spansHosts } from "./policies/single_host.ts";

@@ -12,7 +12,7 @@ import type { StateDocument } from "./schemas/documents.ts";
 import type { AbsenceSpec, ClusterSpec, HostSpec, HostWantedSpec } from "./schemas/hosts.ts";
 import type { JobRequestsSpec, JobsSpec } from "./schemas/jobs.ts";
 import type { AuditEntry, StateEvent } from "./schemas/logs.ts";
-import type { ObservedSpec, ReportedSpec } from "./schemas/observed.ts";
+import type { ObservedSpec, ReportedSpec, RolloutSpec } from "./schemas/observed.ts";
 import type { PackageRef } from "./schemas/packages.ts";
 import type { GraphSpec, RelocationSpec, ServiceSpec } from "./schemas/services.ts";
 import type { SealSpec, SecretRef, SecretSpec, TokenSpec, TrustedSpec } from "./schemas/trust.ts";
@@ -48,6 +48,7 @@ export interface Store {
   graph(ref: ServiceRef): Generations<GraphSpec>;
   relocation(ref: ServiceRef): Generations<RelocationSpec>;
   observed(ref: ServiceRef, host: string): SingleWriterDocument<ObservedSpec>;
+  rollout(ref: ServiceRef): SingleWriterDocument<RolloutSpec>;
   reported(ref: ServiceRef, host: string): SingleWriterDocument<ReportedSpec>;
   /** The history of the service's jobs on a host. */
   jobs(ref: ServiceRef, host: string): SingleWriterDocument<JobsSpec>;

@@ -7,6 +7,7 @@ import type { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import type { HostPlanner } from "./host_plan/host_planner.ts";
 import type { PluginResponseCache } from "./host_plan/response_cache.ts";
+import type { RolloutSummaries } from "./reconcile/rolling_update/rollout_summaries.ts";
 
 /** The context of the services layer, with the planners and the hooks of the features. */
 export interface EngineContext extends ServicesContext {
@@ -19,5 +20,6 @@ export interface EngineContext extends ServicesContext {
   readonly hostChecks: HostCheckPlugins;
   readonly requirementChecker: RequirementChecker;
   readonly folders: HostFolders;
+  readonly rollouts: RolloutSummaries;
   readonly hooks: HookChain<ReconcileHooks>;
 }

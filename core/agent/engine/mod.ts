@@ -24,6 +24,7 @@ import { HostPlanner } from "./host_plan/host_planner.ts";
 import { lookupService } from "./host_plan/lookup_service.ts";
 import { PluginResponseCache } from "./host_plan/response_cache.ts";
 import { RenderedFiles } from "./host_plan/rendered_files.ts";
+import { RolloutSummaries } from "./reconcile/rolling_update/rollout_summaries.ts";
 
 /** The context that a feature's factory receives. */
 export interface Kernel extends EngineContext {
@@ -65,6 +66,7 @@ export function createKernel(
     ...services,
     folders,
     hooks,
+    rollouts: new RolloutSummaries(services),
     hostChecks: new HostCheckPlugins(services, ports.pluginRuntime),
     requirementChecker: new RequirementChecker(services),
     responseCache,

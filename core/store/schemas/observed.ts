@@ -34,6 +34,15 @@ export interface ReportedSpec {
   readonly attributes: Readonly<Record<string, JsonObject>>;
 }
 
+/** A summary of all hosts' statuses during a rolling update. It is only a cache, and may be missing or outdated. */
+export interface RolloutSpec {
+  readonly generation: number;
+  /** Differs in each write. */
+  readonly nonce: number;
+  /** One letter for each instance of the graph: `d` (done), `r` (ready, but not done) or `u` (unready). */
+  readonly progress: string;
+}
+
 export interface ObservedItem {
   readonly id: string;
   readonly phase: string;

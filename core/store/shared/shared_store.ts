@@ -22,7 +22,7 @@ import type { HostDataSpec } from "../schemas/data.ts";
 import type { StateDocument } from "../schemas/documents.ts";
 import type { AbsenceSpec, ClusterSpec, HostSpec, HostWantedSpec } from "../schemas/hosts.ts";
 import type { JobRequestsSpec, JobsSpec } from "../schemas/jobs.ts";
-import type { ObservedSpec, ReportedSpec } from "../schemas/observed.ts";
+import type { ObservedSpec, ReportedSpec, RolloutSpec } from "../schemas/observed.ts";
 import {
   type GraphSpec,
   isUserRequest,
@@ -166,27 +166,30 @@ export class SharedStore implements Store {
   }
 
   observed(ref: ServiceRef, host: string): SingleWriterDocument<ObservedSpec> {
-    const path = `${this.#layout.service(ref)}/observed/${encodeName(host)}.yaml`;
-    return new ReplacedDocument(this.#context, path, plainCodec<ObservedSpec>("observed"), {
-      parents: "make-last",
-      cache: this.#cache,
-    });
+    return this.#status(ref, "observed", host, this.#cache);
   }
 
   reported(ref: ServiceRef, host: string): SingleWriterDocument<ReportedSpec> {
-    const path = `${this.#layout.service(ref)}/reported/${encodeName(host)}.yaml`;
-    return new ReplacedDocument(this.#context, path, plainCodec<ReportedSpec>("reported"), {
-      parents: "make-last",
-      cache: this.#cache,
-    });
+    return this.#status(ref, "reported", host, this.#cache);
   }
 
   jobs(ref: ServiceRef, host: string): SingleWriterDocument<JobsSpec> {
-    const path = `${this.#layout.service(ref)}/jobs/${encodeName(host)}.yaml`;
-    return new ReplacedDocument(this.#context, path, plainCodec<JobsSpec>("jobs"), {
-      parents: "make-last",
-      cache: this.#cache,
-    });
+    return this.#status(ref, "jobs", host, this.#cache);
+  }
+
+  rollout(ref: ServiceRef): SingleWriterDocument<RolloutSpec> {
+    return this.#status(ref, "rollout", "summary");
+  }
+
+  #status<Spec>(
+    ref: ServiceRef,
+    kind: string,
+    name: string,
+    cache?: DocumentCache,
+  ): SingleWriterDocument<Spec> {
+    const path = `${this.#layout.service(ref)}/${kind}/${encodeName(name)}.yaml`;
+    const options = { parents: "make-last", cache } as const;
+    return new ReplacedDocument(this.#context, path, plainCodec<Spec>(kind), options);
   }
 
   jobHosts(ref: ServiceRef): Promise<string[]> {

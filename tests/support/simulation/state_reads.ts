@@ -1,11 +1,11 @@
 /** Measures how often an idle agent reads shared storage, on a simulated host in virtual time. */
 import assert from "node:assert/strict";
-import type { Files } from "../../../core/ports/mod.ts";
+import { observedFiles } from "./observed_files.ts";
 import { SimulatedHost } from "./simulated_host.ts";
 import { helloRequest } from "./simulated_service.ts";
 
 /** The read-only file operations. */
-const readOperations: ReadonlySet<string | symbol> = new Set([
+const readOperations: ReadonlySet<string> = new Set([
   "list",
   "readText",
   "readBytes",
@@ -18,7 +18,10 @@ export async function stateReadsPerSecond(
 ): Promise<number> {
   const host = await SimulatedHost.seeded();
   let count = 0;
-  host.surroundings = { stateFiles: (files) => counting(files, () => count++) };
+  const onOperation = (operation: string, path: string) => {
+    if (readOperations.has(operation) && !isCached(operation, path)) count++;
+  };
+  host.surroundings = { stateFiles: (files) => observedFiles(files, onOperation) };
   const life = await host.start();
   const { handlers } = life.agent;
   for (let index = 0; index < services; index++) {
@@ -41,19 +44,6 @@ export async function stateReadsPerSecond(
  * Whether an NFS client would serve the operation from its cache. Each heartbeat checks that `cluster.yaml` exists, and
  * the attributes of an unchanged file are cached for a minute (nfs(5), `acregmax`).
  */
-function isCached(operation: string | symbol, path: unknown): boolean {
-  return operation === "stat" && String(path).endsWith("/cluster.yaml");
-}
-
-function counting(files: Files, note: () => void): Files {
-  return new Proxy(files, {
-    get(target, key) {
-      const value = Reflect.get(target, key);
-      if (typeof value !== "function") return value;
-      return (...args: unknown[]) => {
-        if (readOperations.has(key) && !isCached(key, args[0])) note();
-        return value.apply(target, args);
-      };
-    },
-  });
+function isCached(operation: string, path: string): boolean {
+  return operation === "stat" && path.endsWith("/cluster.yaml");
 }

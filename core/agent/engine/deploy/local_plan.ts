@@ -7,7 +7,8 @@ import { observedAttributes } from "../../services/items/observed_attributes.ts"
 import { profileFile } from "../../services/packages/profile_files.ts";
 import { substituteFile } from "../../services/packages/substitutes.ts";
 import { noticeWarnings } from "../../services/state/notices.ts";
-import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { readLocalState } from "../../services/state/local_state.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
 import { ephemeralVolumeWarnings } from "../../services/state/ephemeral_volumes.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { planRemoval, replacedItems } from "../host_plan/applied_items.ts";
@@ -74,7 +75,7 @@ async function snapshotOf(
 ): Promise<ServiceSnapshot> {
   const { ref, instances, plugins, template, artifacts, jinja = {}, isFresh } = request;
   const { catalog, own, snapshots, store } = context;
-  const state = await readServiceState(store, ref, context.membership);
+  const state = await readLocalState(context, ref, { clout, instances });
   const snapshot = await snapshots.make({
     ref,
     clout,

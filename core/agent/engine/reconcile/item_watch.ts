@@ -37,6 +37,9 @@ const deadlineDefaultMs = 90_000;
 /** How long the status of other hosts is cached. */
 const remoteMaxAgeMs = 1_000;
 
+/** The age up to which `observeAfterWait` reuses an observation. */
+const reuseMaxMs = 250;
+
 const activityKinds = /^(unit|process|container|pod|machine|domain):/;
 
 /** Observes a service's items during a pass. Concurrent requests are batched into one call for each plugin. */
@@ -48,12 +51,15 @@ export class ItemWatch {
   readonly #touched = new Set<string>();
   /** Items that were found ready since their last step. */
   readonly #wereReady = new Set<string>();
+  /** Each item's last observation, with the `#changeCount` before the observation. */
+  readonly #latest = new Map<string, { observation: Observation; atMs: number; changes: number }>();
   readonly #exits = new Map<string, EndSpec>();
   /** The last log lines of failed programs. Service manager messages are left out, because they are generic. */
   readonly #lastOutput = new Map<string, readonly string[]>();
   #items: ReadonlyMap<string, BuiltItem> = new Map();
   #state: ServiceState;
   #stateReadMs: number;
+  #steps = 0;
   #commands: CommandCache;
   /** Called while a wait for an item lasts longer than a second. */
   onWaiting: ReadinessOptions["waiting"];
@@ -92,6 +98,7 @@ export class ItemWatch {
   /** Records that a step has changed the item, and discards the item's cached results. */
   touch(item: string): void {
     this.#touched.add(item);
+    this.#steps++;
     this.#wereReady.delete(item);
     this.health.forget(item);
   }
@@ -113,6 +120,23 @@ export class ItemWatch {
     }
     for (const id of ids) this.#next.ids.add(id);
     return this.#next.result;
+  }
+
+  /** Like `observe`, but reuses the observations that a wait has just made, unless a step has run or a unit has changed since. */
+  async observeAfterWait(ids: readonly string[]): Promise<Map<string, Observation>> {
+    const nowMs = this.#context.clock.monotonicMs();
+    const reused = new Map<string, Observation>();
+    for (const id of ids) {
+      const latest = this.#latest.get(id);
+      if (latest?.changes !== this.#changeCount || nowMs - latest.atMs > reuseMaxMs) continue;
+      if (latest.observation.phase === "ready") reused.set(id, latest.observation);
+    }
+    const others = ids.filter((id) => !reused.has(id));
+    return others.length === 0 ? reused : new Map([...await this.observe(others), ...reused]);
+  }
+
+  get #changeCount(): number {
+    return this.#steps + this.#memory.unitChangeCount;
   }
 
   wait(
@@ -214,6 +238,7 @@ export class ItemWatch {
   }
 
   async #observeBatch(ids: readonly string[]): Promise<Map<string, Observation>> {
+    const changes = this.#changeCount;
     const here = await this.#withOwned(ids.flatMap((id) => this.#items.get(id) ?? []));
     const observations = new Map<string, Observation>();
     const { clock, planner } = this.#context;
@@ -246,6 +271,7 @@ export class ItemWatch {
         runs: [...response.owned ?? [], ...item.owned].some((each) => activityKinds.test(each)),
       });
       observations.set(item.id, observation);
+      this.#latest.set(item.id, { observation, changes, atMs: clock.monotonicMs() });
       if (observation.phase === "ready") this.#wereReady.add(item.id);
       if (observation.runs) {
         this.#memory.crashLoops.observe(item.id, observation, clock.monotonicMs());
@@ -343,7 +369,8 @@ export class ItemWatch {
       const stop = this.#context.bus.listen((each) => {
         if (each.kind === "reconcile-all") done();
         if (each.kind === "unit" && (each.unit === undefined || names.has(each.unit))) done();
-        if (each.kind === "observed" && sameJson(each.ref, this.#state.ref)) {
+        const { onlyHost, ref } = this.#state;
+        if (each.kind === "observed" && !onlyHost && sameJson(each.ref, ref)) {
           this.#stateReadMs = -Infinity;
           done();
         }

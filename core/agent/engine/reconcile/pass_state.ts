@@ -128,9 +128,9 @@ export class PassState {
     }));
   }
 
-  async observe(ids: readonly string[]): Promise<void> {
+  async observe(ids: readonly string[], { isAfterWait = false } = {}): Promise<void> {
     if (ids.length === 0) return;
-    const observations = await this.watch.observe(ids);
+    const observations = await this.watch[isAfterWait ? "observeAfterWait" : "observe"](ids);
     for (const id of ids) {
       const observation = observations.get(id);
       if (observation === undefined) continue;
@@ -243,8 +243,11 @@ export class PassState {
   /** Notifies the other hosts, and the other services on this host, that this host has written a new status. */
   notifyStatus(): void {
     const { bus, host, membership } = this.context;
-    const { ref } = this.subject.state;
-    membership.hint({ ref, generation: this.generation, observer: host });
+    const { state: { onlyHost, ref }, snapshot } = this.subject;
+    // Gossip delivers a notification to every host, and no host waits for an independent replica unless it is a client.
+    if (!onlyHost || snapshot.elsewhere?.size) {
+      membership.hint({ ref, generation: this.generation, observer: host });
+    }
     bus.publish({ kind: "reported", ref });
   }
 

@@ -65,6 +65,8 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   unitNames: ReadonlySet<string>;
   /** The units that have changed during the pass and have not been observed since. */
   readonly changedUnits: Set<string>;
+  /** The number of unit changes so far. */
+  unitChangeCount: number;
   /** Other hosts whose status can affect the service on this host. */
   neighbours: ReadonlySet<string>;
   /** Whether this host publishes the DNS names of its neighbours' containers on an elastic network. */

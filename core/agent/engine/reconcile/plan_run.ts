@@ -145,7 +145,7 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   if (isPlannedAgain && !records.hasAny("problem", "held", "outdated")) {
     for (const { name } of started) pass.memory.changedUnits.delete(name);
   }
-  await pass.observe(started.map(({ id }) => id));
+  await pass.observe(started.map(({ id }) => id), { isAfterWait: true });
 }
 
 /** Marks an item as waiting for a background command. A serving instance keeps running meanwhile. */

@@ -228,8 +228,14 @@ export class ReconcileQueue {
   #enqueueConsumersOf(ref: ServiceRef): void {
     for (const entry of this.#entries.values()) {
       if (entry.ref.service === ref.service || !entry.reconciler.followsStatusOf(ref)) continue;
-      this.#enqueue(entry.ref);
+      this.#onStatusChanged(entry);
     }
+  }
+
+  #onStatusChanged({ reconciler, ref }: Entry): void {
+    const ms = reconciler.statusDelayMs;
+    if (ms === 0) this.#enqueue(ref);
+    else this.#passes.addAfter(ref, { ms });
   }
 
   /**
@@ -249,7 +255,7 @@ export class ReconcileQueue {
 
   /** Queues a service if the status of `host` affects it. */
   #onHostChanged(entry: Entry, host: string): void {
-    if (entry.reconciler.concerns(host)) this.#enqueue(entry.ref);
+    if (entry.reconciler.concerns(host)) this.#onStatusChanged(entry);
     else if (entry.running) entry.changedHosts.add(host);
   }
 

@@ -48,7 +48,7 @@ function checksOf(
 /** Returns the other hosts whose status can affect the service on this host. */
 function neighboursOf({ state, snapshot }: PassSubject, host: string): Set<string> {
   const { instances, graph, asked } = state;
-  const hosts = new Set(instances.map((each) => each.host));
+  const hosts = new Set(state.onlyHost ? [] : instances.map((each) => each.host));
   hosts.delete(host);
   if (graph === undefined || asked?.spec.deleting) return hosts;
   if (instances.every((each) => each.host !== host)) return new Set();

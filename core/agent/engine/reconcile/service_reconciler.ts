@@ -4,6 +4,7 @@ import { idleDirectories } from "../../services/data/held_data.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { isOpenToOthers } from "../../services/items/find_callers.ts";
+import { readLocalState, statusDelayMs } from "../../services/state/local_state.ts";
 import { loadRedactor } from "../../services/state/redaction.ts";
 import { secretsNamedIn } from "../../services/state/secrets_read.ts";
 import {
@@ -86,6 +87,7 @@ export class ServiceReconciler {
       unreadySince: new Map(),
       unitNames: new Set(),
       changedUnits: new Set(),
+      unitChangeCount: 0,
       neighbours: new Set(),
       checks: [],
       provenChecks: new ProvenChecks(),
@@ -102,6 +104,7 @@ export class ServiceReconciler {
     if (!this.isWatching(unit)) return false;
     this.#memory.hooks.call("onUnitChanged", unit);
     this.#memory.changedUnits.add(unit);
+    this.#memory.unitChangeCount++;
     return true;
   }
 
@@ -118,6 +121,11 @@ export class ServiceReconciler {
   /** Whether another host's status can affect the service on this host. */
   concerns(host: string): boolean {
     return this.#memory.neighbours.has(host);
+  }
+
+  /** How long to collect status changes of other hosts before a pass, which reads the status of each of them. */
+  get statusDelayMs(): number {
+    return statusDelayMs(this.#memory.neighbours.size);
   }
 
   /** Whether this service connects to nodes of the given service. */
@@ -152,11 +160,12 @@ export class ServiceReconciler {
 
   /** Runs one reconcile pass. No new step starts after `signal` is aborted. */
   async pass(signal: AbortSignal): Promise<PassResult> {
-    const { clock, hooks, host, backgroundCommands: lasting, membership, store } = this.#context;
+    const { clock, hooks, host, backgroundCommands: lasting, rollouts } = this.#context;
     const begunMs = clock.monotonicMs();
     this.#memory.changedUnits.clear();
-    const state = await readServiceState(store, this.#ref, membership);
+    const state = await readLocalState(this.#context, this.#ref);
     await hooks.run("verifyState", state);
+    rollouts.track(state);
     await loadRedactor(this.#context, state);
     await this.#context.siteWatcher.track(state);
     const parentMs = await this.#parent.check(state);

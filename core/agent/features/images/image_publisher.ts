@@ -18,7 +18,8 @@ import {
 } from "../../services/images/image_need.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
-import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { readLocalState } from "../../services/state/local_state.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
 import { architectureOf, awayTest, hasPeers } from "./cluster.ts";
 import { currentStatus } from "./diverged_images.ts";
 import { describeExport, exportImage, type ImageExport, refuse } from "./image_export.ts";
@@ -136,10 +137,10 @@ export class ImagePublisher {
 
   /** Returns the delay until the next run, if an image is still unpublished. */
   async #reconcile(ref: ServiceRef, shutdown: AbortSignal): Promise<number | undefined> {
-    const { membership, planner, store } = this.kernel;
+    const { planner } = this.kernel;
     const watched = this.#services.get(formatServiceRef(ref));
     if (watched === undefined) return;
-    const state = await readServiceState(store, ref, membership);
+    const state = await readLocalState(this.kernel, ref);
     if (state.graph === undefined) return void this.#services.delete(formatServiceRef(ref));
     if (state.asked?.spec.deleting) return;
     const snapshot = await currentSnapshot(this.kernel, state);

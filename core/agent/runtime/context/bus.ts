@@ -11,6 +11,7 @@ type ReconcileReason =
   | "confinement"
   | "peer-addresses"
   | "plugins"
+  | "rolling-update"
   | "run-output"
   | "secret"
   | "sites";

@@ -10,12 +10,8 @@ import {
   onStart,
 } from "../../runtime/controllers/controller.ts";
 import type { ServicesContext } from "../services_context.ts";
-import {
-  instancesOf,
-  isRemoved,
-  readServiceState,
-  type ServiceState,
-} from "../state/service_state.ts";
+import { instancesOf, isRemoved, type ServiceState } from "../state/service_state.ts";
+import { readLocalState } from "../state/local_state.ts";
 import { takeMissingClaims } from "./take_claims.ts";
 
 /** Claims and listeners are reviewed every 30 heartbeats, which is one minute. */
@@ -142,15 +138,15 @@ function cachedStateReader(context: AgentContext): StateReader {
 
 /** Returns `undefined` for a damaged service, so that its claims stay and other services are still checked. */
 async function readUnlessDamaged(
-  { store, membership, logger }: AgentContext,
+  context: AgentContext,
   ref: ServiceRef,
 ): Promise<ServiceState | undefined> {
   try {
-    return await readServiceState(store, ref, membership);
+    return await readLocalState(context, ref);
   } catch (error) {
     if (!isDamaged(error)) throw error;
     const { what, why } = toProblem(error, "read a service");
-    logger.log("warning", what, { ...ref, why });
+    context.logger.log("warning", what, { ...ref, why });
     return undefined;
   }
 }

@@ -50,7 +50,9 @@ import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
  */
 export function buildItems(snapshot: ServiceSnapshot, host: HostFacts): BuiltItem[] {
   const known = new ItemValues(snapshot, host);
-  const instances = [...snapshot.instances].sort((a, b) => compareStrings(a.id, b.id));
+  const instances = snapshot.instances.filter((each) => each.host === host.id).sort((a, b) =>
+    compareStrings(a.id, b.id)
+  );
   const items = deduplicate(instances.flatMap((instance) => [
     ...instanceItem(known, instance),
     ...known.outgoing(instance).flatMap((link) => edgeItems(known, link, "source")),

@@ -56,6 +56,8 @@ export class SnapshotBuilder {
     const { artifacts, ...rest } = parts;
     await this.language.load();
     const { copies, openedBy, ...remote } = await this.elsewhere(parts);
+    const onlyHost = parts.state?.onlyHost;
+    const related = parts.instances.filter(({ host }) => !onlyHost || host === onlyHost);
     return {
       ...rest,
       zone: this.#zone,
@@ -63,7 +65,7 @@ export class SnapshotBuilder {
         ? await this.userIds?.of(parts.ref, userId)
         : undefined,
       confinement: await this.confinements.of(parts.ref.namespace, parts.clout),
-      addresses: await this.addressesOf(parts.instances),
+      addresses: await this.addressesOf(related),
       elsewhere: copies,
       remote,
       consumers: this.#consumersOf(parts),

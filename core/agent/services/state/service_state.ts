@@ -27,6 +27,8 @@ export interface ServiceState {
   readonly instances: readonly Instance[];
   /** The status that each host has reported. */
   readonly observed: ReadonlyMap<string, ObservedSpec>;
+  /** Set if `observed` has only this host's status. The instances of other hosts then look pending. See `readLocalState`. */
+  readonly onlyHost?: string;
   /** The service's hosts that are dead or have left. Their last status is stale. */
   readonly away: ReadonlySet<string>;
   /** Returns a host's address, if gossip knows the address. */
@@ -49,26 +51,45 @@ export async function readServiceState(
   presence: Presence = allAlive,
   reading: Reading = "listed",
 ): Promise<ServiceState> {
-  const [latest, graph, listed] = await Promise.all([
+  const [desired, listed] = await Promise.all([
+    readDesiredState(store, ref, presence, reading),
+    store.observers(ref),
+  ]);
+  // A stale listing may omit a host that has just reported its first status, and that may already hold data.
+  const asNamed = reading === "newest" ? desired.instances.map(({ host }) => host) : [];
+  return await withStatuses(store, desired, [...new Set([...listed, ...asNamed])]);
+}
+
+type DesiredState = Omit<ServiceState, "observed" | "onlyHost">;
+
+export async function withStatuses(
+  store: Store,
+  desired: DesiredState,
+  hosts: readonly string[],
+): Promise<ServiceState> {
+  const specs = await Promise.all(hosts.map((host) => store.observed(desired.ref, host).read()));
+  const observed = new Map(specs.flatMap((spec, at) => spec ? [[hosts[at], spec] as const] : []));
+  return { ...desired, observed };
+}
+
+export async function readDesiredState(
+  store: Store,
+  ref: ServiceRef,
+  presence: Presence,
+  reading: Reading = "listed",
+): Promise<DesiredState> {
+  const [latest, graph] = await Promise.all([
     store.asked(ref)[reading](),
     store.graph(ref)[reading](),
-    store.observers(ref),
   ]);
   // A request is written before its graph, so a request that is older than the graph comes from a stale listing.
   const isStale = graph !== undefined && (latest?.generation ?? 0) < graph.spec.serviceGeneration;
   const newest = isStale ? await store.asked(ref).newest() : latest;
   const requests = await separateInterruptedDeletion(store, ref, newest, graph);
   const instances = instancesOf(graph);
-  // A stale listing may omit a host that has just reported its first status, and that may already hold data.
-  const asNamed = reading === "newest" ? instances.map(({ host }) => host) : [];
-  const observers = [...new Set([...listed, ...asNamed])];
-  const specs = await Promise.all(observers.map((host) => store.observed(ref, host).read()));
-  const observed = new Map(
-    specs.flatMap((spec, at) => spec ? [[observers[at], spec] as const] : []),
-  );
   const away = awayAmong([...new Set(instances.map((each) => each.host))], presence);
   const addressOf = (host: string) => presence.api?.(host)?.host;
-  return { ref, ...requests, graph, instances, observed, away: new Set(away), addressOf };
+  return { ref, ...requests, graph, instances, away: new Set(away), addressOf };
 }
 
 /** A deletion takes effect when its graph is written. Until then, the previous request stays in effect. */

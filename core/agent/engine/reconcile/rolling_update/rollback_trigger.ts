@@ -14,6 +14,9 @@ export async function rollBackIfFailed(
   findings: Findings,
 ): Promise<Problem | undefined> {
   const { memory, records, subject, rollingUpdate } = pass;
+  const isHealthy = !records.hasAny("problem", "failsChangedCheck") &&
+    findings.values().every(({ phase }) => phase !== "degraded" && phase !== "starting");
+  if (!isHealthy) await rollingUpdate.readAllStatuses();
   const outdated = records.all("outdated");
   const unready = findUnready(pass, findings);
   const [item, problem] =

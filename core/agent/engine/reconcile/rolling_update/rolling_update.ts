@@ -1,6 +1,6 @@
 /**
  * Decides which local instances a rolling update may change, and which must keep running until their successors are
- * ready. Hosts coordinate only through shared storage: each host reads all status files and computes the same order.
+ * ready. Hosts coordinate only through shared storage: each host reads all status files, or their summary, and computes the same order.
  * `MinUptimeChecks` tracks the updated instances, and `rollBackIfFailed` rolls the update back if an instance fails.
  */
 
@@ -9,7 +9,6 @@ import {
   followsOf,
   type Instance,
   isProgram,
-  readUpdateRules,
   rollingUpdateWait,
   type UpdateRule,
 } from "../../../../plan/mod.ts";
@@ -25,10 +24,17 @@ import {
   servingPhase,
   trialOf,
   whyOutdated,
+  withStatuses,
 } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { isServing } from "../observations.ts";
 import type { MinUptimeChecks } from "./min_uptime_checks.ts";
+import {
+  type DoneSince,
+  type Progress,
+  ReplicaProgress,
+  summarisedProgress,
+} from "./replica_progress.ts";
 import { surgeWait } from "./surge.ts";
 
 /**
@@ -41,28 +47,33 @@ const pollMaxMs = 4_000;
 /** The poll interval while a background command runs. It is long, because the command's end triggers a pass. */
 export const busyEveryMs = 15_000;
 
+/** While `RolloutSummaries` polls for the turn, a pass only refreshes the reported wait reason. */
+const reasonRefreshMs = 30_000;
+
 /** The rolling update state that lasts from one pass to the next. */
 export interface RollingUpdateMemory {
   /** The number of consecutive polls without progress since the last notification. */
   idlePolls: number;
   readonly uptimeChecks: MinUptimeChecks;
-  /** When each updated instance was first seen ready (monotonic), and its status `since`, by `<generation> <id>`. */
-  readonly doneSince: Map<string, { readonly seen: string; readonly atMs: number }>;
+  readonly doneSince: DoneSince;
 }
 
 export class RollingUpdate {
   readonly #context: EngineContext;
-  readonly #state: ServiceState;
-  readonly #rules: ReadonlyMap<string, UpdateRule>;
+  #replicas: ReplicaProgress;
+  #followsSummary = false;
   readonly #memory: RollingUpdateMemory;
   /** The longest remaining pause or minimum uptime that the update is waiting for. */
   #longestWaitMs = pollMinMs;
 
   constructor(context: EngineContext, state: ServiceState, memory: RollingUpdateMemory) {
     this.#context = context;
-    this.#state = state;
-    this.#rules = readUpdateRules(state.graph!.spec.clout, state.asked?.spec.update);
+    this.#replicas = new ReplicaProgress(context, state, memory.doneSince);
     this.#memory = memory;
+  }
+
+  get #state(): ServiceState {
+    return this.#replicas.state;
   }
 
   /** The request that the current graph implements. */
@@ -74,6 +85,7 @@ export class RollingUpdate {
   requeueAfterMs({ hasActed, isBusy }: Record<"hasActed" | "isBusy", boolean>): number {
     if (hasActed || this.#longestWaitMs > pollMinMs) return this.#longestWaitMs;
     if (isBusy || this.#isRemoteHostBusy()) return busyEveryMs;
+    if (this.#followsSummary) return reasonRefreshMs;
     return new Backoff(pollMinMs, pollMaxMs).delayMs(this.#memory.idlePolls);
   }
 
@@ -88,7 +100,7 @@ export class RollingUpdate {
   /** Returns the update rule of an instance's node, or `undefined` if the instance does not run on this host. */
   ruleOf(id: string): UpdateRule | undefined {
     const instance = this.#localInstance(id);
-    return instance && this.#rules.get(this.#nodeOf(instance));
+    return instance && this.#replicas.ruleOf(instance);
   }
 
   /** Whether a held update leaves a local instance on its old version. */
@@ -106,10 +118,50 @@ export class RollingUpdate {
    * Returns which of the ready instances in `changing` must wait for their turn, and why. An instance whose turn has come counts as
    * unavailable for the instances after it. Instances on hold have no turn.
    */
-  waitingForTurn(
+  async waitingForTurn(
     changing: ReadonlySet<string>,
     isReadyHere: (id: string) => boolean,
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, WaitReason>> {
+    if (changing.size === 0) return new Map();
+    const { rollouts } = this.#context;
+    const summary = this.#state.onlyHost && await rollouts.read(this.#state, signal);
+    if (summary === undefined) await this.readAllStatuses();
+    const waitingIn = (summary?: string) => this.#findWaiting(changing, isReadyHere, summary);
+    const waiting = waitingIn(summary);
+    if (summary !== undefined && waiting.size > 0) {
+      this.#followsSummary = true;
+      rollouts.awaitTurn(this.#state.ref, (later) => waitingIn(later).size < waiting.size);
+    }
+    return waiting;
+  }
+
+  /** Reads the other hosts' statuses, if the pass has read only the local status. */
+  async readAllStatuses(): Promise<void> {
+    const { onlyHost, ...local } = this.#state;
+    if (onlyHost === undefined) return;
+    const { store } = this.#context;
+    const { observed } = await withStatuses(store, local, await store.observers(local.ref));
+    const state = { ...local, observed: new Map([...observed, ...local.observed]) };
+    this.#replicas = new ReplicaProgress(this.#context, state, this.#memory.doneSince);
+  }
+
+  #findWaiting(
+    changing: ReadonlySet<string>,
+    isReadyHere: (id: string) => boolean,
+    summary: string | undefined,
   ): ReadonlyMap<string, WaitReason> {
+    const positions = new Map(this.#state.instances.map((each, position) => [each, position]));
+    const progressOf = (each: Instance, rule: UpdateRule): Progress => {
+      if (each.host !== this.#context.host) {
+        return summary
+          ? summarisedProgress(summary, positions.get(each)!)
+          : this.#replicas.of(each);
+      }
+      const uptimeLeftMs = this.#uptimeLeftMs(each.id, rule);
+      const local = this.#replicas.of(each, { isChanging: changing.has(each.id), uptimeLeftMs });
+      return { ...local, isReady: isReadyHere(each.id) };
+    };
     const waiting = new Map<string, WaitReason>();
     for (const id of changing) {
       const rule = this.ruleOf(id);
@@ -120,14 +172,19 @@ export class RollingUpdate {
         changing,
         isReadyHere,
       });
-      if (surge !== undefined) waiting.set(id, surge);
+      if (surge !== undefined) {
+        waiting.set(id, surge);
+        // Polling is pointless until a local surge replica has reached its minimum uptime.
+        const surges = this.#state.instances.filter((each) => each.surge !== undefined);
+        const uptimes = surges.map((each) => this.#uptimeLeftMs(each.id, rule));
+        this.#longestWaitMs = Math.max(this.#longestWaitMs, ...uptimes);
+      }
       if (surge !== undefined || self.surge !== undefined) continue;
-      const peers = [self, ...this.#peersOf(self)].map((each) => ({
-        id: each.id,
-        index: each.index,
-        isReady: each.host === this.#context.host ? isReadyHere(each.id) : this.#isReady(each),
-        isDone: this.#isDone(each, rule, changing),
-      }));
+      const peers = [self, ...this.#peersOf(self)].map((each) => {
+        const { isDone, isReady, leftMs = 0 } = progressOf(each, rule);
+        this.#longestWaitMs = Math.max(this.#longestWaitMs, leftMs);
+        return { id: each.id, index: each.index, isReady, isDone };
+      });
       const why = rollingUpdateWait(id, peers, rule);
       if (why !== undefined) waiting.set(id, why);
     }
@@ -142,6 +199,8 @@ export class RollingUpdate {
     const self = this.#localInstance(id);
     if (self === undefined) return false;
     const { generation } = this.#state.graph!;
+    // Unread statuses look outdated, but no generation precedes the first.
+    if (this.#state.onlyHost && generation === 1) return false;
     return this.#peersOf(self).some((each) => {
       if (each.host === this.#context.host) return here.has(each.id);
       const acted = this.#state.observed.get(each.host)?.acted ?? 0;
@@ -210,7 +269,7 @@ export class RollingUpdate {
       each.id === predecessor.id && each.want === "running" && each.epoch > predecessor.epoch
     );
     const isAwaited = next !== undefined && next.host !== predecessor.host &&
-      (!this.#isReady(next) || isOnTrial(this.#state, next));
+      (!this.#replicas.isReady(next) || isOnTrial(this.#state, next));
     return isAwaited ? next : undefined;
   }
 
@@ -242,13 +301,10 @@ export class RollingUpdate {
   /** Returns the other replicas of the same node, except stranded replicas and the surge replica. */
   #peersOf(self: Instance): Instance[] {
     return this.#state.instances.filter((each) =>
-      each !== self && each.want === "running" && this.#nodeOf(each) === this.#nodeOf(self) &&
+      each !== self && each.want === "running" &&
+      this.#replicas.nodeOf(each) === this.#replicas.nodeOf(self) &&
       !isStranded(this.#state, each) && each.surge === undefined
     );
-  }
-
-  #nodeOf({ vertex }: Instance): string {
-    return this.#state.graph!.spec.clout.vertexes.get(vertex)?.name ?? vertex;
   }
 
   /** Whether the instance's predecessor on another host keeps running until this instance is ready. */
@@ -259,43 +315,8 @@ export class RollingUpdate {
     );
   }
 
-  #isReady(instance: Instance): boolean {
-    const { membership, host } = this.#context;
-    const isAlive = instance.host === host || membership.liveness(instance.host) !== "dead";
-    return isAlive && phaseOf(this.#state, instance) === "ready";
-  }
-
   #uptimeLeftMs(id: string, { minUptimeMs }: UpdateRule): number {
     const nowMs = this.#context.clock.monotonicMs();
     return this.#memory.uptimeChecks.leftMs(id, this.request, minUptimeMs, nowMs);
-  }
-
-  /** Whether an instance is updated and ready, and both its minimum uptime and the rule's pause have passed. */
-  #isDone(instance: Instance, rule: UpdateRule, changing: ReadonlySet<string>): boolean {
-    const { generation } = this.#state.graph!;
-    const isHere = instance.host === this.#context.host;
-    const { acted } = this.#state.observed.get(instance.host) ?? {};
-    const isReady = this.#isReady(instance) && !whyOutdated(this.#state, instance) &&
-      (isHere ? !changing.has(instance.id) : acted === generation);
-    const key = `${generation} ${instance.id}`;
-    if (!isReady) {
-      this.#memory.doneSince.delete(key);
-      return false;
-    }
-    const pausedMs = rule.pauseMs === 0 ? 0 : rule.pauseMs - this.#doneForMs(key, instance);
-    const leftMs = Math.max(pausedMs, isHere ? this.#uptimeLeftMs(instance.id, rule) : 0);
-    this.#longestWaitMs = Math.max(this.#longestWaitMs, leftMs);
-    return leftMs <= 0 && (isHere || !isOnTrial(this.#state, instance));
-  }
-
-  /** Returns how long an updated instance has been ready. A restart resets the time. */
-  #doneForMs(key: string, instance: Instance): number {
-    const { doneSince } = this.#memory;
-    const nowMs = this.#context.clock.monotonicMs();
-    const seen = observedHere(this.#state, instance)?.since ?? "";
-    const known = doneSince.get(key);
-    if (known?.seen === seen) return nowMs - known.atMs;
-    doneSince.set(key, { seen, atMs: nowMs });
-    return 0;
   }
 }

@@ -19,6 +19,7 @@ import {
 import { ephemeralVolumeWarnings } from "../../../services/state/ephemeral_volumes.ts";
 import { blockedInstances } from "../../../services/state/blocked_instances.ts";
 import { describeHold } from "../../../services/state/held_update.ts";
+import { statusDelayMs } from "../../../services/state/local_state.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { remoteFingerprints, remoteProgress } from "./remote_progress.ts";
 
@@ -64,28 +65,33 @@ async function* untilSettled(
 ): AsyncIterable<Progress> {
   const ended = new AbortController();
   const stop = AbortSignal.any([signal, ended.signal]);
+  // With many hosts, the state is polled more often, and status notifications are ignored.
+  let delayMs = 0;
   const local = context.bus.stream<Progress | "poll">((each) => {
-    const isStateChange = each.kind === "graph" || each.kind === "observed";
+    const isStateChange = each.kind === "graph" || each.kind === "observed" && delayMs === 0;
     if (isStateChange && formatServiceRef(each.ref) === formatServiceRef(ref)) return "poll";
     const isFollowed = each.kind === "progress" &&
       formatServiceRef(each.ref) === formatServiceRef(ref) &&
       each.generation >= generation;
     return isFollowed ? each.progress : undefined;
   }, stop);
-  const ticks = tick(context, stop);
+  const tick = (): Promise<IteratorResult<"tick">> =>
+    context.clock.sleep(delayMs || pollIntervalMs, stop)
+      .then(() => ({ value: "tick" }), () => ({ done: true, value: undefined }));
   let seen: ReadonlyMap<string, string> | undefined;
-  // The causes of a wait are reported after a whole tick without other progress, and again only if they change.
+  // The causes of a wait are reported after a whole poll interval without other progress, and again only if they change.
   let shownWaits: readonly string[] = [];
-  let quietTicks = 0;
+  let quietMs = 0;
   try {
     let next = local.next();
-    let nextTick = ticks.next();
+    let nextTick: ReturnType<typeof tick> | undefined;
     for (;;) {
       const state = await readServiceState(context.store, ref, context.membership);
       const at = formatRfc3339(context.clock.nowMs());
       const { done, total } = serviceProgress(state);
+      delayMs = statusDelayMs(new Set(state.instances.map(({ host }) => host)).size);
       for (const update of seen ? remoteProgress(seen, state, context.host) : []) {
-        quietTicks = 0;
+        quietMs = 0;
         yield { at, kind: "phase", ...update, done, total };
       }
       seen = remoteFingerprints(state, context.host);
@@ -93,36 +99,30 @@ async function* untilSettled(
         !loop.hasReconciled(ref);
       const end = isStale ? undefined : finalProgress(context, state, generation);
       if (end) return yield end;
-      if (quietTicks > 1) {
+      if (quietMs > pollIntervalMs) {
         const waits = describeWaits(state);
         const isNew = waits.some(({ message }) => !shownWaits.includes(message));
         for (const wait of isNew ? waits : []) yield { at, kind: "phase", ...wait, done, total };
         shownWaits = waits.map(({ message }) => message);
       }
       for (;;) {
-        const first = await Promise.race([next, nextTick]);
+        const first = await Promise.race([next, nextTick ??= tick()]);
         if (first.done) return;
         if (first.value === "tick") {
-          nextTick = ticks.next();
-          quietTicks++;
+          nextTick = undefined;
+          quietMs += delayMs || pollIntervalMs;
           break;
         }
         next = local.next();
         if (first.value === "poll") break;
-        quietTicks = 0;
-        yield first.value;
+        quietMs = 0;
+        // The local pass may not have read the other hosts' statuses.
+        yield delayMs > 0 && first.value.kind === "phase" ? { ...first.value, done } : first.value;
         if (first.value.kind === "settled" || first.value.kind === "failed") return;
       }
     }
   } finally {
     ended.abort();
-  }
-}
-
-async function* tick(context: EngineContext, signal: AbortSignal): AsyncIterableIterator<"tick"> {
-  while (!signal.aborted) {
-    await context.clock.sleep(pollIntervalMs, signal).catch(() => {});
-    if (!signal.aborted) yield "tick";
   }
 }
 

@@ -1,0 +1,87 @@
+/**
+ * Reads a service for the work of one host. If every host read every other host's status, the cost of a rollout would grow with the
+ * square of the cluster's size. So a host with independent replicas reads only its own status.
+ */
+import type { ServiceRef } from "../../../base/mod.ts";
+import type { Clout, Vertex } from "../../../clout/mod.ts";
+import {
+  hasOperations,
+  type Instance,
+  isDirectoryNode,
+  isOpenToServices,
+  isProgram,
+  isSitePort,
+  scheduleOf,
+  spansHosts,
+} from "../../../plan/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { hasRendered } from "../items/artifact_names.ts";
+import { isOpenToConnections } from "./open_ports.ts";
+import { readDesiredState, type ServiceState, withStatuses } from "./service_state.ts";
+import { wire } from "./wiring.ts";
+
+/** With up to this many hosts, reading all statuses is cheaper and quicker than waiting for a rollout summary. */
+const fewHostsMax = 8;
+
+const delayPerHostMs = 20;
+const delayMaxMs = 1_000;
+
+/** Any other plugin may look up the attributes of remote replicas. */
+const localPlugins: ReadonlySet<string> = new Set(["process", "podman", "tcp"]);
+
+interface PlacedGraph {
+  readonly clout: Clout;
+  readonly instances: readonly Instance[];
+}
+
+/** @param planned The graph of a deploy that has not been written yet. */
+export async function readLocalState(
+  { host, membership, store }: Pick<AgentContext, "host" | "membership" | "store">,
+  ref: ServiceRef,
+  planned?: PlacedGraph,
+): Promise<ServiceState> {
+  const desired = await readDesiredState(store, ref, membership);
+  const { graph, instances } = desired;
+  const graphs = [graph && { clout: graph.spec.clout, instances }, planned].filter((it) => !!it);
+  const isLocal = graphs.length > 0 &&
+    graphs.every((each) => hasIndependentReplicas(each) && !isStoppingOrMoving(each, host));
+  return isLocal
+    ? { ...await withStatuses(store, desired, [host]), onlyHost: host }
+    : await withStatuses(store, desired, await store.observers(ref));
+}
+
+/**
+ * Whether a service has one program on many hosts, and only the order of a rolling update links the replicas. With a second program,
+ * a value could refer to an instance on another host.
+ */
+export function hasIndependentReplicas({ clout, instances }: PlacedGraph): boolean {
+  const running = instances.filter(({ want }) => want === "running");
+  if (new Set(running.map(({ host }) => host)).size <= fewHostsMax) return false;
+  const nodes = [...new Set(instances.map(({ vertex }) => clout.vertexes.get(vertex)))];
+  const program = nodes.find(isProgram);
+  const isOfProgram = (node: Vertex): boolean =>
+    node === program || !isProgram(node) && program!.edges.some(({ target }) => target === node.id);
+  return program !== undefined && !hasRendered(clout) && !hasOperations(clout) &&
+    nodes.every((node) => node !== undefined && isOfProgram(node) && !involvesOtherHosts(node)) &&
+    instances.every(({ onHold, plugin, surge }) => !onHold && !surge && localPlugins.has(plugin)) &&
+    wire(clout, instances).byId.values()
+      .every(({ source, target }) => source.want === "absent" || source.host === target.host);
+}
+
+/** Returns how long a reader of so many statuses collects notifications, instead of reading all statuses for each notification. */
+export function statusDelayMs(hosts: number): number {
+  return hosts <= fewHostsMax ? 0 : Math.min(hosts * delayPerHostMs, delayMaxMs);
+}
+
+function involvesOtherHosts(node: Vertex): boolean {
+  return isDirectoryNode(node) || spansHosts(node) || isSitePort(node) || isOpenToServices(node) ||
+    isOpenToConnections(node) || scheduleOf(node) !== undefined ||
+    (node.properties.get("mesh") ?? false) !== false ||
+    node.edges.some(({ types }) => types.some((type) => !type.startsWith("org.khutulun:")));
+}
+
+/** The old and the new host of a moving instance wait for each other. */
+function isStoppingOrMoving({ instances }: PlacedGraph, host: string): boolean {
+  const local = new Set(instances.filter((each) => each.host === host).map(({ id }) => id));
+  return instances.some(({ id, want }) => want !== "running" && local.has(id));
+}
