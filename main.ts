@@ -26,6 +26,7 @@ import {
   resolveRoot,
   startCommand,
 } from "./core/wiring/paths.ts";
+import { userCache } from "./core/wiring/user_cache.ts";
 import { version } from "./core/wiring/version.ts";
 
 const here = new URL("./", import.meta.url);
@@ -42,6 +43,7 @@ const env: CliEnvironment = {
   stdin: () => Deno.stdin.readable,
   terminal: userTerminal(Deno.env.get("TERM")),
   files: userFiles,
+  cache: userCache,
   async download(url, limits) {
     const { download } = await import("./core/platform/mod.ts");
     return await download(url, limits);

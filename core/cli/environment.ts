@@ -46,6 +46,8 @@ export interface DirectoryEntry extends Pick<SourceInfo, "sizeBytes" | "executab
   readonly name: string;
   readonly kind: "file" | "directory" | "link" | "other";
   readonly target?: string;
+  /** Changes whenever the file changes. Absent if the file is so new that a further change could have the same stamp. */
+  readonly stamp?: string;
 }
 
 /** A file that is written in chunks under a temporary name. */
@@ -235,9 +237,14 @@ export interface CliEnvironment {
   ): Promise<ProgramRun | undefined>;
   /** Runs `work` with a temporary directory, in `parent` if given. The directory is removed afterwards, even after Ctrl-C. */
   withScratch<T>(parent: string | undefined, work: (scratch: Scratch) => Promise<T>): Promise<T>;
+  /** The user's cache. Neither call fails. */
+  readonly cache: {
+    read(name: string): Promise<string | undefined>;
+    write(name: string, text: string): Promise<void>;
+  };
   /** Wall-clock time, for display. It may jump. */
   nowMs(): number;
-  /** Monotonic time in milliseconds, for measuring durations. */
+  /** The monotonic time in milliseconds since the command started. */
   monotonicMs(): number;
   /** Handles Ctrl-C with a callback instead of exiting. Returns a function that removes the handler. */
   onInterrupt(callback: () => void): () => void;

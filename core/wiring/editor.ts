@@ -1,4 +1,4 @@
-import { homeDirectory } from "./paths.ts";
+import { cachePath } from "./user_cache.ts";
 
 /**
  * Writes a profile's files to the user's cache for an editor to open, and returns their folder, or `undefined` on
@@ -8,9 +8,7 @@ export async function cacheProfile(
   name: string,
   files: ReadonlyMap<string, Uint8Array>,
 ): Promise<string | undefined> {
-  const cache = Deno.env.get("XDG_CACHE_HOME");
-  const caches = cache?.startsWith("/") ? cache : `${homeDirectory()}/.cache`;
-  const folder = `${caches}/khutulun/profiles/${name.replaceAll("/", "_")}`;
+  const folder = cachePath(`profiles/${name.replaceAll("/", "_")}`);
   const isInside = (path: string) => !path.split("/").includes("..");
   try {
     for (const [path, bytes] of files) {

@@ -25,6 +25,11 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     files: ["core/agent/services/packages/requirement_checker.ts"],
   },
   {
+    why:
+      "A file's times are part of a cache key. Wall time only excludes very new files from the cache",
+    files: ["core/platform/terminal/user_files.ts"],
+  },
+  {
     why: "A WebAssembly plugin may request the time; no built-in plugin does",
     files: ["core/platform/extism/wasi_shim.ts"],
   },

@@ -5,7 +5,9 @@ import { createCipheriv } from "node:crypto";
 import { unpackFolder } from "../../core/agent/engine/execute/unpack_folder.ts";
 import { type FolderEntry, folderLimits, ProblemError } from "../../core/base/mod.ts";
 import type { CliEnvironment } from "../../core/cli/mod.ts";
+import { ChunkCache } from "../../core/cli/folders/chunk_cache.ts";
 import { type ChunkedFolder, chunkFolder } from "../../core/cli/folders/chunk_folder.ts";
+import { eventually } from "../support/eventually.ts";
 import { listFolder } from "../../core/cli/folders/list_folder.ts";
 import { LocalFiles } from "../../core/platform/mod.ts";
 import { userFiles } from "../../core/platform/terminal/mod.ts";
@@ -189,5 +191,50 @@ Deno.test("unpacking refuses entries that are not inside the new directory", asy
       await rejects(unpacking, because(/STATE_PACKAGE_DAMAGED/), text);
     }
     deepEqual(await userFiles.list(root), streams.map((_, index) => String(index)));
+  });
+});
+
+Deno.test("the chunk cache skips unchanged files, and never changes a folder's digest", async () => {
+  const files = new Map([["large", noise(10_000_000)], ["small", encode("one")]]);
+  let stored = "";
+  const cache = {
+    read: () => Promise.resolve(stored),
+    write: (_: string, text: string) => Promise.resolve(void (stored = text)),
+  };
+  const filesRead = async (stamps: Record<string, string>) => {
+    const read = new Set<string>();
+    const entries = [...files].map(([path, { length }]): FolderEntry => ["file", path, length]);
+    const readPart = (path: string, offset: number, length: number) => {
+      read.add(path);
+      return Promise.resolve(files.get(path)!.subarray(offset, offset + length));
+    };
+    const chunks = await ChunkCache.open({ cache }, "/shop");
+    for (const entry of Object.entries(stamps)) chunks.stamps.set(...entry);
+    const folder = await chunkFolder("shop", entries, readPart, chunks);
+    await chunks.save();
+    const paths = [...read];
+    equal(folder.digest, (await chunkFolder("shop", entries, readPart)).digest);
+    await Array.fromAsync(streamOf(folder));
+    return paths;
+  };
+  deepEqual(await filesRead({ large: "1", small: "1" }), ["large", "small"]);
+  deepEqual(await filesRead({ large: "1", small: "1" }), []);
+  files.set("small", encode("two"));
+  deepEqual(await filesRead({ large: "1", small: "2" }), ["small"]);
+  deepEqual(await filesRead({ large: "1" }), ["small"]);
+  deepEqual(await filesRead({ large: "1" }), ["small"]);
+  stored = stored.slice(0, -1);
+  deepEqual(await filesRead({ large: "1" }), ["large", "small"]);
+});
+
+Deno.test("a file's stamp changes even if its size and modification time are restored", async () => {
+  await inDirectory("echo one > file; touch -d @1000 file", async (root) => {
+    const stamp = async () => (await userFiles.entries(root))[0].stamp;
+    await eventually(async () => await stamp() !== undefined);
+    const before = await stamp();
+    await Deno.writeTextFile(`${root}/file`, "two\n");
+    await Deno.utime(`${root}/file`, 1_000, 1_000);
+    await eventually(async () => await stamp() !== undefined);
+    ok(await stamp() !== before);
   });
 });

@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import { fail, type FolderEntry, folderLimits, joinBytes } from "../../base/mod.ts";
 import type { LargeContent } from "../environment.ts";
+import { ChunkCache, type Cut } from "./chunk_cache.ts";
 
 export interface Chunk {
   readonly sizeBytes: number;
@@ -43,19 +44,25 @@ export async function chunkFolder(
   name: string,
   entries: readonly FolderEntry[],
   readPart: ReadPart,
+  cache: ChunkCache = new ChunkCache(),
 ): Promise<ChunkedFolder> {
   const chunks = new Map<string, Chunk>();
   const order: string[] = [];
-  const add = (bytes: Uint8Array, segments: readonly Segment[]): string => {
-    const digest = digestOf(bytes);
+  const add = (digest: string, segments: readonly Segment[]): string => {
     chunks.set(digest, rereadable(name, digest, segments, readPart));
     return digest;
   };
   let shared: Segment[] = [];
+  let sharedEntries: FolderEntry[] = [];
   let sharedBytes = 0;
   const flush = async (): Promise<void> => {
-    if (shared.length > 0) order.push(add(await readSegments(name, shared, readPart), shared));
-    [shared, sharedBytes] = [[], 0];
+    if (shared.length === 0) return;
+    const cut = async (): Promise<
+      Cut[]
+    > => [[digestOf(await readSegments(name, shared, readPart)), 0]];
+    const [[digest]] = await cache.cutsOf(sharedEntries, cut);
+    order.push(add(digest, shared));
+    [shared, sharedEntries, sharedBytes] = [[], [], 0];
   };
 
   for (const entry of entries) {
@@ -68,24 +75,25 @@ export async function chunkFolder(
     }
     if (sizeBytes < largeFileBytesMin) {
       shared.push(header, ...sizeBytes > 0 ? [[path, 0, sizeBytes] as const] : []);
+      sharedEntries.push(entry);
       sharedBytes += entryBytes;
       if (hashOf(path) % sharedBytesMean < entryBytes) await flush();
       continue;
     }
     const read = (offset: number, length: number): Promise<Uint8Array> =>
       readSegments(name, [[path, offset, length]], readPart);
-    for await (const { offset, bytes } of cutFile({ sizeBytes, readPart: read })) {
-      const range = [path, offset, bytes.length] as const;
-      order.push(
-        offset === 0 ? add(joinBytes([header, bytes]), [header, range]) : add(bytes, [range]),
-      );
+    const cuts = await cache.cutsOf([entry], () => cutFile(header, { sizeBytes, readPart: read }));
+    let offset = 0;
+    for (const [digest, length] of cuts) {
+      order.push(add(digest, [...offset === 0 ? [header] : [], [path, offset, length]]));
+      offset += length;
     }
   }
   await flush();
 
   const addList = (digests: readonly string[]): string => {
     const bytes = new TextEncoder().encode(digests.map((each) => `${each}\n`).join(""));
-    return add(bytes, [bytes]);
+    return add(digestOf(bytes), [bytes]);
   };
   const lists: string[] = [];
   let start = 0;
@@ -102,19 +110,20 @@ export function digestOf(bytes: Uint8Array): string {
   return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 }
 
-async function* cutFile(
-  { sizeBytes, readPart }: LargeContent,
-): AsyncGenerator<{ readonly offset: number; readonly bytes: Uint8Array }> {
+/** The first chunk begins with the file's header. */
+async function cutFile(header: Uint8Array, { sizeBytes, readPart }: LargeContent): Promise<Cut[]> {
+  const cuts: Cut[] = [];
   for (let offset = 0; offset < sizeBytes;) {
     let rest = await readPart(offset, Math.min(windowBytes, sizeBytes - offset));
     const isEnd = offset + rest.length === sizeBytes;
     while (rest.length >= (isEnd ? 1 : cutBytesMax)) {
       const bytes = rest.subarray(0, cutPoint(rest));
-      yield { offset, bytes };
+      cuts.push([digestOf(offset === 0 ? joinBytes([header, bytes]) : bytes), bytes.length]);
       offset += bytes.length;
       rest = rest.subarray(bytes.length);
     }
   }
+  return cuts;
 }
 
 /** Returns the length of the next chunk. After the minimum, one position in 65,536 is a boundary. */

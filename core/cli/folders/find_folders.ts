@@ -4,6 +4,7 @@ import { parseYaml, stringOf, type YamlNode } from "../../yaml/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { displayPath } from "../files/import_access.ts";
 import { awaitRead } from "../files/user_files.ts";
+import { ChunkCache } from "./chunk_cache.ts";
 import { type ChunkedFolder, chunkFolder } from "./chunk_folder.ts";
 import { listFolder } from "./list_folder.ts";
 
@@ -51,13 +52,15 @@ export async function readFolders(
           .flatMap((file) => file.startsWith(prefix) ? [file.slice(prefix.length)] : []),
       );
       const folder = path === env.directory() ? "." : displayPath(env, path) || ".";
-      const entries = await listFolder(env, folder, { patterns, omitted });
+      const cache = await ChunkCache.open(env, prefix + patterns.join());
+      const entries = await listFolder(env, folder, { patterns, omitted, stamps: cache.stamps });
       const content = await chunkFolder(folder, entries, (inside, offset, length) => {
         const local = joinPath(folder, inside);
         return awaitRead(local, env.files.readPart(local, offset, length), {
           fix: "Make the file readable, or add it to .dockerignore",
         });
-      });
+      }, cache);
+      await cache.save();
       found.set(key, { path, patterns, content });
     }
   }

@@ -27,13 +27,15 @@ export interface Selection {
   readonly patterns?: readonly string[];
   /** Paths in the folder that are left out, such as the template itself. */
   readonly omitted?: ReadonlySet<string>;
+  /** Receives the stamps of the selected files, by path. */
+  readonly stamps?: Map<string, string>;
 }
 
 /** Returns a folder's entries in a fixed order, and reports the env files that are left out. */
 export async function listFolder(
   env: CliEnvironment,
   folder: string,
-  { patterns = [], omitted }: Selection = {},
+  { patterns = [], omitted, stamps }: Selection = {},
 ): Promise<FolderEntry[]> {
   const { ignoreFile, lines } = await readIgnoreFile(env, folder);
   const rules = [
@@ -51,7 +53,7 @@ export async function listFolder(
     const found = await awaitRead(local, env.files.entries(local), {
       fix: `Make the directory readable, or add it to "${ignoreFile}"`,
     });
-    for (const { name, kind, sizeBytes, executable, target } of found) {
+    for (const { name, kind, sizeBytes, executable, target, stamp } of found) {
       const path = directory === "" ? name : `${directory}/${name}`;
       const rule = decidingRule(rules, path);
       const isIgnored = rule?.isException === false;
@@ -68,6 +70,7 @@ export async function listFolder(
       else {
         entries.push([executable ? "executable" : "file", path, sizeBytes]);
         totalBytes += sizeBytes;
+        if (stamp !== undefined) stamps?.set(path, stamp);
       }
       const excess = excessOf(entries, totalBytes);
       if (excess) refuse(excess, `Add the directories that are not needed to "${ignoreFile}"`);

@@ -9,7 +9,11 @@ interface DirectoryEntry extends Pick<PathInfo, "sizeBytes" | "executable"> {
   readonly name: string;
   readonly kind: "file" | "directory" | "link" | "other";
   readonly target?: string;
+  readonly stamp?: string;
 }
+
+/** The coarsest resolution of file times, which FAT has. */
+const timeResolutionMs = 2_000;
 
 /** File access for the CLI user. Relative paths are resolved from the working directory. */
 export const userFiles = {
@@ -78,12 +82,17 @@ export const userFiles = {
   async entries(directory: string): Promise<DirectoryEntry[]> {
     return (await userFiles.list(directory)).map((name) => {
       const path = `${directory}/${name}`;
-      const { isFile, isDirectory, isSymlink, size, mode } = Deno.lstatSync(path);
+      const { isFile, isDirectory, isSymlink, size, mode, dev, ino, ctime, mtime } = Deno.lstatSync(
+        path,
+      );
+      const times = [ctime, mtime].map((time) => time?.getTime() ?? Infinity);
+      const isSettled = Math.max(...times) < Date.now() - timeResolutionMs;
       return {
         name,
         kind: isFile ? "file" : isDirectory ? "directory" : isSymlink ? "link" : "other",
         sizeBytes: size,
         executable: ((mode ?? 0) & 0o111) !== 0,
+        ...(isSettled && { stamp: [dev, ino, ...times].join() }),
         ...(isSymlink && { target: Deno.readLinkSync(path) }),
       };
     });

@@ -34,6 +34,8 @@ export interface FakeCliOptions {
   readonly program?: string;
   /** Files on servers, by URL. */
   readonly web?: Readonly<Record<string, string | Uint8Array>>;
+  /** The time since the command started. */
+  readonly elapsedMs?: number;
   readonly isTerminal?: boolean;
   /** The user's input, if standard input is a terminal. */
   readonly typed?: string;
@@ -169,7 +171,8 @@ export async function runInMemory(
     runProgram: world.runProgram ?? (() => Promise.resolve(undefined)),
     withScratch: () => Promise.reject(new Error("no temporary directory in this test")),
     nowMs: world.nowMs ?? (() => Date.parse("2026-01-02T03:05:05.000Z")),
-    monotonicMs: () => 0,
+    monotonicMs: () => world.elapsedMs ?? 0,
+    cache: { read: () => Promise.resolve(undefined), write: () => Promise.resolve() },
     onInterrupt: (callback) => {
       world.interrupt?.(callback);
       return () => {};
