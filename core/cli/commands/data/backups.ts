@@ -123,7 +123,6 @@ export async function restoreBackup(
 ): Promise<number> {
   checkFlags(env, flags, [formatServiceRef(ref), ...directory ? [directory] : []]);
   const { backup = "latest", policy, to, trial } = flags;
-  const beganMs = env.monotonicMs();
   const options = { ref, directory, policy, backup, to };
   const outcome = await pollUntilDone(env, flags, trial ? "tryBackup" : "restoreBackup", options);
   if (outcome === undefined) return exitCodes.interrupted;
@@ -148,7 +147,6 @@ export async function restoreBackup(
   if (hasErrors(change.problems)) return exitCodeOf(change.problems);
   for (const each of results) env.stderr.write(`Read ${describe(each)}\n`);
   return await awaitChange(env, flags, ref, change, {
-    beganMs,
     unchanged: `No changes: the data of "${formatServiceRef(ref)}" is in place`,
     done: `Restored ${results.map((each) => each.directory).join(", ")} of "${
       formatServiceRef(ref)

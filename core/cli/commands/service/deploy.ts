@@ -10,6 +10,7 @@ import { followChange } from "../../client/follow_change.ts";
 import { formatValue, printData } from "../../render/output.ts";
 import { formatSecretChanges } from "../../render/plan.ts";
 import { printProblems } from "../../render/problems.ts";
+import { whilePlanning } from "../../render/terminal/planning_progress.ts";
 import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
 import type { PlannedFlags, RolloutFlags, ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
@@ -127,7 +128,10 @@ async function sendDeploy(
       env,
       flags,
       { source, ref },
-      (client) => client.call("deploy", { path, body }).catch(explainRejectedSecrets(body)),
+      (client) =>
+        whilePlanning(env, ref, client.call("deploy", { path, body })).catch(
+          explainRejectedSecrets(body),
+        ),
     ),
   );
   const problems = answer.problems.map((each) => source?.toLocalPaths(each) ?? each);
@@ -186,7 +190,7 @@ export async function updateService(
       env,
       flags,
       request,
-      (client) => client.call("deploy", { path, body: confirmed }),
+      (client) => whilePlanning(env, ref, client.call("deploy", { path, body: confirmed })),
     ),
   );
   return await reportChange(env, flags, ref, answer, {
@@ -231,7 +235,11 @@ export async function scaleService(
   const answer = await awaitResponse(
     env,
     ref,
-    withAgent(env, flags, (client) => client.call("deploy", { path, body: { scale } })),
+    withAgent(
+      env,
+      flags,
+      (client) => whilePlanning(env, ref, client.call("deploy", { path, body: { scale } })),
+    ),
   );
   return await reportChange(env, flags, ref, answer);
 }
@@ -323,8 +331,6 @@ interface ChangeMessages {
   /** The success message. By default, it states whether the service is ready. */
   readonly done?: string;
   readonly continues: string;
-  /** Monotonic start time, if the work began before the agent's response. */
-  readonly beganMs?: number;
   readonly undo?: string;
   /** Adapts the warnings that arrive during the change to the user's files. */
   readonly toLocalPaths?: NonNullable<SourcedRequest["source"]>["toLocalPaths"];
@@ -338,7 +344,6 @@ export async function awaitChange(
   answer: DeployAnswer,
   messages: ChangeMessages,
 ): Promise<number> {
-  const startMs = messages.beganMs ?? env.monotonicMs();
   const problems = [...answer.problems];
   const ended = flags.wait
     ? await followChange(env, flags, ref, { ...answer, problems }, messages.toLocalPaths)
@@ -370,7 +375,7 @@ export async function awaitChange(
   } else if (!answer.changed) env.stdout.write(`${messages.unchanged}\n${urls}`);
   else if (ended === "not waited") env.stdout.write(`${messages.continues}\n${urls}`);
   else {
-    const took = formatDurationMs(env.monotonicMs() - startMs);
+    const took = formatDurationMs(env.monotonicMs());
     const done = messages.done ??
       `"${formatServiceRef(ref)}" is ${ended === "waiting" ? "not fully ready" : "ready"}`;
     env.stdout.write(`${done} (generation ${answer.generation}, ${took})\n${urls}`);

@@ -6,6 +6,7 @@ import { painter } from "../../render/terminal/style.ts";
 import { formatDifferences } from "../../render/notes.ts";
 import { printData } from "../../render/output.ts";
 import { formatPlan, formatRootNotice } from "../../render/plan.ts";
+import { whilePlanning } from "../../render/terminal/planning_progress.ts";
 import { printProblems } from "../../render/problems.ts";
 import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
@@ -95,7 +96,10 @@ export async function fetchPlan(
     env,
     flags,
     { source, ref },
-    (client) => client.call("plan", { path, body }).catch(explainRejectedSecrets(body)),
+    (client) =>
+      whilePlanning(env, ref, client.call("plan", { path, body })).catch(
+        explainRejectedSecrets(body),
+      ),
   );
 }
 

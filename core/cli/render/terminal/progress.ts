@@ -17,10 +17,13 @@ export class ProgressView {
     this.#env = env;
   }
 
-  show(progress: Progress): void {
+  show({ kind, done, total, message }: Progress): void {
+    this.showText(kind === "step" ? `[${done}/${total}] ${message}` : message);
+  }
+
+  showText(message: string): void {
     const { stderr } = this.#env;
-    const { kind, done, total, message } = progress;
-    const text = visibleLine(kind === "step" ? `[${done}/${total}] ${message}` : message);
+    const text = visibleLine(message);
     if (!stderr.isTerminal) {
       stderr.write(`${text}\n`);
       return;
