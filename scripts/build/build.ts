@@ -161,8 +161,6 @@ async function bundle(folder: string): Promise<void> {
   for (const script of scripts) {
     addRequireShim(`${folder}/${script}`);
     rejectNonAscii(folder, script);
-  }
-  for (const script of staticImportsOf("main.js", folder)) {
     hideDynamicImports(`${folder}/${script}`);
   }
 }
@@ -222,13 +220,16 @@ function rewriteWorkerUrl(worker: string, folder: string, scripts: readonly stri
 /**
  * Prepends a `require` shim, because CommonJS packages use `require` to load Node's built-in modules. The
  * implementation in `node:module` would add 20 ms to every command.
+ *
+ * The YAML library requires `process` and `buffer`, and rarely uses them. They load on first use, which saves a deploy 30 ms.
  */
 function addRequireShim(path: string): void {
   const text = Deno.readTextFileSync(path);
   if (!text.includes("Dynamic require of")) return;
   const missing = 'Object.assign(new Error(`No module "${name}"`),{code:"MODULE_NOT_FOUND"})';
-  const make =
-    `var require=name=>{const found=process.getBuiltinModule(name);if(!found)throw ${missing};return found};`;
+  const lazy = "new Proxy({},{get:(_,key)=>process.getBuiltinModule(name)[key]})";
+  const make = `var require=name=>{if(name==="process"||name==="buffer")return ${lazy};` +
+    `const found=process.getBuiltinModule(name);if(!found)throw ${missing};return found};`;
   Deno.writeTextFileSync(path, make + text);
 }
 
@@ -243,21 +244,9 @@ function rejectNonAscii(folder: string, script: string): void {
   }
 }
 
-/** Returns a script and its transitive static imports. All chunks are at the top level of the folder. */
-function staticImportsOf(script: string, folder: string, known = new Set<string>()): Set<string> {
-  if (known.has(script)) return known;
-  known.add(script);
-  const text = Deno.readTextFileSync(`${folder}/${script}`);
-  for (const [, name] of text.matchAll(/\b(?:from|import)"\.\/([\w.-]+\.js)"/g)) {
-    staticImportsOf(name, folder, known);
-  }
-  return known;
-}
-
 /**
- * Hides a script's dynamic imports from Deno's static analysis. Deno reads every module that it can reach from
- * `main.js` at startup, although a command needs a tenth of them. The agent's imports stay visible, so that its first
- * deploy is not delayed.
+ * Hides a script's dynamic imports from Deno's static analysis. Deno reads every module that it can reach from a
+ * loaded module, although a command or an agent needs few of them.
  */
 function hideDynamicImports(path: string): void {
   const text = Deno.readTextFileSync(path);
