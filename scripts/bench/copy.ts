@@ -5,36 +5,28 @@ import { hostServerName } from "../../core/trust/mod.ts";
 import { localParts } from "../../tests/support/system/copied_directory.ts";
 import { cluster } from "../../tests/support/fixtures/certificates.ts";
 import { type Benchmark, type PreparedBench, timeMs } from "./runner/benchmark.ts";
+import { timeRsync, whyNoRsync } from "./support/rsync.ts";
 
-const floor = "tar | tar";
 const signal = new AbortController().signal;
 
 /**
- * Benchmarks copying a directory between two processes over TLS on loopback, compared with `tar | tar`. Uses `/dev/shm`
- * if available, to exclude disk speed.
+ * Benchmarks the first round of a data move, between two processes over TLS on loopback. Uses `/dev/shm` if available, to
+ * exclude disk speed.
  */
-export const rows: readonly Benchmark[] = [
-  {
-    name: "copy: 500 MB in 10 files, first round",
-    unit: "ms",
-    rounds: 5,
-    floor,
-    prepare: (isShort) => Bench.prepare(isShort ? 1 : 10, 50_000_000),
-  },
-  {
-    name: "copy: 20000 files of 8 kB, first round",
-    unit: "ms",
-    rounds: 5,
-    floor,
-    prepare: (isShort) => Bench.prepare(isShort ? 2_000 : 20_000, 8_000),
-  },
-];
+export const rows: readonly Benchmark[] = [10, 100_000].map((count) => ({
+  name: `copy: 2 GB in ${count} files`,
+  unit: "ms",
+  rounds: 2,
+  floor: "rsync over SSH",
+  target: { ratioAtMost: 1.3 },
+  skipReason: whyNoRsync,
+  prepare: (isShort) => Bench.prepare(isShort ? count / 10 : count, 2e9 / count),
+}));
 
 class Bench {
   readonly #directory: string;
   readonly #source: Deno.ChildProcess;
   readonly #ask: (request: CopyRequest) => ReadableStream<Uint8Array>;
-  #copies = 0;
 
   private constructor(directory: string, source: Deno.ChildProcess, connect: () => Client) {
     this.#directory = directory;
@@ -61,7 +53,7 @@ class Bench {
     const bench = new Bench(directory, source, connect);
     return {
       sample: () => bench.copyMs(),
-      floor: () => bench.tarMs(),
+      floor: () => timeRsync(from, `${directory}/rsync`),
       close: () => bench.close(),
     };
   }
@@ -80,19 +72,6 @@ class Bench {
       return await timeMs(() => copy.round(signal));
     } finally {
       await copy.discard();
-    }
-  }
-
-  /** Measures the baseline. It ends with a sync, as a copy round does. */
-  async tarMs(): Promise<number> {
-    const to = `${this.#directory}/tar${this.#copies++}`;
-    await Deno.mkdir(to);
-    const script = 'tar -C "$0" -c . | tar -C "$1" -x && sync -f "$1"';
-    const args = ["-c", script, `${this.#directory}/from`, to];
-    try {
-      return await timeMs(() => new Deno.Command("sh", { args }).output());
-    } finally {
-      await Deno.remove(to, { recursive: true });
     }
   }
 

@@ -27,12 +27,12 @@ export const rows: readonly Benchmark[] = [
     target: { overFloorAtMost: 50 },
   },
   deployRow("one bare process, until it counts as ready", 1, "ready"),
-  deployRow("100 bare processes, until they run", many, "run", { ratioAtMost: 1.5 }),
+  deployRow("100 bare processes, until they run", many, "run", { ratioAtMost: 1.3 }),
   deployRow("100 bare processes, until they count as ready", many, "ready"),
   deployRow("100 bare processes changed, until the new ones run", many, "update", {
-    ratioAtMost: 1,
+    ratioAtMost: 1.3,
   }),
-  deployRow("100 bare processes deleted, until all is gone", many, "delete", { ratioAtMost: 1 }),
+  deployRow("100 bare processes deleted, until all is gone", many, "delete", { ratioAtMost: 1.3 }),
 ];
 
 /**

@@ -1,75 +1,23 @@
-import { whyNoExecutable } from "./support/executable.ts";
-import { type IdleUsage, measureIdle, measureIdleExecutable } from "./support/idle_usage.ts";
 import type { Benchmark } from "./runner/benchmark.ts";
+import { type IdleUsage, measureIdle } from "./support/idle_usage.ts";
 
-/** Returns the measurements of one idle agent, which several benchmarks share. */
-type Measure = (isShort: boolean) => Promise<IdleUsage>;
-type Figure = (facts: IdleUsage) => number;
-
-const empty = "an idle empty script";
-
-const checkout = once((isShort) => measureIdle(isShort ? 10_000 : 60_000));
-const installed = once(() => measureIdleExecutable(["version"]));
-const seeded = once(() => measureIdleExecutable());
+let usage: Promise<IdleUsage> | undefined;
 
 /** Benchmarks the resource usage of an idle agent with 100 single-process services. */
 export const rows: readonly Benchmark[] = [
-  {
-    ...idleRow("processor, of one core", checkout, ({ cpuPercent }) => cpuPercent),
-    unit: "%",
-    target: { atMost: 0.1 },
-  },
-  ...memoryRows("", checkout),
-  {
-    ...idleRow(
-      "read(2) of all kinds, state reads among them",
-      checkout,
-      ({ readsPerSecond }) => readsPerSecond,
-    ),
-    unit: "/s", // The target of one read per second applies only to shared storage; see `state_reads.ts`.
-    remark: "reads of shared storage are measured separately",
-  },
-  ...memoryRows("executable, ", installed, whyNoExecutable),
-  ...memoryRows("executable begun with seed, ", seeded, whyNoExecutable),
+  { ...idleRow("processor, of one core", "cpuPercent"), unit: "%", target: { atMost: 0.1 } },
+  { ...idleRow("memory (PSS)", "proportionalMB"), target: { atMost: 90 } },
+  idleRow("memory without the pages of the runtime's file", "anonymousMB"),
 ];
 
-function memoryRows(
-  prefix: string,
-  measure: Measure,
-  skipReason?: Benchmark["skipReason"],
-): Benchmark[] {
-  const resident = idleRow(
-    `${prefix}resident memory`,
-    measure,
-    ({ residentMB }) => residentMB,
-    ({ emptyMB }) => emptyMB,
-  );
-  const own = idleRow(
-    `${prefix}memory over ${empty}`,
-    measure,
-    ({ residentMB, emptyMB }) => residentMB - emptyMB,
-  );
-  return [
-    { ...resident, floor: empty, skipReason, target: { atMost: 80 } },
-    { ...own, skipReason, target: { atMost: 30 } },
-  ];
-}
-
-function idleRow(name: string, measure: Measure, pick: Figure, pickFloor?: Figure): Benchmark {
+function idleRow(name: string, figure: keyof IdleUsage): Benchmark {
   return {
     name: `idle agent: ${name}`,
     unit: "MB",
     rounds: 1,
-    prepare: (isShort) =>
-      Promise.resolve({
-        sample: async () => pick(await measure(isShort)),
-        floor: pickFloor && (async () => pickFloor(await measure(isShort))),
-      }),
+    async prepare(isShort) {
+      const measured = await (usage ??= measureIdle(isShort ? 10_000 : 60_000));
+      return { sample: () => Promise.resolve(measured[figure]) };
+    },
   };
-}
-
-/** Caches the measurement. `isShort` is constant during a run, so it is not part of the cache key. */
-function once(measure: Measure): Measure {
-  let facts: Promise<IdleUsage> | undefined;
-  return (isShort) => facts ??= measure(isShort);
 }

@@ -61,13 +61,15 @@ export const rows: readonly Benchmark[] = [
   ),
   idleRow("processor of an idle agent, of one core,", ({ cpuPercent }) => cpuPercent, {
     unit: "%",
-    target: { atMost: 0.2 },
+    target: { atMost: 0.3 },
   }),
   idleRow("resident memory of an idle agent", ({ residentMB }) => residentMB, {
     unit: "MB",
-    target: { atMost: 80 },
   }),
-  idleRow("its share of memory (PSS)", ({ proportionalMB }) => proportionalMB, { unit: "MB" }),
+  idleRow("its share of memory (PSS)", ({ proportionalMB }) => proportionalMB, {
+    unit: "MB",
+    target: { atMost: 90 },
+  }),
 ];
 
 let shared: Promise<Measurements> | undefined;

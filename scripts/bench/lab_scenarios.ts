@@ -27,7 +27,20 @@ export const rows: readonly Benchmark[] = [
     }),
     medianOf("source_change", `${kind}, until the deploy ends`, { floor: `${kind}, podman build` }),
   ]),
+  versus("start processes (1)", "by hand", { rounds: 5, target: { overFloorAtMost: 50 } }),
+  ...["start", "update", "delete"].flatMap((step) => [
+    versus(`${step} processes (100)`, "by hand", { target: { ratioAtMost: 1.3 } }),
+    ...[1, 50].flatMap((count) => [
+      versus(`${step} containers (${count})`, "by hand", { target: { ratioAtMost: 1.2 } }),
+      versus(`${step} containers (${count})`, "with Swarm", {}),
+    ]),
+  ]),
 ];
+
+function versus(name: string, manager: string, rest: Partial<Benchmark>): Benchmark {
+  const found = medianOf("deploy_speed", name, { floor: `${name} ${manager}`, ...rest });
+  return { ...found, name: `${found.name}, and ${manager}`, floor: manager };
+}
 
 function worstOf(scenario: string, name: string, rest: Partial<Benchmark>): Benchmark {
   return row(scenario, `longest ${name}`, { rounds: 1, ...rest }, (samples) => ({

@@ -1,8 +1,7 @@
 import { BenchClient } from "./client.ts";
 import { registerCleanup } from "../runner/cleanup.ts";
-import { buildPlugins } from "../../build/plugins.ts";
+import { must } from "../../../tests/lab/command.ts";
 
-const root = new URL("../../..", import.meta.url).pathname;
 const waitMsMax = 120_000;
 const listsMax = 5;
 
@@ -40,6 +39,14 @@ export function replaceableTemplate(count: number): string {
 `;
 }
 
+/** Like `sleepersTemplate()`, with one process on every host. */
+export function eachHostTemplate(): string {
+  return sleepersTemplate(1).replace("Redundancy", "Placement").replace(
+    "min: 1",
+    "each_host: true",
+  );
+}
+
 /** The script of a benchmark process: creates a marker file named after its pid in `$MARK`, and then sleeps. */
 export const markAndSleep = ': > "$MARK/$$"; exec sleep 100000';
 
@@ -49,12 +56,12 @@ export interface BenchAgentOptions {
    * each service.
    */
   readonly madeFilesOnly?: boolean;
-  /** The command that starts Khutulun. Defaults to this checkout's `main.ts`. */
-  readonly program?: readonly [string, ...string[]];
+  /** The command that starts Khutulun. Defaults to the bundle, which is the program inside the executable. */
+  readonly program?: readonly string[];
+  /** The token of the cluster to join. By default, the agent creates a cluster. */
+  readonly token?: string;
   readonly env?: Readonly<Record<string, string>>;
 }
-
-const checkout = [Deno.execPath(), "run", "-A", `${root}main.ts`] as const;
 
 /** A real agent in a temporary directory, controlled through its API. `close` stops the agent and its services. */
 export class BenchAgent extends BenchClient {
@@ -78,8 +85,10 @@ export class BenchAgent extends BenchClient {
   }
 
   /** Starts an agent and waits until it responds. */
-  static async start(options: BenchAgentOptions = {}): Promise<BenchAgent> {
-    await buildPlugins();
+  static async start(given: BenchAgentOptions = {}): Promise<BenchAgent> {
+    const program = given.program ??
+      (await import("../../../tests/support/system/bundled_program.ts")).bundledProgram;
+    const options = { ...given, program };
     const directory = await Deno.makeTempDir({ prefix: "khutulun-bench-" });
     const agent = new BenchAgent(directory, spawnAgent(directory, options), options);
     try {
@@ -98,6 +107,12 @@ export class BenchAgent extends BenchClient {
   override async deploy(service: string, template: string, inputs: Record<string, string> = {}) {
     if (this.#isClosing) throw new Error("The agent is being closed");
     return await super.deploy(service, template, inputs);
+  }
+
+  /** Runs a CLI command against this agent, and returns its output. */
+  command(...args: string[]): Promise<string> {
+    const { program = [], env } = this.#options;
+    return must([...program, ...args, "--root", this.directory], { env, timeoutMs: waitMsMax });
   }
 
   /** Stops the agent, calls `meanwhile`, restarts the agent and waits until it responds. */
@@ -129,7 +144,7 @@ export class BenchAgent extends BenchClient {
   async #end(): Promise<void> {
     this.#isClosing = true;
     try {
-      if (!this.#options.madeFilesOnly) await this.#removeAll();
+      if (!this.#options.madeFilesOnly) await this.removeAll();
     } finally {
       this.client.close();
       try {
@@ -145,7 +160,7 @@ export class BenchAgent extends BenchClient {
   /**
    * Deletes all services. Repeats the listing, because a deploy in flight can add a service after the first listing.
    */
-  async #removeAll(): Promise<void> {
+  async removeAll(): Promise<void> {
     for (let lists = 0; lists < listsMax; lists++) {
       const services = await this.client.call("services", { query: {} }).catch(() => []);
       if (services.length === 0) return;
@@ -155,9 +170,10 @@ export class BenchAgent extends BenchClient {
 }
 
 function spawnAgent(directory: string, options: BenchAgentOptions): Deno.ChildProcess {
-  const { program: [command, ...args] = checkout, env } = options;
+  const { program: [command, ...args] = [], env, token } = options;
+  const enter = token === undefined ? ["seed"] : ["join", token, "--no-install"];
   return new Deno.Command(command, {
-    args: [...args, "seed", "--root", directory, "--address", "127.0.0.1"],
+    args: [...args, ...enter, "--root", directory, "--address", "127.0.0.1"],
     env,
     stdin: "null",
     stdout: "null",

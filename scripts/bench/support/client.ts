@@ -1,4 +1,4 @@
-import { Client } from "../../../core/api/mod.ts";
+import { Client, toProblems } from "../../../core/api/mod.ts";
 import { connectToSocket } from "../../../core/platform/http/mod.ts";
 
 const namespace = "default";
@@ -25,9 +25,10 @@ export class BenchClient {
   ): Promise<number> {
     const path = { namespace, name: service };
     const body = { template: { name: template }, inputs };
-    const { generation, problems } = await this.client.call("deploy", { path, body });
+    const { generation, problems } = await this.client.call("deploy", { path, body })
+      .catch((error) => ({ generation: 0, problems: toProblems(error, "deploy") }));
     const broken = problems.find((each) => each.severity === "error");
-    if (broken) throw new Error(broken.what);
+    if (broken) throw new Error([broken.what, broken.why].join(": "));
     return generation;
   }
 

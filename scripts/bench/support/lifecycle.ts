@@ -19,15 +19,13 @@ export interface Workload {
 export interface LifecycleOptions {
   /** Whether to include the update step. Defaults to false. */
   readonly hasUpdate?: boolean;
-  /** Called while all processes are ready, before they are deleted. */
-  readonly whileReady?: () => Promise<void>;
 }
 
 /** Runs a workload through its lifecycle once, and returns the duration of each step in milliseconds. */
 export async function timeLifecycle(
   workload: Workload,
   newMarks: () => Promise<string>,
-  { hasUpdate = false, whileReady }: LifecycleOptions = {},
+  { hasUpdate = false }: LifecycleOptions = {},
 ): Promise<Readonly<Record<LifecycleStep, number>>> {
   const end = registerCleanup(() => workload.delete());
   try {
@@ -40,7 +38,6 @@ export async function timeLifecycle(
       update = await timeMs(() => workload.update(others));
       await workload.settle?.();
     }
-    await whileReady?.();
     return { run, ready, update, delete: await timeMs(end) };
   } finally {
     await end();

@@ -19,13 +19,9 @@ export function cpuTicks(stat: string, withEnded: boolean): number {
   return user + system + (withEnded ? endedUser + endedSystem : 0);
 }
 
-export function residentMBOf(pid: number): number {
-  return procField(`/proc/${pid}/status`, "VmRSS") * 1_024 / 1e6;
-}
-
-/** Returns the number of read system calls that a process has made. */
-export function readsOf(pid: number): number {
-  return procField(`/proc/${pid}/io`, "syscr");
+/** Returns a process's proportional set size (PSS), or only its anonymous part, which the kernel cannot reclaim. */
+export function proportionalMBOf(pid: number, part: "Pss" | "Pss_Anon" = "Pss"): number {
+  return procField(`/proc/${pid}/smaps_rollup`, part) * 1_024 / 1e6;
 }
 
 /**
