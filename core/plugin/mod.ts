@@ -43,6 +43,7 @@ export {
   bridgePrefixes,
   hasTrait,
   imageTraitOf,
+  localPlugins,
   pluginSecretOf,
   removalWrappers,
 } from "./node_traits.ts";

@@ -54,6 +54,9 @@ const byType = new Map<string, NodeTraits>(Object.entries(declared.nodeTypes));
 /** Command prefixes that run `rm` with access to files that a workload wrote in a user namespace. */
 export const removalWrappers: readonly (readonly string[])[] = declared.removalWrappers;
 
+/** The plugins that look up remote replicas only for nodes that span hosts. Any other plugin may do so for every node. */
+export const localPlugins: ReadonlySet<string> = new Set(declared.localPlugins);
+
 /** The name prefixes of the network interfaces behind which workloads run. Only a guest can itself be a host of the cluster. */
 export const bridgePrefixes: Readonly<Record<"containers" | "guests", readonly string[]>> =
   declared.bridgePrefixes;

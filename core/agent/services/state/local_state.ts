@@ -14,6 +14,7 @@ import {
   scheduleOf,
   spansHosts,
 } from "../../../plan/mod.ts";
+import { localPlugins } from "../../../plugin/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { hasRendered } from "../items/artifact_names.ts";
 import { isOpenToConnections } from "./open_ports.ts";
@@ -25,9 +26,6 @@ const fewHostsMax = 8;
 
 const delayPerHostMs = 20;
 const delayMaxMs = 1_000;
-
-/** Any other plugin may look up the attributes of remote replicas. */
-const localPlugins: ReadonlySet<string> = new Set(["process", "podman", "tcp"]);
 
 interface PlacedGraph {
   readonly clout: Clout;
