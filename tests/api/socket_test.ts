@@ -249,3 +249,23 @@ Deno.test("an export over the socket completes or reports its failure, and stops
     await eventually(() => isEnded);
   }, overrides);
 });
+
+Deno.test("requests over the socket name an address, so that the runtime asks no DNS server", async () => {
+  const directory = await Deno.makeTempDir();
+  const path = `${directory}/agent.sock`;
+  const hosts: unknown[] = [];
+  const server = await serveOnSocket(path, (request) => {
+    hosts.push(request.headers.get("host"));
+    return Promise.resolve(new Response(null, { status: 204 }));
+  }, new LocalLocks());
+  const connection = connectToSocket(path, help);
+  try {
+    await connection.fetch("/", {});
+    await assert.rejects(connection.openSocket("/", { message() {}, close() {} }));
+    assert.deepEqual([...new Set(hosts)], ["127.0.0.1"]);
+  } finally {
+    connection.close();
+    await server.close();
+    await Deno.remove(directory, { recursive: true });
+  }
+});

@@ -1,5 +1,8 @@
 import { fail } from "../../base/mod.ts";
 
+/** Deno resolves a URL's host name even for a Unix socket. With an address, no command waits for a DNS server that is down. */
+const authority = "127.0.0.1";
+
 /** A client connection to the agent's Unix socket; see `Connection` in `api/`. */
 export interface SocketConnection {
   fetch(address: string, init: RequestInit): Promise<Response>;
@@ -31,7 +34,7 @@ export function connectToSocket(path: string, help: SocketHelp): SocketConnectio
         const headers = new Headers(init.headers);
         headers.set("accept-encoding", "identity"); // compression only slows down a local connection
         if (help.user) headers.set("khutulun-user", help.user);
-        return await fetch(`http://agent${address}`, { ...init, headers, client: client() });
+        return await fetch(`http://${authority}${address}`, { ...init, headers, client: client() });
       } catch (error) {
         if (init.signal?.aborted) throw error;
         await probe(path, help);
@@ -44,7 +47,7 @@ export function connectToSocket(path: string, help: SocketHelp): SocketConnectio
       }
     },
     async openSocket(address, handlers) {
-      const socket = new WebSocket(`ws://agent${address}`, { client: client() });
+      const socket = new WebSocket(`ws://${authority}${address}`, { client: client() });
       socket.binaryType = "arraybuffer";
       socket.onmessage = ({ data }) => handlers.message(data);
       socket.onclose = () => handlers.close();

@@ -124,10 +124,6 @@ export class BenchAgent extends BenchClient {
     await this.#waitUntilReady();
   }
 
-  /**
-   * Waits for the socket before sending a request, because Deno delays the next request by 5 s after a refused
-   * connection.
-   */
   async #waitUntilReady(): Promise<void> {
     const socket = { transport: "unix", path: socketOf(this.directory) } as const;
     await until("the agent responds", () => Deno.connect(socket).then(closed, no), 5);
