@@ -123,9 +123,10 @@ export class ImagePublisher {
             if (signal.kind === "reported" || signal.kind === "ended") this.request(signal.ref);
           }),
         () =>
-          membership.onChange(() => {
+          membership.onChange((hosts) => {
             const wasAlone = !hadPeers;
-            hadPeers = hasPeers(this.kernel);
+            hadPeers = hosts.some((id) => membership.liveness(id) !== "left") ||
+              hasPeers(this.kernel);
             if (wasAlone && hadPeers) requestAll();
           }),
         // The state may have been restored from a backup, which has no images.

@@ -51,6 +51,8 @@ export class GossipMembership implements Membership {
   readonly #suspects: SuspectHostMonitor;
   readonly #notified = new Map<string, Liveness>();
   readonly #apis = new Map<string, Endpoint>();
+  /** The decoded metadata of the other gossip members. */
+  readonly #facts = new Map<string, ReturnType<typeof factsOf>>();
   readonly #changes = new Emitter<readonly string[]>();
   readonly #moves = new Emitter<string>();
   readonly #receivedHints = new Emitter<Hint>();
@@ -135,11 +137,12 @@ export class GossipMembership implements Membership {
   }
 
   list(): readonly MemberFacts[] {
-    const members = new Map(this.#gossip.members().map((each) => [each.name, each]));
-    const ids = new Set([...this.#hosts, ...this.#gossipLiveness.keys(), this.options.host]);
+    const { host, version } = this.options;
+    const own = { gossip: "alive", ...(this.#api && { api: this.#api }), version } as const;
+    const ids = new Set([...this.#hosts, ...this.#gossipLiveness.keys(), host]);
     return [...ids].sort().map((id) => {
-      const gossip = id === this.options.host ? "alive" : this.#gossipLiveness.get(id);
-      const facts = factsOf(members.get(id));
+      const gossip = this.#gossipLiveness.get(id);
+      const facts = id === host ? own : this.#facts.get(id);
       return { id, liveness: this.liveness(id), ...(gossip && { gossip }), ...facts };
     });
   }
@@ -226,9 +229,12 @@ export class GossipMembership implements Membership {
     const { name, liveness } = member;
     if (name === this.options.host) return;
     // Expiry of a gossip entry does not change the host's liveness.
-    if (kind !== "forgotten") {
+    if (kind === "forgotten") this.#facts.delete(name);
+    else {
+      const facts = factsOf(member);
+      this.#facts.set(name, facts);
       this.#gossipLiveness.set(name, liveness);
-      this.#recordApi(name, factsOf(member).api);
+      this.#recordApi(name, facts.api);
     }
     this.#updateMonitoring(name);
     if (kind !== "updated" && kind !== "forgotten") {
@@ -345,8 +351,7 @@ function includesKey(keys: readonly Uint8Array[], key: Uint8Array): boolean {
   return keys.some((each) => each.toHex() === key.toHex());
 }
 
-function factsOf(member: MemberView | undefined): Pick<MemberFacts, "api" | "version"> {
-  if (member === undefined) return {};
+function factsOf(member: MemberView): Pick<MemberFacts, "api" | "version"> {
   try {
     const { api, version } = JSON.parse(new TextDecoder().decode(member.meta));
     const endpoint = typeof api === "string" ? parseEndpoint(api) : undefined;

@@ -2,7 +2,7 @@ import { compareStrings, mapConcurrently, sameJson } from "../../../base/mod.ts"
 import type { PeerHost } from "../../../plugin/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
-import { afterMs, type Controller, type ControllerTrigger } from "../controllers/controller.ts";
+import { afterMs, type Controller } from "../controllers/controller.ts";
 import { WorkQueue } from "../controllers/work_queue.ts";
 import type { Membership } from "./membership.ts";
 
@@ -15,7 +15,7 @@ const readsMax = 16;
 interface Parts {
   readonly clock: Pick<Clock, "monotonicMs" | "sleep">;
   readonly store: Pick<Store, "hosts" | "host" | "wanted">;
-  readonly membership: Pick<Membership, "liveness" | "onChange">;
+  readonly membership: Pick<Membership, "liveness" | "onChange" | "onMoved">;
 }
 
 /**
@@ -39,26 +39,35 @@ export class PeerAddresses {
     }
   }
 
-  /** Reads the hosts again after a membership change, and calls `onChanged` if the cached list was outdated. */
+  /** Reads the affected hosts again after a membership change, and calls `onChanged` if the cached list was outdated. */
   controller(onChanged: () => void): Controller {
-    const queue = new WorkQueue(this.parts.clock);
+    const { clock, membership } = this.parts;
+    const queue = new WorkQueue(clock);
     let delaysMs: number[] = [];
-    const onChange: ControllerTrigger = () =>
-      this.parts.membership.onChange(() => {
-        if (this.#cached === undefined) return;
-        delaysMs = rereadDelaysMs.slice(1);
-        queue.remove();
-        queue.addAfter(undefined, { ms: rereadDelaysMs[0] });
-      });
+    const changed = new Set<string>();
+    const onChange = (hosts: readonly string[]): void => {
+      if (this.#cached === undefined) return;
+      for (const host of hosts) changed.add(host);
+      delaysMs = rereadDelaysMs.slice(1);
+      queue.remove();
+      queue.addAfter(undefined, { ms: rereadDelaysMs[0] });
+    };
     return {
       name: "peer-addresses",
       action: "read the addresses of the hosts",
       queue,
-      triggers: [onChange],
+      triggers: [
+        () => membership.onChange(onChange),
+        () => membership.onMoved((host) => onChange([host])),
+      ],
       isDetached: true,
       reconcile: async () => {
         const nextMs = delaysMs.shift();
-        const [before, now] = [await this.#cached, await this.#read()];
+        const before = await this.#cached;
+        const now = await this.#read(
+          before?.filter(({ id }) => !changed.has(id) && membership.liveness(id) === "alive"),
+        );
+        if (nextMs === undefined && delaysMs.length === 0) changed.clear();
         if (!sameJson(before, now)) {
           this.#cached = Promise.resolve(now);
           onChanged();
@@ -68,9 +77,11 @@ export class PeerAddresses {
     };
   }
 
-  async #read(): Promise<readonly PeerHost[]> {
+  async #read(unchanged: readonly PeerHost[] = []): Promise<readonly PeerHost[]> {
     const { membership, store } = this.parts;
+    const known = new Map(unchanged.map((each) => [each.id, each]));
     const found = await mapConcurrently(await store.hosts(), readsMax, async (id) => {
+      if (known.has(id)) return [known.get(id)!];
       const [spec, wanted] = await Promise.all([store.host(id).read(), store.wanted(id).listed()]);
       const isGone = membership.liveness(id) === "left" || wanted?.spec.lost;
       return spec === undefined || isGone ? [] : [{ id, address: spec.address }];

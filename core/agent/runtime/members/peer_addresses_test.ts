@@ -58,3 +58,44 @@ Deno.test("a contract 2 plugin is called again if a host joins, but not if a hos
   assert.equal(peers(), "bravo 10.0.0.2,charlie 10.0.0.3");
   await cluster.close();
 });
+import { deepEqual } from "node:assert/strict";
+import { VirtualClock } from "../../../sim/mod.ts";
+import { Emitter } from "../context/emitter.ts";
+import { PeerAddresses } from "./peer_addresses.ts";
+
+Deno.test("a membership change rereads only new, changed, moved and unreachable hosts", async () => {
+  const [changes, moves] = [new Emitter<string[]>(), new Emitter<string>()];
+  let [hosts, address, reads] = [
+    ["changed", "dead", "moved", "removed", "same"],
+    "old",
+    [] as string[],
+  ];
+  const peers = new PeerAddresses({
+    clock: new VirtualClock(),
+    membership: {
+      liveness: (id: string) => id === "dead" ? id : "alive",
+      onChange: changes.subscribe,
+      onMoved: moves.subscribe,
+    },
+    store: {
+      hosts: () => hosts,
+      host: (id: string) => ({ read: () => (reads.push(id), { address }) }),
+      wanted: () => ({ listed() {} }),
+    },
+  } as never);
+  const controller = peers.controller(() => {});
+  for (const trigger of controller.triggers!) trigger(() => {});
+  await peers.but("");
+  [hosts, address] = [hosts.with(3, "new"), "new"];
+  changes.emit(["changed"]);
+  moves.emit("moved");
+  for (const expected of ["changed,dead,moved,new", "changed,dead,moved", "dead"]) {
+    reads = [];
+    await controller.reconcile(undefined, new AbortController().signal);
+    deepEqual(reads.join(), expected);
+  }
+  deepEqual(
+    await peers.but(""),
+    hosts.map((id) => ({ id, address: id === "same" ? "old" : "new" })),
+  );
+});

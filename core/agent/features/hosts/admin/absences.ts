@@ -55,6 +55,7 @@ async function recordDueAbsences(
 ): Promise<number | undefined> {
   const { clock, membership } = context;
   update(context, absences);
+  if (absences.size === 0) return undefined;
   const alive = liveHosts(membership);
   let waitMs: number | undefined;
   for (const [host, absence] of absences) {
@@ -102,6 +103,7 @@ function update({ clock, membership }: EngineContext, absences: Map<string, Abse
       absences.set(id, { change: "dead", sinceMs, isDone: false });
     }
   }
+  if (absences.size === 0) return;
   const known = new Set(membership.list().map(({ id }) => id));
   for (const [id, { change }] of absences) {
     const liveness = membership.liveness(id);
