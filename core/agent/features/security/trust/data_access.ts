@@ -25,6 +25,10 @@ export interface DataAccessParts {
 export class DataAccess {
   readonly #parts: DataAccessParts;
   readonly #directory: DataDirectory;
+  readonly #grants = new WeakMap<
+    readonly Item[],
+    { readonly mutex: Mutex; queued?: Promise<void> }
+  >();
 
   constructor(parts: DataAccessParts) {
     this.#parts = parts;
@@ -52,6 +56,16 @@ export class DataAccess {
     if (item === undefined || this.#parts.mode === "user") return;
     await this.#logFailure(async () => {
       await restrictInstanceFiles(this.#parts, this.#parts.path, item, items);
+      await this.#admitUsersOf(items);
+    });
+  }
+
+  /** Concurrent grants of a plan share one run, if that run has not begun. */
+  #admitUsersOf(items: readonly Item[]): Promise<void> {
+    const grants = this.#grants.get(items) ?? { mutex: new Mutex() };
+    this.#grants.set(items, grants);
+    return grants.queued ??= grants.mutex.run(async () => {
+      grants.queued = undefined;
       await this.#directory.admit(await usersOfService(this.#parts, items));
     });
   }

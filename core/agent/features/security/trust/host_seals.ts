@@ -1,7 +1,15 @@
-import type { JsonObject } from "../../../../base/mod.ts";
+import { type JsonObject, LruCache, mapConcurrently } from "../../../../base/mod.ts";
 import { fingerprintOf, openSealed, seal, type Sealed } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { HostTrust } from "./host_trust.ts";
+
+const readsMax = 16;
+const verifiedKeysMax = 4_096;
+
+interface VerifiedKey extends Pick<HostTrust, "authorities"> {
+  readonly certificate: string;
+  readonly fingerprint: string;
+}
 
 /** An encrypted value in shared storage. `to` maps each host to the fingerprint of the key that decrypts the value. */
 export interface SealedToHosts {
@@ -28,6 +36,7 @@ export function reachOf(
 export class HostSeals {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
+  readonly #verified = new LruCache<VerifiedKey>({ entriesMax: verifiedKeysMax });
 
   constructor(context: AgentContext, trust: HostTrust) {
     this.#context = context;
@@ -56,7 +65,7 @@ export class HostSeals {
     });
   }
 
-  /** Returns the key fingerprints of all hosts. This verifies every key, so call it once for a batch of values. */
+  /** Returns the key fingerprints of all hosts. This reads every key, so call it once for a batch of values. */
   async keys(): Promise<HostKeys> {
     const certificates = await this.#certificates(undefined);
     return Object.fromEntries(certificates.map((each) => [each.host, each.fingerprint]));
@@ -65,24 +74,33 @@ export class HostSeals {
   /** Returns the verified encryption certificates that the hosts have published. */
   async #certificates(only: readonly string[] | undefined) {
     const { store } = this.#context;
-    const found: { host: string; certificate: string; fingerprint: string }[] = [];
-    for (const host of await store.hosts()) {
-      if (only && !only.includes(host)) continue;
+    const hosts = (await store.hosts()).filter((host) => only?.includes(host) ?? true);
+    const found = await mapConcurrently(hosts, readsMax, async (host) => {
       const certificate = (await store.sealOf(host).read())?.certificate;
-      if (certificate === undefined) continue;
+      if (certificate === undefined) return [];
+      const fingerprint = await this.#verify(host, certificate);
       // Skip a forged key, and encrypt the value for the remaining hosts.
-      const facts = await this.#trust
-        .verify(certificate, this.#context.clock.nowMs()).catch(() => undefined);
-      if (facts?.role !== "seal" || facts.name !== host) {
-        this.#context.logger.log(
-          "warning",
-          "A host's encryption key is not signed by the cluster's certificate authority",
-          { host },
-        );
-        continue;
-      }
-      found.push({ host, certificate, fingerprint: await fingerprintOf(certificate) });
+      return fingerprint === undefined ? [] : [{ host, certificate, fingerprint }];
+    });
+    return found.flat();
+  }
+
+  /** Returns the fingerprint of a genuine key. These keys do not expire, so a result holds until the authorities change. */
+  async #verify(host: string, certificate: string): Promise<string | undefined> {
+    const { clock, logger } = this.#context;
+    const { authorities } = this.#trust;
+    const known = this.#verified.get(host);
+    if (known?.certificate === certificate && known.authorities === authorities) {
+      return known.fingerprint;
     }
-    return found;
+    const facts = await this.#trust.verify(certificate, clock.nowMs()).catch(() => undefined);
+    if (facts?.role !== "seal" || facts.name !== host) {
+      const message =
+        "A host's encryption key is not signed by the cluster's certificate authority";
+      return void logger.log("warning", message, { host });
+    }
+    const fingerprint = await fingerprintOf(certificate);
+    this.#verified.set(host, { certificate, authorities, fingerprint });
+    return fingerprint;
   }
 }

@@ -17,6 +17,9 @@ const fastPeriodMs = 30_000;
  */
 const syncBackoff = new Backoff(fastIntervalMs, intervalMs);
 
+/** How often hosts that go down or return restart the backoff, until the membership is stable again. */
+const backoffResetsMax = 3;
+
 export interface TrustTasks {
   readonly syncsKeys: boolean;
 }
@@ -29,14 +32,20 @@ export function trustController(
   let fastUntilMs = -Infinity;
   let sync = { count: 0, dueMs: -Infinity };
   let away = "";
+  let resets = 0;
   const onChange: ControllerTrigger = (enqueue) =>
     membership.onChange(() => {
       const [wasCalm, awayBefore] = [clock.monotonicMs() >= fastUntilMs, away];
       away = membership.away().join();
       fastUntilMs = clock.monotonicMs() + fastPeriodMs;
       // A change of the key ring skips dead hosts, so either side of a partition may have missed one.
-      if (wasCalm || away !== awayBefore) sync = { count: 0, dueMs: -Infinity };
-      if (wasCalm) enqueue();
+      if (wasCalm) resets = 0;
+      if (wasCalm || away !== awayBefore && resets++ < backoffResetsMax) {
+        sync = { count: 0, dueMs: -Infinity };
+      }
+      if (wasCalm) {
+        enqueue();
+      }
     });
   return {
     name: "trust",

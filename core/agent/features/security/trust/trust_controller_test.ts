@@ -1,12 +1,13 @@
 import { deepEqual } from "node:assert/strict";
 import { trustController } from "./trust_controller.ts";
 
-Deno.test("key syncs back off while hosts join, and start again when a host dies or returns", async () => {
+/** Returns the seconds at which keys are synced while the membership keeps changing. */
+async function syncTimes(isAway: (second: number) => boolean) {
   let [second, onChange] = [0, () => {}];
   const context = {
     clock: { monotonicMs: () => second * 1_000 },
     membership: {
-      away: () => second >= 70 && second < 80 ? ["h2"] : [],
+      away: () => isAway(second) ? ["h2"] : [],
       onChange: (listener: () => void) => onChange = listener,
     },
   };
@@ -20,5 +21,14 @@ Deno.test("key syncs back off while hosts join, and start again when a host dies
     onChange();
     await controller.reconcile(undefined, new AbortController().signal);
   }
+  return synced;
+}
+
+Deno.test("key syncs back off while hosts join, and start again when a host dies or returns", async () => {
+  const synced = await syncTimes((second) => second >= 70 && second < 80);
   deepEqual(synced, [0, 2, 6, 14, 30, 62, 70, 72, 76, 80, 82, 86]);
+});
+
+Deno.test("key syncs back off while a host keeps dying and returning", async () => {
+  deepEqual(await syncTimes((second) => second % 4 === 2), [0, 2, 4, 6, 8, 12, 20, 36, 68]);
 });
