@@ -161,3 +161,31 @@ Deno.test("IsolatedFiles replaces crashed workers any number of times", async ()
     isolated.close();
   }
 });
+
+for (const [deadlineMs, outcome] of [[10_000, "answered"], [1_000, "ETIMEDOUT"]] as const) {
+  Deno.test(`IsolatedFiles waits for a worker that begins late, within a deadline of ${deadlineMs} ms`, async () => {
+    let workers = 0;
+    const timers: ReturnType<typeof setTimeout>[] = [];
+    const isolated = new IsolatedFiles({
+      deadlineMs,
+      startWorker: () => {
+        workers++;
+        const url = new URL("../../core/platform/files/files_worker.ts", import.meta.url);
+        const worker = new Worker(url, { type: "module" });
+        const post = worker.postMessage.bind(worker);
+        worker.postMessage = (data: unknown) => {
+          if (outcome === "answered") timers.push(setTimeout(() => post(data), 750));
+        };
+        return worker;
+      },
+    });
+    try {
+      const paths = outcome === "answered" ? ["/", "/proc"] : ["/"];
+      const codes = await Promise.all(paths.map((path) => codeOf(isolated.files.stat(path))));
+      assert.deepEqual([codes, workers], [paths.map(() => outcome), 1]);
+    } finally {
+      timers.forEach(clearTimeout);
+      isolated.close();
+    }
+  });
+}

@@ -4,6 +4,9 @@ import type { FilesAnswer, FilesAnswers, FilesMessage, FilesRequest } from "./fi
 /** A worker that is not ready after this long never will be. The limit is generous, for a busy machine. */
 const startTimeoutMs = 60_000;
 
+/** The progress value of a batch that the worker has not begun. */
+const notBegun = -2;
+
 export interface ThreadEvents {
   readonly onReady: () => void;
   readonly onAnswers: (answers: readonly FilesAnswer[]) => void;
@@ -39,13 +42,17 @@ export class FilesThread {
     return this.#isReady;
   }
 
+  get hasBegun(): boolean {
+    return this.runningIndex !== notBegun;
+  }
+
   /** The index of the request that the worker is running, in the last batch; -1 if the worker has finished. */
   get runningIndex(): number {
     return Atomics.load(this.#progress, 0);
   }
 
   send(batch: readonly FilesRequest[]): void {
-    Atomics.store(this.#progress, 0, 0);
+    Atomics.store(this.#progress, 0, notBegun);
     const requests = batch.map(({ id, operation, args }) => ({ id, operation, args }));
     this.#worker.postMessage(requests satisfies FilesMessage);
   }

@@ -177,8 +177,16 @@ export class IsolatedFiles {
   }
 
   #send(): void {
-    this.#slowTimer = setTimeout(() => this.#leaveSlowCall(), slowMs);
+    this.#watchBatch(this.#deadlineMs - slowMs);
     this.#thread!.send(this.#batch);
+  }
+
+  /** A worker that has not begun its batch only lacks CPU time, and starting another worker would take more. */
+  #watchBatch(leftMs: number): void {
+    this.#slowTimer = setTimeout(() => {
+      if (this.#thread!.hasBegun || leftMs < slowMs) this.#leaveSlowCall(leftMs);
+      else this.#watchBatch(leftMs - slowMs);
+    }, slowMs);
   }
 
   /** The worker may answer only the first calls of a batch. */
@@ -192,15 +200,15 @@ export class IsolatedFiles {
   }
 
   /** Sets the worker aside to finish its slow call. The next worker repeats the other reads of the batch. */
-  #leaveSlowCall(): void {
+  #leaveSlowCall(leftMs: number): void {
     const thread = this.#thread!;
-    const call = this.#batch[thread.runningIndex];
+    const call = this.#batch[thread.hasBegun ? thread.runningIndex : 0];
     if (call === undefined) return; // The main thread was busy, and the answer is on its way.
     const timer = setTimeout(() => {
       slow.isOverdue = true;
       call.reject(timedOut(call, `no answer within ${this.#deadlineMs} ms`));
       this.#dispatch();
-    }, this.#deadlineMs - slowMs);
+    }, leftMs);
     const slow: SlowCall = {
       call,
       thread,
