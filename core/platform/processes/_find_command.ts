@@ -24,7 +24,7 @@ export function findCommand(name: string, searchPath: string, cwd?: string): Fou
 
 function isFile(path: string): boolean {
   try {
-    return fs.statSync(path).isFile();
+    return fs.existsSync(path) && Deno.statSync(path).isFile; // a thrown error costs more than a second call
   } catch {
     return false;
   }

@@ -2,6 +2,7 @@ import { joinBytes } from "../../base/mod.ts";
 import type { Command, CommandResult } from "../../ports/mod.ts";
 import { commandEnvironment } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
+import { inNewSession } from "./_new_session.ts";
 
 const outputBytesMaxDefault = 1024 * 1024;
 /** The time between SIGTERM and SIGKILL for a command that has timed out. */
@@ -29,23 +30,13 @@ export async function runCommand(command: Command, signal?: AbortSignal): Promis
   return await waitForExit(child, command, signal);
 }
 
-/**
- * Starts a command in a new session, so that a timeout also kills the command's children.
- *
- * Deno's `detached` option uses fork(2), which copies the agent's page tables and blocks its event loop for several
- * milliseconds. Without that option Deno uses posix_spawn(3), so setsid(1) creates the session if the host has that program.
- */
+/** Starts a command in a new session, so that a timeout also kills the command's children. */
 function spawnGroup(
   path: string,
   command: Command,
   env: Record<string, string>,
 ): Deno.ChildProcess {
-  const setsid = findCommand("setsid", "/usr/bin:/bin");
-  const [program, ...args] = [
-    ..."path" in setsid ? [setsid.path] : [],
-    path,
-    ...command.argv.slice(1),
-  ];
+  const { program, args, detached } = inNewSession([path, ...command.argv.slice(1)]);
   return new Deno.Command(program, {
     args,
     env,
@@ -55,7 +46,7 @@ function spawnGroup(
     stdin: command.stdin === undefined ? "null" : "piped",
     stdout: "piped",
     stderr: "piped",
-    detached: !("path" in setsid),
+    detached,
   }).spawn();
 }
 

@@ -1,10 +1,10 @@
-import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { assert, fail, problem, ProblemError } from "../../base/mod.ts";
 import type { DetachedCommand, ProcessIdentity } from "../../ports/mod.ts";
 import { commandEnvironment, environmentThroughShell } from "./_environment.ts";
 import { toFileError } from "../files/file_errors.ts";
 import { findCommand } from "./_find_command.ts";
+import { inNewSession } from "./_new_session.ts";
 import { bootId, isAlive, readProcessStat } from "./_proc.ts";
 
 /**
@@ -55,7 +55,7 @@ export async function spawnDetached(
   const path = checkCommand(command, environment.PATH);
   createLog(command.logPath);
   const { argv, env } = throughShell(path, command, environment);
-  const { pid, end } = await spawnProcess(argv, env, command.cwd);
+  const { pid, end } = spawnProcess(argv, env, command.cwd);
   // If the process has already exited, use a start time of 0, which never matches a running process.
   const identity = { pid, startTicks: readProcessStat(pid)?.startTicks ?? 0 };
   if (command.record) {
@@ -65,7 +65,7 @@ export async function spawnDetached(
       recordExit(path, pid, status);
       onEnd(path);
     });
-  }
+  } else await waitUntil(() => readProcessStat(pid)?.session === pid, identity);
   return identity;
 }
 
@@ -139,38 +139,43 @@ function createLog(path: string): void {
 }
 
 function spawnProcess(
-  [file, ...args]: readonly string[],
+  argv: readonly string[],
   env: Record<string, string>,
   cwd: string | undefined,
-): Promise<{ readonly pid: number; readonly end: Promise<string> }> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(file, args, { env, cwd, detached: true, stdio: "ignore" });
-    child.on("error", (error) =>
-      reject(
-        new ProblemError(problem("PLATFORM_PROCESS_NOT_STARTED", {
-          what: `Cannot start "${file}"`,
-          why: error.message,
-        })),
-      ));
-    const end = new Promise<string>((resolve) => {
-      child.on("exit", (code, signal) => {
-        resolve(code === null ? `signal ${signal}` : `exit ${code}`);
-      });
-    });
+): { readonly pid: number; readonly end: Promise<string> } {
+  const { program, ...session } = inNewSession(argv);
+  const streams = { stdin: "null", stdout: "null", stderr: "null" } as const;
+  try {
+    const child = new Deno.Command(program, { ...session, ...streams, env, clearEnv: true, cwd })
+      .spawn();
+    // Deno kills a referenced child when the agent exits.
     child.unref();
-    if (child.pid !== undefined) resolve({ pid: child.pid, end });
-  });
+    const end = child.status.then(({ code, signal }) =>
+      signal ? `signal ${signal}` : `exit ${code}`
+    );
+    return { pid: child.pid, end };
+  } catch (error) {
+    fail("PLATFORM_PROCESS_NOT_STARTED", {
+      what: `Cannot start "${argv[0]}"`,
+      why: (error as Error).message,
+    });
+  }
+}
+
+/** Polls a condition until it holds, the process exits or the time is over. Returns whether the condition holds. */
+async function waitUntil(isMet: () => boolean, { pid }: ProcessIdentity): Promise<boolean> {
+  const deadline = performance.now() + recordWaitMs;
+  for (let pauseMs = 2; performance.now() < deadline; pauseMs = Math.min(pauseMs * 2, 50)) {
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    if (isMet()) return true;
+    if (!isAlive(readProcessStat(pid))) break;
+  }
+  return isMet();
 }
 
 /** Waits until the process has written its pid file. Throws if the process exits or times out first. */
 async function waitForPidFile(path: string, identity: ProcessIdentity): Promise<void> {
-  const deadline = performance.now() + recordWaitMs;
-  while (performance.now() < deadline) {
-    if (readRecordedPid(path) === identity.pid) return;
-    if (!isAlive(readProcessStat(identity.pid))) break;
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
-  if (readRecordedPid(path) === identity.pid) return;
+  if (await waitUntil(() => readRecordedPid(path) === identity.pid, identity)) return;
   fail("PLATFORM_PROCESS_NOT_STARTED", {
     what: `Cannot start the process with the pid file "${path}"`,
     why: "The process could not write this file; see its log for the reason",

@@ -139,7 +139,8 @@ function isSame(a: ProcessIdentity, b: ProcessIdentity): boolean {
 function relatedProcesses(identity: ProcessIdentity): ProcessStat[] {
   const leader = readProcessStat(identity.pid);
   if (leader && leader.startTicks !== identity.startTicks) return [];
-  const all = livingProcesses();
+  // An older process cannot be a descendant, and reading its environment is slow.
+  const all = livingProcesses().filter(({ startTicks }) => startTicks >= identity.startTicks);
   const mark = `${processVariable}=${identity.pid}-${identity.startTicks}`;
   if (leader) {
     const started = new Set(descendantsOf(leader.pid, all));
@@ -150,7 +151,6 @@ function relatedProcesses(identity: ProcessIdentity): ProcessStat[] {
   }
   const boot = `${bootVariable}=${bootId()}`;
   return all.filter((each) =>
-    each.startTicks >= identity.startTicks &&
     (startedWith(each.pid, mark) || each.session === identity.pid) && startedWith(each.pid, boot)
   );
 }
