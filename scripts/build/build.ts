@@ -228,7 +228,7 @@ function addRequireShim(path: string): void {
   if (!text.includes("Dynamic require of")) return;
   const missing = 'Object.assign(new Error(`No module "${name}"`),{code:"MODULE_NOT_FOUND"})';
   const lazy = "new Proxy({},{get:(_,key)=>process.getBuiltinModule(name)[key]})";
-  const make = `var require=name=>{if(name==="process"||name==="buffer")return ${lazy};` +
+  const make = `var require=name=>{if(name==="node:process"||name==="node:buffer")return ${lazy};` +
     `const found=process.getBuiltinModule(name);if(!found)throw ${missing};return found};`;
   Deno.writeTextFileSync(path, make + text);
 }

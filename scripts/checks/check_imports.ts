@@ -65,7 +65,8 @@ function checkRelativeImport(path: string, target: string): string | undefined {
   }
   if (module !== undefined && module !== "wiring") {
     const entry = `core/${targetModule}/mod.ts`;
-    return target === entry ? undefined : `import "${targetModule}" through ${entry}`;
+    const isEntry = target === entry || target === `core/${targetModule}/lazy.ts`;
+    return isEntry ? undefined : `import "${targetModule}" through ${entry}`;
   }
   return /(\/mod|_worker)\.ts$/.test(target)
     ? undefined

@@ -1,4 +1,4 @@
-import { parseYaml, stringOf, type YamlNode } from "../../yaml/mod.ts";
+import { scanYaml, stringOf, type YamlNode } from "../../yaml/lazy.ts";
 
 /** A remote file that a template imports. */
 export interface ImportedUrl {
@@ -11,9 +11,13 @@ export interface ImportedUrl {
  * Returns the URLs that a TOSCA file imports, without compiling the file: absolute URLs, paths in remote repositories,
  * and relative paths if the file itself is remote.
  */
-export function importedUrls(bytes: Uint8Array, file: string, root?: string): ImportedUrl[] {
+export async function importedUrls(
+  bytes: Uint8Array,
+  file: string,
+  root?: string,
+): Promise<ImportedUrl[]> {
   if (!/\.ya?ml$/i.test(file.replace(/[?#].*$/, ""))) return [];
-  const { value: tree } = parseYaml(new TextDecoder().decode(bytes), file);
+  const tree = await scanYaml(bytes, file);
   if (tree?.kind !== "map") return [];
   const imports = tree.get("imports");
   if (imports?.kind !== "list") return [];
@@ -38,9 +42,9 @@ export function importedUrls(bytes: Uint8Array, file: string, root?: string): Im
  * Returns the URLs of a TOSCA file's artifacts: absolute URLs, paths in remote repositories, and relative paths if the
  * file itself is remote.
  */
-export function artifactUrls(bytes: Uint8Array, file: string): string[] {
+export async function artifactUrls(bytes: Uint8Array, file: string): Promise<string[]> {
   if (!/\.ya?ml$/i.test(file.replace(/[?#].*$/, ""))) return [];
-  const { value: tree } = parseYaml(new TextDecoder().decode(bytes), file);
+  const tree = await scanYaml(bytes, file);
   if (tree?.kind !== "map") return [];
   const urls: string[] = [];
   const add = (artifact: YamlNode) => {

@@ -22,6 +22,7 @@ import {
 import { archiveBytesMax, isPackage, openPackage, readFolder, unpackPackage } from "./archives.ts";
 import { findInLibrary, isScript, libraryEntry, type LibraryTemplate } from "./library.ts";
 import { isUrl, RemoteFiles } from "./remote_files.ts";
+import type { YamlNode } from "../../yaml/lazy.ts";
 import type { CliEnvironment } from "../environment.ts";
 import type { LocalFolder } from "../folders/find_folders.ts";
 import { contentOf, prefixPositions, type SourceUpload } from "./source_upload.ts";
@@ -127,9 +128,11 @@ async function fetchImports(
   fetched: Map<string, Content>,
 ): Promise<void> {
   const { importedUrls } = await import("./imported_urls.ts");
-  const waiting = [...from].flatMap(([file, content]) =>
-    content instanceof Uint8Array ? importedUrls(content, file) : []
-  );
+  const waiting = (await Promise.all(
+    [...from].map(([file, content]) =>
+      content instanceof Uint8Array ? importedUrls(content, file) : []
+    ),
+  )).flat();
   for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
     const { url, root } = next;
     if (fetched.has(url)) continue;
@@ -140,7 +143,7 @@ async function fetchImports(
     }
     fetched.set(url, bytes);
     checkContents(fetched);
-    waiting.push(...importedUrls(bytes, url, root).filter((each) => !fetched.has(each.url)));
+    waiting.push(...await importedUrls(bytes, url, root));
   }
 }
 
@@ -154,7 +157,7 @@ async function fetchArtifacts(
   const { artifactUrls } = await import("./imported_urls.ts");
   for (const [file, bytes] of [...from]) {
     if (!/\.ya?ml$/i.test(file) || !(bytes instanceof Uint8Array)) continue;
-    const named = new Set(artifactUrls(bytes, file));
+    const named = new Set(await artifactUrls(bytes, file));
     const beside = isUrl(file) ? await filesNamedIn(bytes, file) : [];
     for (const url of new Set([...named, ...[...beside].map((each) => new URL(each, file).href)])) {
       const found = fetched.has(url) ? undefined : await remote.readAny(url);
@@ -264,10 +267,9 @@ const fileKeys = new Set([
 ]);
 
 async function filesNamedIn(bytes: Uint8Array, file: string): Promise<Set<string>> {
-  const { parseYaml, stringOf } = await import("../../yaml/mod.ts");
-  type Node = NonNullable<ReturnType<typeof parseYaml>["value"]>;
+  const { scanYaml, stringOf } = await import("../../yaml/lazy.ts");
   const names = new Set<string>();
-  const visit = (node: Node, isFilePlace: boolean): void => {
+  const visit = (node: YamlNode, isFilePlace: boolean): void => {
     if (node.kind === "list") node.items.forEach((item) => visit(item, isFilePlace));
     else if (node.kind === "map") {
       for (const { key, value } of node.entries) {
@@ -279,7 +281,7 @@ async function filesNamedIn(bytes: Uint8Array, file: string): Promise<Set<string
       names.add(node.value);
     }
   };
-  const { value } = parseYaml(new TextDecoder().decode(bytes), file);
+  const value = await scanYaml(bytes, file);
   if (value) visit(value, false);
   return names;
 }

@@ -43,6 +43,7 @@ export interface FakeCliOptions {
   readonly interrupt?: (press: () => void) => void;
   /** Called after each write to stdout, with all output so far. */
   readonly onStdout?: (text: string) => void;
+  readonly onStderr?: (text: string) => void;
   readonly runProgram?: CliEnvironment["runProgram"];
   readonly seed?: CliEnvironment["seed"];
   readonly install?: CliEnvironment["install"];
@@ -77,7 +78,7 @@ export async function runInMemory(
   world: FakeCliOptions = {},
 ): Promise<CliRun> {
   const stdout = output(world.isTerminal ?? false, world.onStdout);
-  const stderr = output(world.isTerminal ?? false);
+  const stderr = output(world.isTerminal ?? false, world.onStderr);
   const written = new Map<string, string>();
   const files = new Map(Object.entries(world.files ?? {}));
   const directory = world.directory ?? "/home/ann";

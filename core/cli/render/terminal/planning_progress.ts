@@ -13,14 +13,23 @@ export async function whilePlanning<T>(
 ): Promise<T> {
   const view = new ProgressView(env);
   const intervalMs = env.stderr.isTerminal ? intervalsMs.terminal : intervalsMs.pipe;
-  let reports = 0;
-  const timer = setInterval(() => {
-    const elapsed = formatDurationMs(++reports * intervalMs);
-    view.showText(`plan the change of "${formatServiceRef(ref)}" on its hosts (${elapsed})`);
-  }, intervalMs);
+  let isPlanning = true;
+  // The first use of setInterval() loads Node's timers, which would delay the request by 15 ms.
+  const reportAt = (elapsedMs: number): void =>
+    AbortSignal.timeout(intervalMs).addEventListener("abort", () => {
+      if (!isPlanning) return;
+      const elapsed = formatDurationMs(elapsedMs);
+      view.showText(`plan the change of "${formatServiceRef(ref)}" on its hosts (${elapsed})`);
+      reportAt(elapsedMs + intervalMs);
+    });
+  reportAt(intervalMs);
   const stop = (): void => {
-    clearInterval(timer);
+    isPlanning = false;
     view.clear();
   };
-  return await response.finally(stop);
+  const unsubscribe = env.onInterrupt(stop);
+  return await response.finally(() => {
+    unsubscribe();
+    stop();
+  });
 }
