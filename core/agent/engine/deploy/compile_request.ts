@@ -50,9 +50,8 @@ export async function compileRequest(
   request: TemplateRequest,
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
-  const [known, profiles, substituteFiles] = await Promise.all([
-    catalog.of(namespace),
-    catalog.builtInDigests(namespace),
+  const [{ current, digests: profiles, asRecorded }, substituteFiles] = await Promise.all([
+    catalog.forDeploy(namespace),
     substitutes.of(namespace, request.files),
   ]);
   const compile = async (profiles: readonly ProfileFiles[]) => {
@@ -69,9 +68,9 @@ export async function compileRequest(
     ];
     return { clout: hasErrors(problems) ? undefined : packed.value, problems };
   };
-  const { clout, problems } = await compile(known);
+  const { clout, problems } = await compile(current);
   const earlier = clout && deployed &&
-    await catalog.withRecordedVersions(namespace, deployed.profiles);
+    await asRecorded(deployed.profiles);
   if (!earlier) return { clout, comparable: clout, profiles, problems };
   // The template may use features that the earlier profiles lack.
   const comparable = (await compile(earlier)).clout ?? clout;

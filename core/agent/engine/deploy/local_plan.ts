@@ -28,6 +28,7 @@ export async function planLocalHost(
   const { snapshot: predicted } = await planner.predictAttributes(snapshot);
   const { plan: basePlan, items, answers } = await planner.plan(predicted, undefined, {
     keeps: true,
+    commands: request.isFresh ? undefined : context.responseCache.draftCommands(request.ref),
   });
   const attributes = [...answers.responses].map(([id, each]) => [id, each.attributes] as const);
   const notices = request.isFresh ? [] : noticeWarnings(attributes, context.options.hostName);

@@ -1,4 +1,4 @@
-import type { ServiceRef } from "../../../base/mod.ts";
+import { mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
 import { type HostPlan, joinSteps, type Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { filesAt } from "../../runtime/context/files_at.ts";
@@ -6,6 +6,9 @@ import type { EngineContext } from "../engine_context.ts";
 import { type EffectPorts, runStep } from "./effects.ts";
 import { execute, type ExecutionResult, type Executor, isStillRunning } from "./execute.ts";
 import type { CommandRequester } from "./background_commands.ts";
+
+/** How many items of a batch get access to their files at the same time. */
+const grantsMax = 32;
 
 /** Without `gate`, no step waits. That is enough for removals, because a stop step returns only after its program has stopped. */
 export interface StepHooks extends Partial<Pick<Executor, "gate" | "report">> {
@@ -62,9 +65,14 @@ export async function executePlan(
     },
   };
   const { after, explain, items = [] } = hooks;
-  const before = async (step: Step): Promise<void> => {
-    if (step.gate === "start") await features.run("grantAccess", step.item, items);
-    await hooks.before?.(step);
+  const before = async (steps: readonly Step[]): Promise<void> => {
+    const starts = steps.filter(({ gate }) => gate === "start");
+    await mapConcurrently(
+      starts,
+      grantsMax,
+      ({ item }) => features.run("grantAccess", item, items),
+    );
+    for (const step of steps) await hooks.before?.(step);
   };
   context.responseCache.forget(ref);
   context.logger.log("info", `Running a plan of ${plan.steps.length} steps`, { ...ref, host });
@@ -74,7 +82,7 @@ export async function executePlan(
     recordResources: (steps) =>
       own.ledger.add(ref, steps.map(({ item, owns }) => ({ item, resources: owns }))),
     run: async (step, stop) => {
-      await before(step);
+      await before([step]);
       await features.run("beforeEffect", ref, step);
       const runEffect = () =>
         runStep(step, ports, stop).then(
@@ -98,12 +106,14 @@ export async function executePlan(
     batch: {
       clock,
       run: async (steps, stop) => {
-        for (const each of steps) await before(each);
+        await before(steps);
         await runStep(joinSteps(steps), ports, stop);
         for (const each of steps) after?.(each);
       },
     },
   }, signal);
+  // A deploy may have planned while the steps ran.
+  context.responseCache.forget(ref);
   if (asides.length > 0) await features.run("afterSetAside");
   for (const { item, aside } of asides) {
     await context.recorder.record({ ref, item, type: "set-aside", data: { path: aside } });

@@ -1,6 +1,7 @@
 import { formatServiceRef, type Problem, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { ItemResponse } from "../../../plugin/mod.ts";
+import { CommandCache } from "../../../plugin_host/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 
 /** Cached responses expire quickly, because the host may change. */
@@ -24,6 +25,7 @@ interface CacheEntry {
 export class PluginResponseCache {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #services = new Map<string, readonly CacheEntry[]>();
+  #draft: { readonly key: string; readonly commands: CommandCache } | undefined;
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;
@@ -58,6 +60,20 @@ export class PluginResponseCache {
     return found?.answers;
   }
 
+  /** Returns an empty cache for the commands that a draft runs. Only the latest draft's cache is kept. */
+  draftCommands(ref: ServiceRef): CommandCache {
+    this.#draft = { key: formatServiceRef(ref), commands: new CommandCache(this.#clock) };
+    return this.#draft.commands;
+  }
+
+  /** Removes and returns the command results of the service's draft. */
+  takeCommands(ref: ServiceRef): CommandCache | undefined {
+    if (this.#draft?.key !== formatServiceRef(ref)) return undefined;
+    const { commands } = this.#draft;
+    this.#draft = undefined;
+    return commands;
+  }
+
   #fresh(key: string): readonly CacheEntry[] {
     const nowMs = this.#clock.monotonicMs();
     return (this.#services.get(key) ?? []).filter(({ atMs }) => nowMs - atMs <= ttlMs);
@@ -65,6 +81,7 @@ export class PluginResponseCache {
 
   /** Invalidates the entries of a service, or all entries if `ref` is absent. */
   forget(ref?: ServiceRef): void {
+    if (!ref || this.#draft?.key === formatServiceRef(ref)) this.#draft = undefined;
     if (ref) this.#services.delete(formatServiceRef(ref));
     else this.#services.clear();
   }

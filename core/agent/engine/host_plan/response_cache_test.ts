@@ -75,3 +75,17 @@ Deno.test("store() drops expired entries that were never looked up", async () =>
   }
   assert.equal(cache.size, 1);
 });
+
+Deno.test("a draft's command results go once to the same service, unless the host has changed", () => {
+  const cache = new PluginResponseCache(new VirtualClock());
+  const commands = cache.draftCommands(shop);
+  cache.forget(cafe);
+  assert.equal(cache.takeCommands(cafe), undefined);
+  assert.equal(cache.takeCommands(shop), commands);
+  assert.equal(cache.takeCommands(shop), undefined);
+  for (const changed of [shop, undefined]) {
+    cache.draftCommands(shop);
+    cache.forget(changed);
+    assert.equal(cache.takeCommands(shop), undefined);
+  }
+});

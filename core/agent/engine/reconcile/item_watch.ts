@@ -167,6 +167,7 @@ export class ItemWatch {
       if (found) observations.set(id, found);
     }
     for (const [id, found] of observations) {
+      if (found.phase === "ready") continue;
       const instance = this.#state.instances.find((each) => each.id === id);
       const isEnough = instance !== undefined &&
         isDegradedButUsable(this.#state, instance, found.phase);
@@ -241,8 +242,10 @@ export class ItemWatch {
     const changes = this.#changeCount;
     const here = await this.#withOwned(ids.flatMap((id) => this.#items.get(id) ?? []));
     const observations = new Map<string, Observation>();
-    const { clock, planner } = this.#context;
-    this.forgetCommands();
+    const { clock, planner, responseCache } = this.#context;
+    const isFirst = this.#latest.size === 0 && this.#steps === 0;
+    this.#commands = isFirst && responseCache.takeCommands(this.#state.ref) ||
+      new CommandCache(clock);
     const { responses, problems } = await planner.ask(
       "observe",
       this.#resolver,

@@ -26,21 +26,29 @@ export class ProfileCatalog {
     return await this.#read(await this.#currents(namespace));
   }
 
-  /** Returns the digests of the built-in profiles, which a graph records. */
-  async builtInDigests(namespace: string): Promise<BuiltInProfileDigests> {
-    const found = (await this.#currents(namespace)).filter(({ by }) => by === "agent");
-    return Object.fromEntries(found.map(({ name, digest }) => [name, digest]));
+  /**
+   * Returns the current profiles, and the digests of the built-in ones, which a graph records. `asRecorded` returns the profiles
+   * with the built-in versions of an earlier graph, or `undefined` if those are still current.
+   */
+  async forDeploy(namespace: string): Promise<{
+    readonly current: ProfileFiles[];
+    readonly digests: BuiltInProfileDigests;
+    asRecorded(recorded?: BuiltInProfileDigests): Promise<ProfileFiles[] | undefined>;
+  }> {
+    const now = await this.#currents(namespace);
+    const builtIn = now.filter(({ by }) => by === "agent");
+    return {
+      current: await this.#read(now),
+      digests: Object.fromEntries(builtIn.map(({ name, digest }) => [name, digest])),
+      asRecorded: (recorded) => this.#asRecorded(now, recorded),
+    };
   }
 
-  /**
-   * Returns the profiles with the built-in versions that a graph recorded, or `undefined` if those are still current. A
-   * graph without such a record used the first version.
-   */
-  async withRecordedVersions(
-    namespace: string,
+  /** A graph without a record used the first version. */
+  async #asRecorded(
+    now: readonly CurrentPackage[],
     recorded: BuiltInProfileDigests = {},
   ): Promise<ProfileFiles[] | undefined> {
-    const now = await this.#currents(namespace);
     const earlier = now.map((each): PackageRef => {
       if (each.by !== "agent") return each;
       const digest = recorded[each.name] ?? each.succession?.replaces.at(-1) ?? each.digest;
@@ -51,13 +59,12 @@ export class ProfileCatalog {
   }
 
   async #currents(namespace: string): Promise<readonly CurrentPackage[]> {
-    const found = new Map<string, CurrentPackage>();
-    for (const each of new Set([commonNamespace, namespace])) {
-      for (const current of await this.store.packages.currents(each, "profile")) {
-        found.set(current.name, current);
-      }
-    }
-    return [...found.values()];
+    const found = await Promise.all(
+      [...new Set([commonNamespace, namespace])].map((each) =>
+        this.store.packages.currents(each, "profile")
+      ),
+    );
+    return [...new Map(found.flat().map((each) => [each.name, each])).values()];
   }
 
   #read(refs: readonly PackageRef[]): Promise<ProfileFiles[]> {

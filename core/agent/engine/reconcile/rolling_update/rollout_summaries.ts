@@ -76,7 +76,7 @@ export class RolloutSummaries {
 
   /** Returns the progress of all instances, or `undefined` if no host maintains the summary. */
   async read({ graph, ref }: ServiceState, signal: AbortSignal): Promise<string | undefined> {
-    const { clock } = this.context;
+    const { clock, logger } = this.context;
     const key = formatServiceRef(ref);
     const reader = this.#readers.get(key) ??
       { generation: graph!.generation, waiters: [], readMs: -Infinity, writtenAfterMs: -Infinity };
@@ -86,7 +86,12 @@ export class RolloutSummaries {
       await this.#refresh(ref, reader);
       const nowMs = clock.monotonicMs();
       if (reader.progress && nowMs - reader.writtenAfterMs <= recentMs) return reader.progress;
-      if (nowMs >= endMs || signal.aborted) return undefined;
+      if (signal.aborted) return undefined;
+      if (nowMs >= endMs) {
+        const message =
+          "The rolling update has no recent summary: reading the status of every host";
+        return void logger.log("info", message, { ...ref });
+      }
       await clock.sleep(pollIntervalMs, signal).catch(() => {});
     }
   }
