@@ -90,10 +90,7 @@ async function completeDeletion(
 ): Promise<boolean> {
   const { store, recorder } = context;
   const { ref } = state;
-
-  const after = { ...state, observed: await observedNow(context, state, written) };
-  const isGone = state.instances.every((each) => each.want === "absent" && isRemoved(after, each));
-  if (!isGone) return false;
+  if (!await isRemovedEverywhere(context, state, written)) return false;
   // Delete the children while the parent exists, so that a later service with the same name does not inherit them.
   await deleteChildren(state);
   try {
@@ -128,15 +125,20 @@ async function removeKept(
  * Reads the other hosts' status again after this host's write. If two hosts acknowledge concurrently, at least one sees
  * both acknowledgements and completes the deletion.
  */
-async function observedNow(
-  { store, host }: EngineContext,
-  { ref, instances, observed }: ServiceState,
+async function isRemovedEverywhere(
+  { store, host: self }: EngineContext,
+  state: ServiceState,
   written: ObservedSpec,
-): Promise<Map<string, ObservedSpec>> {
-  const now = new Map([...observed, [host, written]]);
-  for (const other of new Set(instances.map((each) => each.host))) {
-    const found = other === host ? undefined : await store.observed(ref, other).read();
-    if (found) now.set(other, found);
+): Promise<boolean> {
+  const observed = new Map([...state.observed, [self, written]]);
+  const isGone = (each: Instance): boolean =>
+    each.want === "absent" && isRemoved({ ...state, observed }, each);
+  // Hosts that had not acknowledged come first, so that most calls end after one read.
+  const ordered = state.instances.toSorted((a, b) => Number(isGone(a)) - Number(isGone(b)));
+  for (const [host, instances] of Map.groupBy(ordered, ({ host }) => host)) {
+    const found = host === self ? undefined : await store.observed(state.ref, host).read();
+    if (found) observed.set(host, found);
+    if (!instances.every(isGone)) return false;
   }
-  return now;
+  return true;
 }
