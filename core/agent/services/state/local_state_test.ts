@@ -1,0 +1,56 @@
+import { equal } from "node:assert/strict";
+import type { JsonObject } from "../../../base/mod.ts";
+import { jsonToClout } from "../../../clout/mod.ts";
+import type { Instance } from "../../../plan/mod.ts";
+import { hasIndependentReplicas } from "./local_state.ts";
+
+const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
+const edge = {
+  name: "port",
+  index: 0,
+  target: "port",
+  capability: "port",
+  types: typed("Reserves"),
+};
+
+interface Variant {
+  hosts?: number;
+  web?: JsonObject;
+  port?: JsonObject;
+  instance?: Partial<Instance>;
+}
+
+/** A program and its port on each host. */
+function isIndependent({ hosts = 9, web, port, instance }: Variant): boolean {
+  const metadata = { "khutulun.follows": "host", "khutulun.content": "none" };
+  const vertexes = [
+    { id: "web", types: typed("Process", "Workload"), edges: [edge], ...web },
+    { id: "port", types: typed("Port"), metadata, ...port },
+  ].map((node) => ({ name: node.id, index: 0, count: 1, ...node }));
+  const instances = vertexes.flatMap(({ id: vertex }) =>
+    Array.from({ length: hosts }, (_, index) => ({
+      ...{ id: `${vertex}-${index}`, vertex, index, host: `h${index}`, want: "running" },
+      ...{ plugin: "process", claims: [], links: {}, ...(index === 0 && instance) },
+    }))
+  );
+  const clout = jsonToClout({ format: 1, policies: [], outputs: {}, vertexes } as never);
+  return hasIndependentReplicas({ clout, instances } as never);
+}
+
+Deno.test("replicas are independent only if nothing links them to another host", () => {
+  equal(isIndependent({}), true);
+  const linked: Record<string, Variant> = {
+    "few hosts": { hosts: 8 },
+    "a second program": { port: { metadata: {} } },
+    "a node that the program does not use": { web: { edges: [] } },
+    "data": { port: { metadata: { "khutulun.follows": "host" } } },
+    "a network across hosts": { port: { properties: { across_hosts: true } } },
+    "a port for connections": { port: { properties: { open_to: ["connections"] } } },
+    "a schedule": { web: { properties: { schedule: "daily" } } },
+    "the mesh": { web: { properties: { mesh: true } } },
+    "a custom relationship": { web: { edges: [{ ...edge, types: ["Custom"] }] } },
+    "a third-party plugin": { instance: { plugin: "custom" } },
+    "a held update": { instance: { onHold: true } },
+  };
+  for (const [name, variant] of Object.entries(linked)) equal(isIndependent(variant), false, name);
+});
