@@ -14,11 +14,16 @@ export interface IdleUsage {
   readonly anonymousMB: number;
 }
 
-/** Measures an idle agent with 100 single-process services. The agent has its own copy of the runtime, so it shares no pages. */
-export async function measureIdle(windowMs: number): Promise<IdleUsage> {
+/** Measures an idle agent with 100 single-process services. The agent and the floor have their own copies of the runtime, so they share no pages. */
+export async function measureIdle(windowMs: number): Promise<Record<"agent" | "floor", IdleUsage>> {
   const [{ path }] = await compile([Deno.build.arch]);
   const cache = await temporaryDirectory();
   const agent = await BenchAgent.start({ program: [path], env: { KHUTULUN_CACHE: cache.path } });
+  await Deno.copyFile(Deno.execPath(), `${cache.path}/floor`);
+  const floor = new Deno.Command(`${cache.path}/floor`, {
+    args: ["run", "-A", "--no-config", import.meta.resolve("./idle_floor.js"), cache.path],
+    stdin: "piped",
+  }).spawn();
   try {
     await agent.register("sleeper", sleepersTemplate(1));
     const marks = await agent.newMarks();
@@ -27,15 +32,24 @@ export async function measureIdle(windowMs: number): Promise<IdleUsage> {
       await agent.settled(service, await agent.deploy(service, "sleeper", { mark: marks }));
     });
     await sleep(settleMs);
-    const cpuMs = cpuMsOf(agent.pid);
-    await sleep(windowMs);
-    return {
-      cpuPercent: (cpuMsOf(agent.pid) - cpuMs) / windowMs * 100,
-      proportionalMB: proportionalMBOf(agent.pid),
-      anonymousMB: proportionalMBOf(agent.pid, "Pss_Anon"),
-    };
+    const [own, baseline] = await Promise.all(
+      [agent, floor].map(({ pid }) => usageOf(pid, windowMs)),
+    );
+    return { agent: own, floor: baseline };
   } finally {
+    await floor.stdin.close();
+    await floor.status;
     await agent.close();
     await cache.remove();
   }
+}
+
+async function usageOf(pid: number, windowMs: number): Promise<IdleUsage> {
+  const cpuMs = cpuMsOf(pid);
+  await sleep(windowMs);
+  return {
+    cpuPercent: (cpuMsOf(pid) - cpuMs) / windowMs * 100,
+    proportionalMB: proportionalMBOf(pid),
+    anonymousMB: proportionalMBOf(pid, "Pss_Anon"),
+  };
 }
