@@ -113,7 +113,10 @@ function store(
     swim.notify({ kind: "joined", member });
     return;
   }
-  if (before === "suspect") swim.notify({ kind: "recovered", member });
+  if (before === "suspect") {
+    swim.probeBackoff.recordRefutation(member.name, nowMs);
+    swim.notify({ kind: "recovered", member });
+  }
   if (isUpdate) swim.notify({ kind: "updated", member });
 }
 

@@ -46,7 +46,8 @@ function reapDeadMembers(swim: Swim, nowMs: number): void {
 function probe(swim: Swim, member: Member, nowMs: number): void {
   const { settings, awareness } = swim;
   const seqNo = swim.nextSeqNo();
-  const deadlineMs = nowMs + awareness.scale(settings.probeIntervalMs);
+  const extraMs = swim.probeBackoff.extraMs(swim.members.size, nowMs);
+  const deadlineMs = nowMs + awareness.scale(settings.probeIntervalMs) + extraMs;
   const { incarnation } = member;
   swim.probe = {
     seqNo,
@@ -65,7 +66,7 @@ function probe(swim: Swim, member: Member, nowMs: number): void {
     const suspicion = { type: "suspect", incarnation, node: name, from: swim.name } as const;
     sendToMember(swim, member, [encodePacketMessage(ping), encodePacketMessage(suspicion)]);
   }
-  swim.schedule({ kind: "probeTimeout", seqNo }, nowMs + settings.probeTimeoutMs);
+  swim.schedule({ kind: "probeTimeout", seqNo }, nowMs + settings.probeTimeoutMs + extraMs / 2);
   swim.schedule({ kind: "probeDeadline", seqNo }, deadlineMs);
 }
 

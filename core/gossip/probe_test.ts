@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import {
+  alive,
   at,
   bytesOf,
   codes,
@@ -143,4 +144,22 @@ Deno.test("the number of concurrent indirect pings is limited", () => {
   let count = 0;
   for (let i = 0; i < 2_000; i++) count += bench.hear(request).sends.length;
   assert.equal(count, 1_020);
+});
+
+Deno.test("probes get extra time for two minutes after many members have refuted a suspicion", () => {
+  const cases = [[4, 0, 0], [9, 0, 5_000], [40, 0, 10_000], [40, 120_000, 0]];
+  for (const [refuted, waitMs, extraMs] of cases) {
+    const bench = new MemberHarness(49);
+    for (let number = 2; number < 2 + refuted; number++) {
+      for (const incarnation of [1, 2]) {
+        bench.hear(suspect(number, incarnation));
+        bench.hear(alive(number, incarnation + 1));
+      }
+    }
+    bench.nowMs += waitMs;
+    const delays = bench.probe().schedules.slice(-2).map(({ atMs }) => atMs - bench.nowMs);
+    assert.deepEqual(delays, [500 + extraMs / 2, 1_000 + extraMs]);
+    const { seqNo } = bench.swim.probe!;
+    assert.deepEqual(kinds(bench.fire({ kind: "probeDeadline", seqNo }, delays[1])), ["suspected"]);
+  }
 });

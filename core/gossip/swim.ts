@@ -12,6 +12,7 @@ import { checkSettings, type GossipSettings } from "./settings.ts";
 import type { Echo, Exchange, LostMember, Probe, Relay, Round, Seed } from "./state.ts";
 import type { Suspicion } from "./suspicion.ts";
 import { versionBytes } from "./versions.ts";
+import { ProbeBackoff } from "./probe_backoff.ts";
 
 /** The local member's identity and settings. */
 export interface SwimOptions {
@@ -68,6 +69,7 @@ export class Swim {
   /** The notification to send once the local member's own broadcast has left the queue. */
   pendingNotification: "announced" | "departed" | undefined;
   isGossipScheduled = false;
+  readonly probeBackoff = new ProbeBackoff();
   /** When each paused round would have been due next. */
   readonly pausedRounds = new Map<Round, number>();
   readonly echo: Echo = { isScheduled: false, isPending: false, tries: 0, newcomers: 0 };
