@@ -17,8 +17,8 @@ const fastPeriodMs = 30_000;
  */
 const syncBackoff = new Backoff(fastIntervalMs, intervalMs);
 
-/** How often hosts that go down or return restart the backoff, until the membership is stable again. */
-const backoffResetsMax = 3;
+/** The minimum time between a host's syncs grows with the cluster, so that a membership change causes no burst of handshakes. */
+const syncGapPerHostMs = 600;
 
 export interface TrustTasks {
   readonly syncsKeys: boolean;
@@ -32,15 +32,14 @@ export function trustController(
   let fastUntilMs = -Infinity;
   let sync = { count: 0, dueMs: -Infinity };
   let away = "";
-  let resets = 0;
+  let syncedMs = -Infinity;
   const onChange: ControllerTrigger = (enqueue) =>
     membership.onChange(() => {
       const [wasCalm, awayBefore] = [clock.monotonicMs() >= fastUntilMs, away];
       away = membership.away().join();
       fastUntilMs = clock.monotonicMs() + fastPeriodMs;
       // A change of the key ring skips dead hosts, so either side of a partition may have missed one.
-      if (wasCalm) resets = 0;
-      if (wasCalm || away !== awayBefore && resets++ < backoffResetsMax) {
+      if (wasCalm || away !== awayBefore) {
         sync = { count: 0, dueMs: -Infinity };
       }
       if (wasCalm) {
@@ -53,14 +52,17 @@ export function trustController(
     triggers: [onStart, onChange],
     async reconcile() {
       const nowMs = clock.monotonicMs();
-      const syncsKeys = nowMs >= Math.min(sync.dueMs, fastUntilMs);
-      if (syncsKeys) sync.dueMs = nowMs + syncBackoff.delayMs(++sync.count);
+      const gapMs = Math.min(membership.list().length * syncGapPerHostMs, intervalMs);
+      const syncsKeys = nowMs >= Math.max(syncedMs + gapMs, Math.min(sync.dueMs, fastUntilMs));
+      if (syncsKeys) [syncedMs, sync.dueMs] = [nowMs, nowMs + syncBackoff.delayMs(++sync.count)];
       await maintain({ syncsKeys }).catch((error) => {
         logger.log("warning", "The maintenance of certificates, keys and secrets failed", {
           error: String(error),
         });
       });
-      return { ms: clock.monotonicMs() < fastUntilMs ? fastIntervalMs : intervalMs };
+      if (clock.monotonicMs() < fastUntilMs) return { ms: fastIntervalMs };
+      // The fast period ends on all hosts at once, so the next run is timed from this host's own last sync.
+      return { ms: intervalMs - (nowMs - syncedMs) };
     },
   };
 }

@@ -2,11 +2,12 @@ import { deepEqual } from "node:assert/strict";
 import { trustController } from "./trust_controller.ts";
 
 /** Returns the seconds at which keys are synced while the membership keeps changing. */
-async function syncTimes(isAway: (second: number) => boolean) {
+async function syncTimes(isAway: (second: number) => boolean, hosts = 3) {
   let [second, onChange] = [0, () => {}];
   const context = {
     clock: { monotonicMs: () => second * 1_000 },
     membership: {
+      list: () => Array(hosts),
       away: () => isAway(second) ? ["h2"] : [],
       onChange: (listener: () => void) => onChange = listener,
     },
@@ -29,6 +30,6 @@ Deno.test("key syncs back off while hosts join, and start again when a host dies
   deepEqual(synced, [0, 2, 6, 14, 30, 62, 70, 72, 76, 80, 82, 86]);
 });
 
-Deno.test("key syncs back off while a host keeps dying and returning", async () => {
-  deepEqual(await syncTimes((second) => second % 4 === 2), [0, 2, 4, 6, 8, 12, 20, 36, 68]);
+Deno.test("membership changes add no key syncs in a large cluster", async () => {
+  deepEqual(await syncTimes((second) => second % 4 === 2, 100), [0, 60]);
 });
