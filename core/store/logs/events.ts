@@ -1,4 +1,4 @@
-import { formatServiceRef } from "../../base/mod.ts";
+import { formatServiceRef, mapConcurrently } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { mergeByTime, parseEvent } from "./event_lines.ts";
 import { listNames, makeDurableDirectory, readIfThere } from "../files/directories.ts";
@@ -15,6 +15,8 @@ const logBytesMax = 1024 * 1024;
 const oldLogsMax = 3;
 /** The minimum number of bytes read per host, even if the query's total limit is lower. */
 const hostBytesMin = 64 * 1024;
+/** How many hosts' logs are read at the same time. */
+const readsMax = 32;
 
 /** While a dead NFS client holds the log, an append is retried for longer than any usual lease. */
 const heldRetryMs = 2_000;
@@ -65,16 +67,17 @@ export class HostEventLog implements EventLog {
   read(filter: EventQuery): Promise<StateEvent[]> {
     return guarded(this.#context, "read the events", async () => {
       const after = new Set(filter.after?.split(",") ?? []);
-      const found: StateEvent[] = [];
       const hosts = await listNames(this.#context, this.#layout.hosts);
       const { bytesMax = Infinity } = filter;
       // Divide the byte limit among the hosts, but always read each host's newest events.
       const query = { ...filter, bytesMax: Math.max(hostBytesMin, bytesMax / hosts.length) };
-      for (const host of hosts) {
-        found.push(...await this.#readHost(`${this.#layout.hosts}/${host}`, after, query));
-      }
+      const found = await mapConcurrently(
+        hosts,
+        readsMax,
+        (host) => this.#readHost(`${this.#layout.hosts}/${host}`, after, query),
+      );
       // Keep each host's line order, because its clock may have jumped.
-      return mergeByTime(found).slice(-Math.max(0, filter.limit));
+      return mergeByTime(found.flat()).slice(-Math.max(0, filter.limit));
     });
   }
 
