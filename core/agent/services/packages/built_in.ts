@@ -1,4 +1,10 @@
-import { commonNamespace, compareStrings, fail, type JsonObject } from "../../../base/mod.ts";
+import {
+  commonNamespace,
+  compareStrings,
+  fail,
+  type JsonObject,
+  sameJson,
+} from "../../../base/mod.ts";
 import { contractVersions, type Manifest } from "../../../plugin/mod.ts";
 import {
   type CurrentPackage,
@@ -46,12 +52,9 @@ export async function registerBuiltIn(
   embedded: Embedded,
 ): Promise<readonly PackageRef[]> {
   const changed: PackageRef[] = [];
-  const known = new Map<string, CurrentPackage>();
-  for (const kind of ["profile", "plugin"] as const) {
-    for (const each of await store.packages.currents(commonNamespace, kind)) {
-      known.set(`${kind} ${each.name}`, each);
-    }
-  }
+  const known = new Map(
+    (await commonPackages(store)).map((each) => [`${each.kind} ${each.name}`, each]),
+  );
   for (const { where, files, facts } of packagesOf(embedded)) {
     const now = known.get(`${where.kind} ${where.name}`);
     if (now && (now.digest === packageDigest(files) || !isBuiltIn(now))) continue;
@@ -60,14 +63,28 @@ export async function registerBuiltIn(
   return changed;
 }
 
+async function commonPackages({ packages }: Pick<Store, "packages">): Promise<CurrentPackage[]> {
+  return [
+    ...await packages.currents(commonNamespace, "profile"),
+    ...await packages.currents(commonNamespace, "plugin"),
+  ];
+}
+
 /** Registers the built-in plugins and profiles once all hosts have them, so that upgrades reach running services. */
 export function builtInController(context: ServicesContext): Controller {
+  // The packages that last needed no change. A full check reads every host's facts, and hashes all built-in files.
+  let upToDate: readonly CurrentPackage[] | undefined;
   return {
     name: "built-in-packages",
     action: "register the plugins and profiles of this version",
     interval: { ms: 5 * 60_000 },
     async reconcile() {
-      if (context.options.builtIn) await registerIfAllUpgraded(context);
+      if (context.options.builtIn) {
+        const current = await commonPackages(context.store);
+        if (!sameJson(current, upToDate) && await registerIfAllUpgraded(context) === "unchanged") {
+          upToDate = current;
+        }
+      }
       // Reload the catalog even if another host registered the new plugins.
       if (await context.catalog.refresh()) context.bus.requestReconcile("all", "plugins");
     },
@@ -164,15 +181,18 @@ export function formatOtherVersions(names: readonly string[]): string {
     "new plugins and profiles are used once all hosts have them";
 }
 
-async function registerIfAllUpgraded(context: ServicesContext): Promise<void> {
+async function registerIfAllUpgraded(
+  context: ServicesContext,
+): Promise<"waiting" | "unchanged" | "registered"> {
   const { logger, options, recorder, store } = context;
-  if ((await hostsOfOtherVersions(context)).length > 0) return;
+  if ((await hostsOfOtherVersions(context)).length > 0) return "waiting";
   const changed = await registerBuiltIn(store, await options.builtIn!.read());
-  if (changed.length === 0) return;
+  if (changed.length === 0) return "unchanged";
   const packages = changed.map(({ kind, name }) => ({ kind, name }));
   const event = { type: "registered", data: { version: options.version, packages } } as const;
   logger.log("info", formatEvent(event));
   await recorder.record(event);
+  return "registered";
 }
 
 function isBuiltIn({ by, isFirst, kind, name }: CurrentPackage): boolean {

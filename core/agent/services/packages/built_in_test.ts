@@ -264,3 +264,21 @@ Deno.test("a service of the released profile keeps running through an upgrade, a
   assert.deepEqual(started.filter((each) => each !== "/bin/sh").sort(), ["client", "web"]);
   await stop();
 });
+
+Deno.test("an agent stops reading its built-in files once they are registered", async () => {
+  const cluster = await SimulatedCluster.started(1);
+  const { profiles, plugins } = brought("0.2.0");
+  let reads = 0;
+  await upgrade(cluster, "alpha", {
+    plugins,
+    get profiles() {
+      return reads++, profiles;
+    },
+  });
+  await cluster.clock.advance(6 * 60_000);
+  assert.equal((await versions(cluster)).tcp, "0.2.0");
+  reads = 0;
+  await cluster.clock.advance(11 * 60_000);
+  assert.equal(reads, 0);
+  await cluster.close();
+});
