@@ -1,6 +1,5 @@
 /** Rollouts to so many hosts that each host reads only its own status. */
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { refOf } from "../support/cluster/cluster_service.ts";
 import { RolloutCluster } from "../support/cluster/rollout_cluster.ts";
 
 /** A quarter of the replicas are updated at once. */
@@ -24,12 +23,16 @@ Deno.test("the file operations of a host do not grow with the cluster", async ()
   const counts = [];
   for (const size of [10, 60]) {
     using rollout = await RolloutCluster.start(size);
-    counts.push([await rollout.countOperations("v1"), await rollout.countOperations("v2")]);
+    counts.push([
+      await rollout.countOperations("v1"),
+      await rollout.countOperations("v2"),
+      await rollout.countOperations(undefined),
+    ]);
   }
   const [small, large] = counts;
   // One read of every status would add 120 operations.
-  ok(large[0] <= small[0] + 20 && large[1] <= small[1] + 20, String(counts));
-  ok(small[0] <= 250 && small[1] <= 500, String(small));
+  ok(large.every((count, at) => count <= small[at] + 20), String(counts));
+  ok(small[0] <= 250 && small[1] <= 500 && small[2] <= 250, String(small));
 });
 
 Deno.test("a wide rolling update keeps its limit, and leaves no polling behind", async () => {
@@ -41,10 +44,26 @@ Deno.test("a wide rolling update keeps its limit, and leaves no polling behind",
   rollout.onOperation = (_, path) => polls += Number(summary.test(path));
   await rollout.cluster.clock.advance(60_000);
   equal(polls, 0);
-  await rollout.cluster.clock.run(rollout.handlers.services.delete(refOf("everywhere"), {}));
-  await rollout.cluster.clock.advance(10_000);
-  deepEqual(await rollout.cluster.clock.run(rollout.handlers.services.list()), []);
+  await rollout.delete();
+  await rollout.cluster.clock.advance(5_000);
+  equal(await rollout.exists(), false);
 });
+
+for (const isFirstHostLost of [false, true]) {
+  Deno.test(`a wide deletion waits for a slow host, ${isFirstHostLost ? "without" : "with"} its first host`, async () => {
+    using rollout = await deployed();
+    const { clock, hosts: all } = rollout.cluster;
+    const subject = /\/observed\//;
+    const repair = all[5].injectFault({ operations: ["rename"], subject, fault: { fail: "EIO" } });
+    await rollout.delete();
+    await clock.advance(40_000);
+    equal(await rollout.exists(), true);
+    if (isFirstHostLost) all[0].powerOff();
+    repair();
+    await clock.advance(100_000);
+    equal(await rollout.exists(), false);
+  });
+}
 
 Deno.test("a wide rolling update keeps its pause", async () => {
   using rollout = await deployed();

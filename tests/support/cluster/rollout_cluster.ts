@@ -78,13 +78,25 @@ export class RolloutCluster {
     return generation;
   }
 
-  /** Deploys a version and follows it like the CLI. Returns the mean number of file operations of a host, including periodic work. */
-  async countOperations(version: string): Promise<number> {
+  /** Requests the service's deletion, and returns the new generation. */
+  async delete(): Promise<number> {
+    return (await this.cluster.clock.run(this.handlers.services.delete(ref, {}))).generation;
+  }
+
+  async exists(): Promise<boolean> {
+    return (await this.cluster.clock.run(this.handlers.services.list())).length > 0;
+  }
+
+  /**
+   * Deploys a version, or deletes the service if there is no version, and follows the change like the CLI. Returns the mean number of
+   * file operations of a host, including periodic work.
+   */
+  async countOperations(version: string | undefined): Promise<number> {
     const { clock, hosts } = this.cluster;
     let count = 0;
     this.onOperation = () => count++;
     const endMs = clock.monotonicMs() + rolloutMs;
-    const progress = await this.follow(await this.deploy(version));
+    const progress = await this.follow(await (version ? this.deploy(version) : this.delete()));
     assert.equal(progress.at(-1)!.kind, "settled");
     await clock.advance(Math.max(0, endMs - clock.monotonicMs()));
     assert.deepEqual(this.versions(), hosts.map(() => version));

@@ -29,16 +29,14 @@ export async function reportPass(
   pending: readonly Step[],
   hasInterimStatus: boolean,
 ): Promise<Omit<PassResult, "generation">> {
-  const { context, generation: acted, items, memory, records, signal } = pass;
+  const { context, generation: acted, items, records, signal } = pass;
   const { bus, clock, host, membership, store } = context;
   const { state, previousStatus } = pass.subject;
   const holds = pass.hooks.call("heldData").flat();
   const findings = await collectFindings(pass);
   // The result of an interrupted health check is meaningless. The next pass writes the status.
   if (signal.aborted) return { problems: [] };
-  const { deleteChildren, pruneLastApplied } = memory;
-  const facts = { items, records, steps: pending, deleteChildren, pruneLastApplied };
-  const { removed, finish } = await finishTombstones(context, state, facts);
+  const { removed, finish } = await finishTombstones(pass, pending);
   const ledgerProblem = await updateLedger(pass);
   const at = formatRfc3339(clock.nowMs());
   const { requeueAfterMs, ...draining } = pass.drainer.settle({
@@ -58,10 +56,11 @@ export async function reportPass(
     if (status.isNews || hasInterimStatus) pass.notifyStatus();
   }
   await releaseObsoleteClaims(pass, findings);
-  let { done } = serviceProgress(state);
+  const before = serviceProgress(state);
+  let { done } = before;
   await Promise.all(status.phases.map((change) => {
     done += Number(change.to === "ready") - Number(change.from === "ready");
-    return reportPhaseChange(pass, change, done);
+    return reportPhaseChange(pass, change, { done, total: before.total });
   }));
   await recordExternalRestarts(pass, status.spec);
   const isGone = await finish(status.spec);
@@ -168,7 +167,11 @@ async function recordExternalRestarts(pass: PassState, status: ObservedSpec): Pr
   }
 }
 
-async function reportPhaseChange(pass: PassState, change: PhaseChange, done: number) {
+async function reportPhaseChange(
+  pass: PassState,
+  change: PhaseChange,
+  counts: { readonly done: number; readonly total: number },
+) {
   const { item, to, from, ...reason } = change;
   if (to === "pending" && from === undefined || pass.item(item)?.item.kind === "edge") return;
   const isAgain = from === to;
@@ -177,11 +180,10 @@ async function reportPhaseChange(pass: PassState, change: PhaseChange, done: num
   const end = to === "failed" ? exitOf(pass, item) : undefined;
   const ended = end && end.exitCode === undefined ? { ended: end.how } : {};
   await pass.record({ item, type: to, data: { ...(isAgain && { isAgain }), ...reason, ...ended } });
-  const { total } = serviceProgress(pass.subject.state);
   const { problem } = pass.records.of(item);
   const at = formatRfc3339(pass.context.clock.nowMs());
   const details = { message: phaseText(item, to, { isAgain }), ...(problem && { problem }) };
-  pass.publishProgress({ at, kind: "phase", item, phase: to, ...details, done, total });
+  pass.publishProgress({ at, kind: "phase", item, phase: to, ...details, ...counts });
 }
 
 /** Whether an item that should run is observed as failed or degraded. Failed health checks do not count. */

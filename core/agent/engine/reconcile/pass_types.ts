@@ -55,6 +55,8 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   readonly logs: ItemLogs;
   /** When an instance first had to wait for the fence or for its exclusive predecessor, on the monotonic clock. */
   fencedSinceMs?: number;
+  /** When this host first waited for the other hosts to complete a deletion, on the monotonic clock. */
+  deletion?: { readonly generation: number; readonly sinceMs: number };
   /** When each updated instance became unhealthy, on the monotonic clock, by `<generation> <id>`. */
   readonly unreadySince: Map<string, number>;
   /** Whether a deploy of the service is in progress on this host. */

@@ -42,7 +42,9 @@ export async function readLocalState(
   const { graph, instances } = desired;
   const graphs = [graph && { clout: graph.spec.clout, instances }, planned].filter((it) => !!it);
   const isLocal = graphs.length > 0 &&
-    graphs.every((each) => hasIndependentReplicas(each) && !isStoppingOrMoving(each, host));
+    graphs.every((each) =>
+      isIndependentRemoval(each) || hasIndependentReplicas(each) && !isStoppingOrMoving(each, host)
+    );
   return isLocal
     ? { ...await withStatuses(store, desired, [host]), onlyHost: host }
     : await withStatuses(store, desired, await store.observers(ref));
@@ -52,18 +54,36 @@ export async function readLocalState(
  * Whether a service has one program on many hosts, and only the order of a rolling update links the replicas. With a second program,
  * a value could refer to an instance on another host.
  */
-export function hasIndependentReplicas({ clout, instances }: PlacedGraph): boolean {
-  const running = instances.filter(({ want }) => want === "running");
-  if (new Set(running.map(({ host }) => host)).size <= fewHostsMax) return false;
+export function hasIndependentReplicas(graph: PlacedGraph): boolean {
+  const running = graph.instances.filter(({ want }) => want === "running");
+  return isOnManyHosts(running) && isOneLocalProgram(graph) &&
+    remoteClientsOf(graph).every(({ want }) => want === "absent");
+}
+
+/** Whether all replicas are being removed, and none of them waits for an instance on another host. */
+function isIndependentRemoval(graph: PlacedGraph): boolean {
+  return graph.instances.every(({ want }) => want === "absent") && isOnManyHosts(graph.instances) &&
+    isOneLocalProgram(graph) && remoteClientsOf(graph).length === 0;
+}
+
+function isOnManyHosts(instances: readonly Instance[]): boolean {
+  return new Set(instances.map(({ host }) => host)).size > fewHostsMax;
+}
+
+function isOneLocalProgram({ clout, instances }: PlacedGraph): boolean {
   const nodes = [...new Set(instances.map(({ vertex }) => clout.vertexes.get(vertex)))];
   const program = nodes.find(isProgram);
   const isOfProgram = (node: Vertex): boolean =>
     node === program || !isProgram(node) && program!.edges.some(({ target }) => target === node.id);
   return program !== undefined && !hasRendered(clout) && !hasOperations(clout) &&
     nodes.every((node) => node !== undefined && isOfProgram(node) && !involvesOtherHosts(node)) &&
-    instances.every(({ onHold, plugin, surge }) => !onHold && !surge && localPlugins.has(plugin)) &&
-    wire(clout, instances).byId.values()
-      .every(({ source, target }) => source.want === "absent" || source.host === target.host);
+    instances.every(({ onHold, plugin, surge }) => !onHold && !surge && localPlugins.has(plugin));
+}
+
+/** Returns the instances that have a relationship with an instance on another host. */
+function remoteClientsOf({ clout, instances }: PlacedGraph): Instance[] {
+  return [...wire(clout, instances).byId.values()]
+    .filter(({ source, target }) => source.host !== target.host).map(({ source }) => source);
 }
 
 /** Returns how long a reader of so many statuses collects notifications, instead of reading all statuses for each notification. */
