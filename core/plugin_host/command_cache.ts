@@ -1,13 +1,16 @@
 import { stableJson } from "../base/mod.ts";
 import type { Clock, Command, CommandResult } from "../ports/mod.ts";
 
-/** Results expire quickly, because other programs may change the host. */
+/**
+ * Results expire quickly, because other programs may change the host. The age counts from the command's end, because a slow command
+ * would otherwise run again for every plugin call.
+ */
 const maxAgeMs = 2_000;
 const entriesMax = 64;
 
 interface CachedResult {
   readonly result: CommandResult;
-  readonly startedMs: number;
+  readonly endedMs: number;
   /** The plugin calls that have received the result. */
   readonly readers: WeakSet<object>;
 }
@@ -30,16 +33,17 @@ export class CommandCache {
     const { argv, cwd = "", env = {}, stdin } = command;
     if (stdin !== undefined) return await run();
     const key = stableJson([argv, cwd, env]);
-    const startedMs = this.clock.monotonicMs();
+    const nowMs = this.clock.monotonicMs();
     const cached = this.#results.get(key);
-    if (cached && startedMs - cached.startedMs <= maxAgeMs && !cached.readers.has(call)) {
+    if (cached && nowMs - cached.endedMs <= maxAgeMs && !cached.readers.has(call)) {
       cached.readers.add(call);
       return cached.result;
     }
     this.#results.delete(key);
     const result = await run();
     if (result.failure === undefined && this.#results.size < entriesMax) {
-      this.#results.set(key, { result, startedMs, readers: new WeakSet([call]) });
+      const endedMs = this.clock.monotonicMs();
+      this.#results.set(key, { result, endedMs, readers: new WeakSet([call]) });
     }
     return result;
   }

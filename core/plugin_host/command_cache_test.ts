@@ -24,6 +24,13 @@ Deno.test("plugin calls share a command's result for two seconds", async () => {
   deepEqual([await read(), await read()], [2, 2]);
 });
 
+Deno.test("the result of a slow command is shared too", async () => {
+  const { clock, read } = countingCache();
+  const slow = read();
+  clock.nowMs = 5_000;
+  deepEqual([await slow, await read()], [1, 1]);
+});
+
 Deno.test("commands with other arguments, directories, variables or input share no result", async () => {
   const { read } = countingCache();
   const commands = [{}, { argv: ["ss", "-l"] }, { cwd: "/srv" }, { env: { A: "1" } }, {
