@@ -10,20 +10,44 @@ export enum JsonKind {
   Object,
 }
 
+/** Scalars share these arrays and never read them. A plugin's memory is not reused, so each allocation costs time. */
+const noValues: Json[] = [];
+const noNames: string[] = [];
+
 /**
  * A JSON value with strict accessors. A wrong type or a missing key aborts the plugin with the value's path in the
  * message, instead of silently returning a default.
  */
 export class Json {
-  /** The value's path for error messages, such as `items[0].properties.command`. */
-  path: string = "";
+  /** The list or object from which this value was last read, and the value's position there. */
+  private parent: Json | null = null;
+  private position: i32 = 0;
+  private rootPath: string = "";
   private flag: bool = false;
   private number: f64 = 0;
   private text: string = "";
-  private list: Json[] = [];
-  private names: string[] = [];
 
-  private constructor(readonly kind: JsonKind) {}
+  private constructor(
+    readonly kind: JsonKind,
+    private readonly list: Json[] = noValues,
+    private readonly names: string[] = noNames,
+  ) {}
+
+  /** The value's path for error messages, such as `items[0].properties.command`. */
+  get path(): string {
+    const parent = this.parent;
+    if (parent === null) return this.rootPath;
+    const above = parent.path;
+    if (parent.kind == JsonKind.List) return `${above}[${this.position}]`;
+    return above.length > 0
+      ? `${above}.${parent.names[this.position]}`
+      : parent.names[this.position];
+  }
+
+  set path(path: string) {
+    this.parent = null;
+    this.rootPath = path;
+  }
 
   static null(): Json {
     return new Json(JsonKind.Null);
@@ -55,19 +79,17 @@ export class Json {
   }
 
   static list(values: Json[] = []): Json {
-    const json = new Json(JsonKind.List);
-    json.list = values;
-    return json;
+    return new Json(JsonKind.List, values);
   }
 
   static texts(values: string[]): Json {
-    const json = new Json(JsonKind.List);
+    const json = Json.list();
     for (let i = 0; i < values.length; i++) json.list.push(Json.text(values[i]));
     return json;
   }
 
   static object(): Json {
-    return new Json(JsonKind.Object);
+    return new Json(JsonKind.Object, [], []);
   }
 
   /** Appends a value to this list, and returns the list. */
@@ -104,9 +126,7 @@ export class Json {
     this.expectKind(JsonKind.Object);
     const at = this.names.indexOf(name);
     if (at < 0 || this.list[at].kind == JsonKind.Null) return null;
-    const found = this.list[at];
-    found.path = this.path.length > 0 ? `${this.path}.${name}` : name;
-    return found;
+    return this.child(at);
   }
 
   /** Returns the value of a key, and panics if the key is missing. */
@@ -145,7 +165,7 @@ export class Json {
 
   asList(): Json[] {
     this.expectKind(JsonKind.List);
-    for (let i = 0; i < this.list.length; i++) this.list[i].path = `${this.path}[${i}]`;
+    for (let i = 0; i < this.list.length; i++) this.child(i);
     return this.list;
   }
 
@@ -193,6 +213,13 @@ export class Json {
     return parts.join("");
   }
 
+  private child(position: i32): Json {
+    const child = this.list[position];
+    child.parent = this;
+    child.position = position;
+    return child;
+  }
+
   private write(parts: string[]): void {
     switch (this.kind) {
       case JsonKind.Boolean:
@@ -202,7 +229,7 @@ export class Json {
         parts.push(this.text.length > 0 ? this.text : formatNumber(this.number));
         break;
       case JsonKind.Text:
-        parts.push(quote(this.text));
+        writeQuoted(this.text, parts);
         break;
       case JsonKind.List:
       case JsonKind.Object:
@@ -219,7 +246,7 @@ export class Json {
     for (let i = 0; i < this.list.length; i++) {
       if (i > 0) parts.push(",");
       if (isObject) {
-        parts.push(quote(this.names[i]));
+        writeQuoted(this.names[i], parts);
         parts.push(":");
       }
       this.list[i].write(parts);
@@ -256,9 +283,9 @@ function formatNumber(value: f64): string {
   return isInteger ? (value as i64).toString() : value.toString();
 }
 
-/** Returns a quoted and escaped JSON string. */
-function quote(text: string): string {
-  const parts: string[] = ['"'];
+/** Appends a quoted and escaped JSON string. */
+function writeQuoted(text: string, parts: string[]): void {
+  parts.push('"');
   let start = 0;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
@@ -269,7 +296,6 @@ function quote(text: string): string {
   }
   parts.push(text.substring(start));
   parts.push('"');
-  return parts.join("");
 }
 
 function escapeOf(code: i32): string {

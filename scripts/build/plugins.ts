@@ -105,7 +105,7 @@ export async function compilePlugin(
     entry,
     ...["--outFile", "plugin.wasm", "--runtime", "stub"],
     ...isOptimized ? ["-O3", "--converge"] : [],
-    ...["--use", `abort=${kit}/panic/abort`, "--disable", "bulk-memory"],
+    ...["--use", `abort=${kit}/panic/abort`],
   ], {
     readFile: (path: string) => sources.get(path) ?? null,
     writeFile: (_path: string, contents: string | Uint8Array) => {
