@@ -82,3 +82,4 @@ export { visibleLine, visibleText } from "./visible_text.ts";
 export { formatPosition, formatWhere, type SourcePosition, type Where } from "./where.ts";
 export { slotToEvict } from "./fair_eviction.ts";
 export { type WaitCode, waitCodes, type WaitReason } from "./wait_reason.ts";
+export { SharedRuns } from "./shared_runs.ts";

@@ -1,5 +1,6 @@
 import { constants } from "node:fs";
 import * as fs from "node:fs/promises";
+import { SharedRuns } from "../../base/mod.ts";
 import type { FileInfo, Files, ReplaceOptions } from "../../ports/mod.ts";
 import { toFileError } from "./file_errors.ts";
 import { isAbsence, refuseDirectory, runFileOperation, toFileInfo } from "./_sync_files.ts";
@@ -10,6 +11,8 @@ import { isAbsence, refuseDirectory, runFileOperation, toFileInfo } from "./_syn
  * Shared storage is accessed through `IsolatedFiles`.
  */
 export class LocalFiles implements Files {
+  readonly #directorySyncs = new SharedRuns<string>();
+
   readText(path: string): Promise<string> {
     return attempt("readText", path, () => Deno.readTextFile(path));
   }
@@ -149,14 +152,16 @@ export class LocalFiles implements Files {
   }
 
   syncDirectory(path: string): Promise<void> {
-    return attempt("syncDirectory", path, async () => {
-      const directory = await fs.open(path, constants.O_RDONLY | constants.O_DIRECTORY);
-      try {
-        await directory.sync();
-      } finally {
-        await directory.close();
-      }
-    });
+    return attempt("syncDirectory", path, () => this.#directorySyncs.run(path, () => sync(path)));
+  }
+}
+
+async function sync(path: string): Promise<void> {
+  const directory = await fs.open(path, constants.O_RDONLY | constants.O_DIRECTORY);
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
   }
 }
 

@@ -135,13 +135,9 @@ function unitOf({ path, member, body }: BusSignal): string | undefined {
  * `khutulun.shop.web-0.service` (systemd's `bus_label_unescape`).
  */
 export function unescapeUnitPath(label: string): string {
-  const bytes: number[] = [];
-  for (let at = 0; at < label.length; at++) {
-    const escaped = label[at] === "_" ? label.slice(at + 1, at + 3) : "";
-    if (/^[0-9a-f]{2}$/.test(escaped)) {
-      bytes.push(parseInt(escaped, 16));
-      at += 2;
-    } else bytes.push(label.charCodeAt(at));
+  try {
+    return decodeURIComponent(label.replaceAll("_", "%"));
+  } catch {
+    return label; // systemd escapes no unit name in this way
   }
-  return new TextDecoder().decode(Uint8Array.from(bytes));
 }

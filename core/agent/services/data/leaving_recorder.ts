@@ -1,7 +1,6 @@
-import type { ServiceRef } from "../../../base/mod.ts";
+import { type ServiceRef, SharedRuns } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { LocalStore } from "../../../store/mod.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 
 /**
  * Returns a hook that runs before each plan step and records the data directory that the step removes. If the agent is
@@ -12,17 +11,22 @@ export function leavingRecorder(
   ref: ServiceRef,
 ): (step: Step) => Promise<void> {
   // Steps run concurrently, and all of them change the same document.
-  const mutex = new Mutex();
+  const updates = new SharedRuns<ServiceRef>();
+  const paths: string[] = [];
   return ({ do: effect }) => {
     if (!("remove" in effect)) return Promise.resolve();
-    return mutex.run(() => markLeaving(own.marks(ref), effect.remove.path));
+    paths.push(effect.remove.path);
+    return updates.run(ref, () => markLeaving(own.marks(ref), paths.splice(0)));
   };
 }
 
-async function markLeaving(document: ReturnType<LocalStore["marks"]>, path: string): Promise<void> {
+async function markLeaving(
+  document: ReturnType<LocalStore["marks"]>,
+  paths: readonly string[],
+): Promise<void> {
   const { marks = [] } = await document.read() ?? {};
-  if (!marks.some((each) => each.path === path && !each.leaves)) return;
+  if (!marks.some((each) => paths.includes(each.path) && !each.leaves)) return;
   await document.write({
-    marks: marks.map((each) => each.path === path ? { ...each, leaves: true } : each),
+    marks: marks.map((each) => paths.includes(each.path) ? { ...each, leaves: true } : each),
   });
 }

@@ -10,6 +10,7 @@ import {
   type Instance,
   isProgram,
   rollingUpdateWait,
+  type UpdatePeer,
   type UpdateRule,
 } from "../../../../plan/mod.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
@@ -163,6 +164,7 @@ export class RollingUpdate {
       return { ...local, isReady: isReadyHere(each.id) };
     };
     const waiting = new Map<string, WaitReason>();
+    const peersByNode = new Map<string, readonly UpdatePeer[]>();
     for (const id of changing) {
       const rule = this.ruleOf(id);
       const self = this.#localInstance(id);
@@ -180,11 +182,15 @@ export class RollingUpdate {
         this.#longestWaitMs = Math.max(this.#longestWaitMs, ...uptimes);
       }
       if (surge !== undefined || self.surge !== undefined) continue;
-      const peers = [self, ...this.#peersOf(self)].map((each) => {
-        const { isDone, isReady, leftMs = 0 } = progressOf(each, rule);
-        this.#longestWaitMs = Math.max(this.#longestWaitMs, leftMs);
-        return { id: each.id, index: each.index, isReady, isDone };
-      });
+      const peers = peersByNode.getOrInsertComputed(
+        this.#replicas.nodeOf(self),
+        () =>
+          this.#replicasOf(self).map((each) => {
+            const { isDone, isReady, leftMs = 0 } = progressOf(each, rule);
+            this.#longestWaitMs = Math.max(this.#longestWaitMs, leftMs);
+            return { id: each.id, index: each.index, isReady, isDone };
+          }),
+      );
       const why = rollingUpdateWait(id, peers, rule);
       if (why !== undefined) waiting.set(id, why);
     }
@@ -201,7 +207,8 @@ export class RollingUpdate {
     const { generation } = this.#state.graph!;
     // Unread statuses look outdated, but no generation precedes the first.
     if (this.#state.onlyHost && generation === 1) return false;
-    return this.#peersOf(self).some((each) => {
+    return this.#replicasOf(self).some((each) => {
+      if (each === self) return false;
       if (each.host === this.#context.host) return here.has(each.id);
       const acted = this.#state.observed.get(each.host)?.acted ?? 0;
       return whyOutdated(this.#state, each) !== undefined || isLikely && acted < generation;
@@ -298,12 +305,12 @@ export class RollingUpdate {
     );
   }
 
-  /** Returns the other replicas of the same node, except stranded replicas and the surge replica. */
-  #peersOf(self: Instance): Instance[] {
+  /** Returns the replicas of a local instance's node, except stranded replicas on other hosts and the surge replica. */
+  #replicasOf(self: Instance): Instance[] {
+    const node = this.#replicas.nodeOf(self);
     return this.#state.instances.filter((each) =>
-      each !== self && each.want === "running" &&
-      this.#replicas.nodeOf(each) === this.#replicas.nodeOf(self) &&
-      !isStranded(this.#state, each) && each.surge === undefined
+      each.want === "running" && each.surge === undefined && this.#replicas.nodeOf(each) === node &&
+      (each.host === self.host || !isStranded(this.#state, each))
     );
   }
 

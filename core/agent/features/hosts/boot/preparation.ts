@@ -29,12 +29,15 @@ export function preparationOf(
   items: readonly BuiltItem[],
   checks: ReadonlyMap<string, HealthCheck>,
 ): Preparation {
-  const awaited = items.flatMap((built) => {
-    const { id, kind, want } = built.item;
-    const check = checks.get(partsOfInstanceId(id).node);
-    const isAwaited = needs.includes(id) && kind === "instance" && want === "running";
-    return isAwaited && check ? [{ built, check }] : [];
-  });
+  const needed = new Set(checks.size > 0 ? needs : []);
+  const awaited = needed.size === 0
+    ? []
+    : items.filter(({ item: { id, kind, want } }) =>
+      kind === "instance" && want === "running" && needed.has(id)
+    ).flatMap((built) => {
+      const check = checks.get(partsOfInstanceId(built.item.id).node);
+      return check ? [{ built, check }] : [];
+    });
   return { secrets: secretNamesOf(item), awaited, mounts: requiredMounts };
 }
 

@@ -1,4 +1,5 @@
 /** Keeps other users of the host out of the data directory, and gives each workload access to its own files. */
+import { SharedRuns } from "../../../../base/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import {
   FileError,
@@ -25,10 +26,7 @@ export interface DataAccessParts {
 export class DataAccess {
   readonly #parts: DataAccessParts;
   readonly #directory: DataDirectory;
-  readonly #grants = new WeakMap<
-    readonly Item[],
-    { readonly mutex: Mutex; queued?: Promise<void> }
-  >();
+  readonly #grants = new SharedRuns<readonly Item[]>();
 
   constructor(parts: DataAccessParts) {
     this.#parts = parts;
@@ -56,17 +54,9 @@ export class DataAccess {
     if (item === undefined || this.#parts.mode === "user") return;
     await this.#logFailure(async () => {
       await restrictInstanceFiles(this.#parts, this.#parts.path, item, items);
-      await this.#admitUsersOf(items);
-    });
-  }
-
-  /** Concurrent grants of a plan share one run, if that run has not begun. */
-  #admitUsersOf(items: readonly Item[]): Promise<void> {
-    const grants = this.#grants.get(items) ?? { mutex: new Mutex() };
-    this.#grants.set(items, grants);
-    return grants.queued ??= grants.mutex.run(async () => {
-      grants.queued = undefined;
-      await this.#directory.admit(await usersOfService(this.#parts, items));
+      await this.#grants.run(items, async () => {
+        await this.#directory.admit(await usersOfService(this.#parts, items));
+      });
     });
   }
 

@@ -35,7 +35,7 @@ export async function usersOfService(
   const asRoot = programs.filter((item) => userOf(item) === undefined);
   if (asRoot.length > 0 || wanted.some(({ operations = {} }) => Object.keys(operations).length)) {
     names.push(...wanted.flatMap(ownerOf));
-    const words = new Set(asRoot.flatMap(wordsOf));
+    const words = wordsOf(asRoot);
     for (const [name, uid] of await localAccounts(ports)) {
       if (uid < loginUids.min || uid > loginUids.max || words.has(name)) uids.push(uid);
     }
@@ -73,8 +73,13 @@ function ownerOf({ types, properties: { owner } }: UserItem): string[] {
   return isDirectory && typeof owner === "string" ? [owner.split(":")[0]] : [];
 }
 
-function wordsOf({ properties: { command } }: UserItem): string[] {
-  return Array.isArray(command) ? command.flatMap((each) => String(each).split(/[\s"'=:;]+/)) : [];
+function wordsOf(items: readonly UserItem[]): Set<string> {
+  // Replicas repeat the same arguments.
+  const distinct = new Set<string>();
+  for (const { properties: { command } } of items) {
+    if (Array.isArray(command)) { for (const each of command) distinct.add(String(each)); }
+  }
+  return new Set([...distinct].join(" ").split(/[\s"'=:;]+/));
 }
 
 export function hasDynamicUser({ properties: { settings } }: Pick<Item, "properties">): boolean {
