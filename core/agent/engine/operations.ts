@@ -1,6 +1,6 @@
 /** API operations that plan and change services, and the kernel's peer operations. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { coversNamespace, ProblemError, type ServiceRef } from "../../base/mod.ts";
 import type { ServicePlan } from "../../plan/mod.ts";
 import {

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type AnyOperation, declarations, failure } from "../../agent/mod.ts";
 import {
   type OperationKind,

@@ -2,7 +2,7 @@
  * Compares a request with the deployed request, for callers that may not plan. Nothing is compiled, stored or sent to a
  * host. Secret inputs are not compared, because the result would confirm a guessed value.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { type JsonObject, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import { packageDigest, type ServiceSpec, type Store } from "../../../store/mod.ts";
 import { type Infer, texts } from "../../runtime/api/schemas.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { compareStrings, sameJson } from "../../../base/mod.ts";
 import { changeDocument, type Store } from "../../../store/mod.ts";
 import type { Infer } from "../../runtime/api/schemas.ts";

@@ -1,6 +1,6 @@
 /** Schemas of the requests that change a service, and of their plans. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { HostPlan, ResourceId, ServicePlan } from "../../../plan/mod.ts";
 import {
   dnsLabel,

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Infer, problems, texts } from "../../runtime/api/schemas.ts";
 
 const grantsMax = 100;

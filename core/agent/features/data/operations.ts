@@ -1,6 +1,6 @@
 /** API operations on the data of services: moves, restores, exports and backups. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { ProblemError } from "../../../base/mod.ts";
 import { deployAnswer } from "../../engine/deploy/requests.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";

@@ -1,6 +1,6 @@
 /** API operations on hosts and rolling reboots. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
 import { dnsLabel } from "../../runtime/api/schemas.ts";

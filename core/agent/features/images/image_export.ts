@@ -1,5 +1,5 @@
 /** Exports one image from this host to a directory of the store, with a command that the image's plugin provides. */
-import { z } from "zod";
+import * as z from "zod";
 import { fail, formatBytes, ProblemError, type ServiceRef } from "../../../base/mod.ts";
 import type { Command } from "../../../ports/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";

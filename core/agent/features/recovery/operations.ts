@@ -1,6 +1,6 @@
 /** API operations on backups of the shared state. The host that receives a request makes the backups. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
 import type { StateBackupController } from "./state_backup_controller.ts";
 import {

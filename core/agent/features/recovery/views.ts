@@ -1,6 +1,6 @@
 /** Schemas of backups of the shared state. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { Infer } from "../../runtime/api/schemas.ts";
 
 const absolutePath = z.string().max(4_096).regex(/^\/[^\0\n]*$/, "is not an absolute path");

@@ -1,6 +1,6 @@
 /** API operations on certificates, join tokens, gossip keys, contexts, secrets and the audit log. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { fail, type ServiceRef } from "../../../base/mod.ts";
 import type { AuditFilter, SecretRef } from "../../../store/mod.ts";
 import { ringCharactersMax } from "../../../trust/mod.ts";

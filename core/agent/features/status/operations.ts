@@ -1,6 +1,6 @@
 /** API operations that report on the cluster, and those on alert receivers. */
 
-import { z } from "zod";
+import * as z from "zod";
 import {
   commonNamespace,
   coversNamespace,

@@ -1,6 +1,6 @@
 /** API operations on jobs and runs. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";

@@ -1,6 +1,6 @@
 /** The access declaration of an API operation. `core/api/server/authorize.ts` enforces the declarations. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { type ContextRole, contextRoles } from "../../../base/mod.ts";
 import { texts } from "./schemas.ts";
 

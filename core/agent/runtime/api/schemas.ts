@@ -1,6 +1,6 @@
 /** Schemas that several API operations share. */
 
-import { z } from "zod";
+import * as z from "zod";
 import {
   type Json,
   type Problem,

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Infer, problem } from "../api/schemas.ts";
 
 export const progress = z.strictObject({

@@ -1,6 +1,6 @@
 /** Maintenance requests between agents. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { type Infer, serviceRef, shortText, texts } from "../api/schemas.ts";
 
 export const backupResult = z.strictObject({

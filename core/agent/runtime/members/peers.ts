@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { problem, ProblemError } from "../../../base/mod.ts";
 import type { CopyRequest } from "../../../copy/mod.ts";
 import type { HostPlan, UnmetRequirement } from "../../../plan/mod.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { callerContext } from "../../runtime/api/access.ts";
 import { type Infer, problem, serviceRef, texts } from "../../runtime/api/schemas.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { fail, type FolderIndex, folderIndexName, isFolderKey } from "../../../base/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import type { PackageFiles } from "./upload.ts";

@@ -2,7 +2,7 @@
  * Packages are registered templates, profiles and plugins. `PackageHandler` manages them, and the catalogs load them.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import {
   commonNamespace,
   coversNamespace,

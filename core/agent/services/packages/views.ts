@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { TypeDetail, TypeSummary, ValueDefinition } from "../../../tosca/mod.ts";
 import {
   type Infer,

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Infer, jsonObject, serviceRef, texts } from "../../runtime/api/schemas.ts";
 
 export const serviceFields = {

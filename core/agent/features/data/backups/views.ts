@@ -1,6 +1,6 @@
 /** Schemas of data backups. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { deployAnswer } from "../../../engine/deploy/requests.ts";
 import { type Infer, serviceRef, shortText, texts } from "../../../runtime/api/schemas.ts";
 import { backupResult } from "../../../runtime/members/maintenance_requests.ts";

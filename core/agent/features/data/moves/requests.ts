@@ -1,6 +1,6 @@
 /** Schemas for listing, restoring, moving and purging data. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { CopyRequest } from "../../../../copy/mod.ts";
 import { dnsLabel, type Infer, problems, serviceRef, texts } from "../../../runtime/api/schemas.ts";
 import { copyName } from "../../../runtime/members/peers.ts";

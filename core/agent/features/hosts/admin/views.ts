@@ -1,6 +1,6 @@
 /** Schemas of hosts and of the cluster status. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { planView, savedPlan } from "../../../engine/deploy/requests.ts";
 import {
   type Infer,

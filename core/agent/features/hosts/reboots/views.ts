@@ -1,6 +1,6 @@
 /** Schemas of rolling reboots. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { type Infer, shortText, texts } from "../../../runtime/api/schemas.ts";
 
 export const rebootRequest = z.strictObject({

@@ -1,6 +1,6 @@
 /** Schemas of rehearsals, which predict the effect of losing, draining or adding hosts. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { deployRequest } from "../../../engine/deploy/requests.ts";
 import { dnsLabel, type Infer, problems, serviceRef, texts } from "../../../runtime/api/schemas.ts";
 import { hostLabel } from "../admin/views.ts";

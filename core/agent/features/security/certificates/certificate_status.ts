@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { mapConcurrently } from "../../../../base/mod.ts";
 import { certificatesIn } from "../../../../plan/mod.ts";
 import { type Infer, serviceRef, texts } from "../../../runtime/api/schemas.ts";

@@ -1,6 +1,6 @@
 /** Schemas of joins, tokens, keys, contexts, secrets and the audit log. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { AuditEntry } from "../../../../store/mod.ts";
 import { dnsLabel, type Infer, secretValue, texts } from "../../../runtime/api/schemas.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { ReceiverSpec } from "../../../../store/mod.ts";
 import { dnsLabel, type Infer } from "../../../runtime/api/schemas.ts";
 

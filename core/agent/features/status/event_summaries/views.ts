@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { ServiceRef } from "../../../../base/mod.ts";
 import { type Infer, serviceRef, texts } from "../../../runtime/api/schemas.ts";
 

@@ -1,6 +1,6 @@
 /** Schemas of status, events, logs and `why`. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import { callerContext } from "../../../runtime/api/access.ts";

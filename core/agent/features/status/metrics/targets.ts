@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { formatEndpoint } from "../../../../base/mod.ts";
 import type { HostSpec } from "../../../../store/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";

@@ -1,6 +1,6 @@
 /** Schemas of jobs and their runs. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { type Infer, serviceRef } from "../../../runtime/api/schemas.ts";
 
 export const jobRunView = z.strictObject({

@@ -1,6 +1,6 @@
 /** Schemas of runs of operations and workflows. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { type Infer, json, jsonObject, problem, serviceRef } from "../../../runtime/api/schemas.ts";
 
 const names = z.array(z.string().min(1).max(255)).max(10_000);
