@@ -7,12 +7,31 @@ import { podmanName } from "./container";
  */
 export const healthAttribute = "podman_health";
 
-/** Returns podman's health status, or an empty string if the container has no health check of its own. */
-export function readHealth(item: Item): string {
-  const format = "{{json .State.Health}}";
-  const found = exec(["podman", "container", "inspect", "--format", format, podmanName(item.name)]);
-  const text = found.stdout.trim();
-  return found.isOk && text.startsWith("{") ? parseJson(text).textOr("Status", "") : "";
+/** The containers per command. Each command takes 60 ms or more, and prints the logs of the latest checks. */
+const batchMax: i32 = 32;
+
+/** Returns podman's health status by container name. The status is empty if a container has no health check of its own. */
+export function readHealth(names: string[]): Map<string, string> {
+  const statuses = new Map<string, string>();
+  for (let i = 0; i < names.length; i += batchMax) inspect(names.slice(i, i + batchMax), statuses);
+  return statuses;
+}
+
+function inspect(names: string[], statuses: Map<string, string>): void {
+  const format = "{{.Name}} {{json .State.Health}}";
+  const found = exec(["podman", "container", "inspect", "--format", format].concat(names));
+  const lines = found.stdout.trim().split("\n");
+  if (!found.isOk || lines.length != names.length) {
+    // A container that is gone or locked must not hide the status of the other containers.
+    for (let i = 0; names.length > 1 && i < names.length; i++) inspect([names[i]], statuses);
+    return;
+  }
+  for (let i = 0; i < lines.length; i++) {
+    const blank = lines[i].indexOf(" ");
+    const json = lines[i].substring(blank + 1);
+    const status = json.startsWith("{") ? parseJson(json).textOr("Status", "") : "";
+    statuses.set(lines[i].substring(0, blank), status);
+  }
 }
 
 /** The check does not affect readiness: an image that runs another command than its default, such as a worker, often fails it. */

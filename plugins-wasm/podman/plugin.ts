@@ -18,6 +18,7 @@ import { Container, podmanName, runningMarker } from "./container";
 import { cleanupCommand, unitExecPrefix, userExecPrefix } from "./enter";
 import { ContainerFile, isPodInUnit, readContainerFiles } from "./container_file";
 import { Forwarding, forwardingPrefix, hasForwardingRules } from "./forwarding";
+import { ContainerRun } from "./container_run";
 import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
 import { ImageCache } from "./image_facts";
@@ -173,23 +174,23 @@ class Podman extends Plugin {
     const exportTo = request.options.textOr("exportImageTo", "");
     if (exportTo.length > 0) return [exportOf(request.items[0], files[0], exportTo)];
     const found = callProcess(request, "observe", files);
+    const runs: ContainerRun[] = [];
+    const checked: string[] = [];
+    for (let i = 0; i < request.items.length; i++) {
+      runs.push(new ContainerRun(request.items[i], found[i]));
+      if (runs[i].mayHaveCheck) checked.push(podmanName(request.items[i].name));
+    }
+    const statuses = readHealth(checked);
     const answers: Answer[] = [];
     const images = new ImageCache();
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       const answer = answerOf(item, files[i], found[i]);
       reportIneffectiveLimits(answer, item, files[i], request.host);
-      const isReady = item.want == "running" && found[i].textOr("phase", "") == "ready";
-      const hasExited = isReady && mayExit(item) && !found[i].objectOr("attributes").has("pid");
-      let health = "";
-      if (isReady && !isPod(item)) {
-        const isNewStart = !item.attributes.has("image_id") ||
-          item.attributes.integerOr("pid", 0) !=
-            found[i].objectOr("attributes").integerOr("pid", 0);
-        if (isNewStart) reportImage(answer, item, files[i], request, images);
-        const hasCheck = item.attributes.textOr(healthAttribute, "").length > 0;
-        if (!isJob(item) && !hasExited && (isNewStart || hasCheck)) health = readHealth(item);
-      }
+      const hasExited = runs[i].hasExited;
+      if (runs[i].isNew) reportImage(answer, item, files[i], request, images);
+      const name = podmanName(item.name);
+      const health = statuses.has(name) ? statuses.get(name) : "";
       if (health.length > 0 || item.attributes.has(healthAttribute)) {
         answer.attribute(healthAttribute, Json.text(health));
       }

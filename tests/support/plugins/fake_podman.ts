@@ -10,6 +10,8 @@ export class FakePodman {
   readonly networksInUse = new Set<string>();
   /** The output of `podman container inspect` for containers that Khutulun did not create, by name. */
   readonly containers = new Map<string, string>();
+  /** The health status of running containers, by name. A container without a health check has `null`. */
+  readonly health = new Map<string, string | null>();
   /** The volumes that images declare. */
   declared: readonly string[] = [];
   /** The image content for each tag, in the registry and locally. The default content is the tag itself. */
@@ -98,6 +100,14 @@ export class FakePodman {
     return this.#bring([name, own], `in ${archive}`);
   };
 
+  #describeHealth(names: readonly string[]) {
+    const lines = names.filter((name) => this.health.has(name)).map((name) => {
+      const Status = this.health.get(name);
+      return `${name} ${JSON.stringify(Status && { Status })}\n`;
+    });
+    return { exit: lines.length === names.length ? 0 : 125, stdout: lines.join("") };
+  }
+
   readonly run: FakeCommand = (argv) => {
     this.lines.push(argv.join(" "));
     const name = argv.at(-1)!;
@@ -131,6 +141,7 @@ export class FakePodman {
       case "container exists":
         return { exit: this.containers.has(name) ? 0 : 1 };
       case "container inspect":
+        if (argv[4]?.includes(".State.Health")) return this.#describeHealth(argv.slice(5));
         return {
           exit: this.containers.has(name) ? 0 : 125,
           stdout: this.containers.get(name) ?? "",

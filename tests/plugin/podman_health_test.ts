@@ -1,0 +1,27 @@
+/** Tests for the status of an image's own health check. */
+import { deepEqual, equal } from "node:assert/strict";
+import { item } from "../support/plugins/plugin_requests.ts";
+import { withPodman } from "../support/plugins/podman_host.ts";
+
+const replicas = Array.from({ length: 40 }, (_, index) =>
+  item({
+    id: `web-${index}`,
+    types: ["org.khutulun:1.0::Container", "org.khutulun:1.0::Workload"],
+    properties: { image: "localhost/web:1", stop_timeout: "10.0 s", restart_delay: "1.0 s" },
+  }));
+
+Deno.test("the podman plugin reads health statuses in batches, and a missing container hides no other status", async () => {
+  await withPodman({}, async (host, podman) => {
+    const expected = replicas.map((_, index) => ["healthy", "unhealthy", null][index % 3]);
+    replicas.forEach(({ name }, index) => podman.health.set(name, expected[index]));
+    const observe = async () =>
+      (await host.call("podman", "observe", replicas)).items
+        .map(({ attributes }) => attributes?.podman_health ?? null);
+    await host.apply("podman", "reconcile", replicas);
+    podman.lines.length = 0;
+    deepEqual(await observe(), expected);
+    equal(podman.lines.filter((line) => line.includes("container inspect")).length, 2);
+    podman.health.delete(replicas[3].name);
+    deepEqual(await observe(), expected.with(3, null));
+  });
+});
