@@ -20,18 +20,20 @@ const real = cached(measureAgents);
 const simulated = cached(countOperations);
 
 export const rows: readonly Benchmark[] = [
-  ...steps.flatMap((step) => [
+  ...[...steps, "deletion"].map((step) =>
     agentsRow(`CPU per host, ${step}`, async (large) => ({
       sample: replaySamples([large[step]]),
       floor: replaySamples([(await real(10))[step]]),
       floorName: "10 agents",
       target: { ratioAtMost: 1.3 },
-    })),
+    }))
+  ),
+  ...steps.map((step) =>
     agentsRow(`CPU per host, ${step}, absolute`, (large) => ({
       sample: replaySamples([large[step]]),
       target: { atMost: 200 },
-    })),
-  ]),
+    }))
+  ),
   ...queries.map((query) =>
     agentsRow(`"${query}" during an update`, (large) => ({
       sample: replaySamples([large[query]]),
@@ -90,12 +92,13 @@ async function measureAgents(hosts: number): Promise<Figures> {
   console.error(`  ${hosts} agents, each idle at ${(idleShare * 100).toFixed(2)} % of a core`);
   await roll("warm-up");
   const figures: Figures = {};
-  for (const step of steps) {
+  const measure = async (step: string, change: () => Promise<unknown>): Promise<void> => {
     const before = cluster.cpuMs();
-    const elapsedMs = await timeMs(() => roll("measured"));
+    const elapsedMs = await timeMs(change);
     figures[step] = cluster.cpuMs() - before - idleShare * elapsedMs;
     console.error(`  ${step}: ${Math.round(elapsedMs)} ms, ${Math.round(figures[step])} ms of CPU`);
-  }
+  };
+  for (const step of steps) await measure(step, () => roll("measured"));
   // The queries get their own update, so that the CPU figures exclude them.
   const busy = queries.map((): number[] => []);
   let isRolling = true;
@@ -110,6 +113,8 @@ async function measureAgents(hosts: number): Promise<Figures> {
     figures[query] = quantile(busy[at], 0.5);
     figures[`idle ${query}`] = Math.min(await timeQuery(query), await timeQuery(query));
   }
+  await first.remove("warm-up");
+  await measure("deletion", () => first.remove("measured"));
   return figures;
 }
 

@@ -29,14 +29,10 @@ export async function ensureReleased(commit: string): Promise<string> {
     await Deno.utime(path, new Date(), new Date());
     return path;
   }
-  if ((await run(["git", "-C", checkout, "cat-file", "-e", `${commit}^{commit}`])).exit !== 0) {
-    throw new Error(`commit ${commit} is not in this checkout. Run: git fetch --unshallow`);
-  }
   console.error(`building the released executable "${path}" (once, about half a minute)`);
   const folder = await Deno.makeTempDir({ prefix: "khutulun-released-" });
   try {
-    await must(["git", "-C", checkout, "archive", `--output=${folder}.tar`, commit]);
-    await must(["tar", "-xf", `${folder}.tar`, "-C", folder]);
+    await extractCommit(commit, folder);
     // The script's path differs between commits, so read it from the released commit's task.
     const { tasks } = JSON.parse(await Deno.readTextFile(`${folder}/deno.json`));
     const script = `${folder}/${tasks.compile.split(" ").at(-1)}`;
@@ -48,9 +44,19 @@ export async function ensureReleased(commit: string): Promise<string> {
     await Deno.rename(`${path}.new`, path);
   } finally {
     await Deno.remove(folder, { recursive: true });
-    await Deno.remove(`${folder}.tar`).catch(() => {});
   }
   return path;
+}
+
+/** Writes the files of a commit into an empty folder. */
+export async function extractCommit(commit: string, folder: string): Promise<void> {
+  if ((await run(["git", "-C", checkout, "cat-file", "-e", `${commit}^{commit}`])).exit !== 0) {
+    throw new Error(`commit ${commit} is not in this checkout. Run: git fetch --unshallow`);
+  }
+  const archive = `${folder}/commit.tar`;
+  await must(["git", "-C", checkout, "archive", `--output=${archive}`, commit]);
+  await must(["tar", "-xf", archive, "-C", folder]);
+  await Deno.remove(archive);
 }
 
 async function exists(path: string): Promise<boolean> {
