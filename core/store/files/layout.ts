@@ -152,6 +152,7 @@ function encodeAll(name: string): string {
 
 /** The inverse of `encodeName`. */
 export function decodeName(fileName: string): string {
+  if (/^[\w.-]*$/.test(fileName)) return fileName;
   const bytes: number[] = [];
   for (let index = 0; index < fileName.length; index++) {
     if (fileName[index] === "%") {

@@ -1,17 +1,12 @@
-import {
-  compareStrings,
-  type Json,
-  type JsonObject,
-  LruCache,
-  type ServiceRef,
-} from "../../base/mod.ts";
-import { cloutToJson, jsonToClout } from "../../clout/mod.ts";
+import { compareStrings, LruCache, type ServiceRef } from "../../base/mod.ts";
+import { graphCodec } from "./graph_codec.ts";
 import { readCluster } from "./cluster_file.ts";
-import { type StoreContext, uniqueName } from "../files/context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { listNames, removeTree } from "../files/directories.ts";
 import { DocumentCache } from "../documents/document_cache.ts";
 import { plainCodec, type SpecCodec } from "../documents/serialization.ts";
-import { guarded, isFileError } from "../files/file_problems.ts";
+import { finishRemovals, hideAndRemove } from "../files/hidden_removal.ts";
+import { guarded } from "../files/file_problems.ts";
 import { rescueKept, ServiceRemoval } from "./service_removal.ts";
 import { stampsOf } from "../files/change_stamps.ts";
 import { listAndSweep } from "../files/temporary_files.ts";
@@ -48,28 +43,6 @@ import { RunFiles } from "./run_files.ts";
 import type { AuditLog, Claims, EventLog, Packages, RunStore, Store } from "../store.ts";
 import { ImageFiles } from "./image_files.ts";
 import { MaintenanceFiles } from "./maintenance_files.ts";
-
-const graphCodec: SpecCodec<GraphSpec> = {
-  kind: "clout",
-  encode: ({ serviceGeneration, profiles, previous, trial, instances, clout, isRemoved }) => ({
-    serviceGeneration,
-    ...(profiles && { profiles }),
-    ...(previous !== undefined && { previous }),
-    ...(trial !== undefined && { trial }),
-    ...(isRemoved && { isRemoved }),
-    instances,
-    clout: cloutToJson(clout),
-  }),
-  decode: (json) => ({
-    serviceGeneration: json.serviceGeneration as number,
-    ...(json.profiles !== undefined && { profiles: json.profiles as GraphSpec["profiles"] }),
-    ...(json.previous !== undefined && { previous: json.previous as number }),
-    ...(json.trial !== undefined && { trial: json.trial as number }),
-    instances: json.instances as readonly JsonObject[],
-    clout: jsonToClout(json.clout as Json),
-    ...(json.isRemoved === true && { isRemoved: true as const }),
-  }),
-};
 
 /** Cache limits: the number of documents whose newest generation is remembered, and the number of claim listings. */
 const seenMax = 50_000;
@@ -255,7 +228,7 @@ export class SharedStore implements Store {
       for (const name of ["wanted", "absence", "mirror/sequence"]) {
         this.#seen.delete(`${path}/${name}`);
       }
-      await this.#renameAndRemove(path, this.#layout.hosts);
+      await hideAndRemove(this.#context, path);
     });
   }
 
@@ -359,7 +332,7 @@ export class SharedStore implements Store {
       async () => {
         const path = this.#trustedAt(ref);
         this.#seen.delete(`${path}/nodes`);
-        await this.#renameAndRemove(path, this.#layout.trustedOf(ref.namespace));
+        await hideAndRemove(this.#context, path);
       },
     );
   }
@@ -399,9 +372,9 @@ export class SharedStore implements Store {
   /** Removes the files that interrupted writes and removals left behind. */
   async sweep(): Promise<void> {
     await listAndSweep(this.#context, this.#layout.root);
-    await this.#removeLeftovers(this.#layout.hosts);
+    await finishRemovals(this.#context, this.#layout.hosts);
     for (const namespace of await this.#names(this.#layout.trusted)) {
-      await this.#removeLeftovers(this.#layout.trustedOf(namespace));
+      await finishRemovals(this.#context, this.#layout.trustedOf(namespace));
     }
     for (const namespace of await this.namespaces()) {
       await this.#removal.sweepAll(this.#layout.services(namespace));
@@ -419,24 +392,6 @@ export class SharedStore implements Store {
       cache: this.#cache,
       isKept,
     });
-  }
-
-  /** Renames a directory before deleting it, so that a partly deleted directory is never listed. */
-  async #renameAndRemove(path: string, above: string): Promise<void> {
-    try {
-      await this.#context.files.rename(path, `${above}/.removed-${uniqueName(this.#context)}`);
-      await this.#context.files.syncDirectory(above);
-    } catch (error) {
-      if (!isFileError(error, "ENOENT")) throw error;
-    }
-    await this.#removeLeftovers(above);
-  }
-
-  async #removeLeftovers(above: string): Promise<void> {
-    const names = await this.#context.files.list(above).catch(() => []);
-    for (const name of names) {
-      if (name.startsWith(".removed-")) await removeTree(this.#context, `${above}/${name}`);
-    }
   }
 
   async #names(directory: string): Promise<string[]> {
