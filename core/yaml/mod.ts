@@ -14,7 +14,8 @@ export { readNumber } from "./core_schema.ts";
 export { type Comment, commentsOf } from "./comments.ts";
 export { parseData, toJson } from "./data.ts";
 export { lookalikeSpaceOf, lookalikeSpaceProblems } from "./lookalike_spaces.ts";
-export { parseRawDocuments, parseYaml, type RawDocuments, yamlLimits } from "./read.ts";
+export { parseRawDocuments, parseYaml, type RawDocuments } from "./read.ts";
+export { yamlLimits } from "./input.ts";
 export { SourceText } from "./source_text.ts";
 export {
   type AliasSite,

@@ -8,6 +8,7 @@ import {
   parseTolerantly,
   parseUnindented,
 } from "./tolerant.ts";
+import { normalizedSource, yamlLimits } from "./input.ts";
 import { readQuickly } from "./quick.ts";
 import {
   findLookalikeSpace,
@@ -27,16 +28,6 @@ import {
   YamlScalar,
 } from "./tree.ts";
 
-/** Size limits for YAML documents. Exceeding a limit is reported as a problem instead of exhausting memory or time. */
-export const yamlLimits = {
-  /** The maximum document length, in UTF-16 code units. */
-  textLengthMax: 32 * 1024 * 1024,
-  /** The maximum nesting depth of maps and lists. */
-  depthMax: 200,
-  /** The maximum number of nodes after expanding aliases. */
-  nodesMax: 4_000_000,
-} as const;
-
 /**
  * Parses a YAML 1.2 document into a tree and returns all problems.
  *
@@ -44,10 +35,7 @@ export const yamlLimits = {
  * syntax error.
  */
 export function parseYaml(text: string, file: string): Outcome<YamlNode | undefined> {
-  const source = new SourceText(
-    file,
-    withLineFeeds(text.startsWith("\uFEFF") ? text.slice(1) : text),
-  );
+  const source = normalizedSource(file, text);
   if (text.length > yamlLimits.textLengthMax) {
     return {
       value: undefined,
@@ -60,14 +48,6 @@ export function parseYaml(text: string, file: string): Outcome<YamlNode | undefi
   return control
     ? { value: undefined, problems: [notPrintable(source, control)] }
     : readWithLibrary(source);
-}
-
-/**
- * Replaces each lone carriage return, which also ends a line (YAML 1.2.2, section 5.4), with a line feed. Offsets are
- * preserved.
- */
-function withLineFeeds(text: string): string {
-  return /\r(?!\n)/.test(text) ? text.replaceAll(/\r(?!\n)/g, "\n") : text;
 }
 
 // deno-lint-ignore no-control-regex

@@ -65,7 +65,7 @@ function checkRelativeImport(path: string, target: string): string | undefined {
   }
   if (module !== undefined && module !== "wiring") {
     const entry = `core/${targetModule}/mod.ts`;
-    const isEntry = target === entry || target === `core/${targetModule}/lazy.ts`;
+    const isEntry = target === entry || target === "core/yaml/lazy.ts";
     return isEntry ? undefined : `import "${targetModule}" through ${entry}`;
   }
   return /(\/mod|_worker)\.ts$/.test(target)

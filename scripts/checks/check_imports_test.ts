@@ -49,6 +49,7 @@ Deno.test("the import rules have no cycle: each module imports only modules list
 Deno.test("checkFile() requires that another module is imported through its mod.ts", () => {
   check("core/clout/model.ts", "../base/float.ts", /mod\.ts/);
   check("core/cli/x.ts", "../yaml/lazy.ts");
+  check("core/cli/x.ts", "../base/lazy.ts", /mod\.ts/);
   check("main.ts", "./core/platform/http/mod.ts");
   check("main.ts", "./core/platform/http/connect.ts", /mod\.ts/);
 });
