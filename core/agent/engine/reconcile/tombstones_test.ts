@@ -6,6 +6,7 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
 import { ItemRecords } from "./item_records.ts";
+import type { PassState } from "./pass_state.ts";
 import { finishTombstones, isWantedOn } from "./tombstones.ts";
 
 Deno.test("isWantedOn() treats the target side of a relationship as wanted on any host while its source is wanted", () => {
@@ -73,13 +74,8 @@ Deno.test("finishTombstones() keeps the shared storage files of an instance that
     records.of(id).answer = { id, phase: "absent", owned: [] };
     return { item: { id, name: id }, plugin: { manifest: { contract: 2 } } };
   }) as unknown as readonly BuiltItem[];
-  const { finish } = await finishTombstones(context, state, {
-    items,
-    records,
-    steps: [],
-    deleteChildren: () => Promise.resolve(),
-    pruneLastApplied: () => Promise.resolve(),
-  });
+  const pass = { context, items, records, subject: { state } } as unknown as PassState;
+  const { finish } = await finishTombstones(pass, []);
   await finish({ acted: 1, items: [], removed: [], holds: [] });
   deepEqual(deleted, ["web-1"]);
 });

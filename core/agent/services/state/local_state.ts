@@ -61,7 +61,7 @@ export function hasIndependentReplicas(graph: PlacedGraph): boolean {
 }
 
 /** Whether all replicas are being removed, and none of them waits for an instance on another host. */
-function isIndependentRemoval(graph: PlacedGraph): boolean {
+export function isIndependentRemoval(graph: PlacedGraph): boolean {
   return graph.instances.every(({ want }) => want === "absent") && isOnManyHosts(graph.instances) &&
     isOneLocalProgram(graph) && remoteClientsOf(graph).length === 0;
 }

@@ -2,7 +2,7 @@ import { equal } from "node:assert/strict";
 import type { JsonObject } from "../../../base/mod.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
-import { hasIndependentReplicas } from "./local_state.ts";
+import { hasIndependentReplicas, isIndependentRemoval } from "./local_state.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 const edge = {
@@ -21,7 +21,7 @@ interface Variant {
 }
 
 /** A program and its port on each host. */
-function isIndependent({ hosts = 9, web, port, instance }: Variant): boolean {
+function isIndependent({ hosts = 9, web, port, instance }: Variant, want = "running"): boolean {
   const metadata = { "khutulun.follows": "host", "khutulun.content": "none" };
   const vertexes = [
     { id: "web", types: typed("Process", "Workload"), edges: [edge], ...web },
@@ -29,16 +29,20 @@ function isIndependent({ hosts = 9, web, port, instance }: Variant): boolean {
   ].map((node) => ({ name: node.id, index: 0, count: 1, ...node }));
   const instances = vertexes.flatMap(({ id: vertex }) =>
     Array.from({ length: hosts }, (_, index) => ({
-      ...{ id: `${vertex}-${index}`, vertex, index, host: `h${index}`, want: "running" },
+      ...{ id: `${vertex}-${index}`, vertex, index, host: `h${index}`, want },
       ...{ plugin: "process", claims: [], links: {}, ...(index === 0 && instance) },
     }))
   );
   const clout = jsonToClout({ format: 1, policies: [], outputs: {}, vertexes } as never);
-  return hasIndependentReplicas({ clout, instances } as never);
+  return (want === "absent" ? isIndependentRemoval : hasIndependentReplicas)(
+    { clout, instances } as never,
+  );
 }
 
 Deno.test("replicas are independent only if nothing links them to another host", () => {
   equal(isIndependent({}), true);
+  equal(isIndependent({}, "absent"), true);
+  equal(isIndependent({ instance: { want: "running" } }, "absent"), false);
   const linked: Record<string, Variant> = {
     "few hosts": { hosts: 8 },
     "a second program": { port: { metadata: {} } },
@@ -52,5 +56,7 @@ Deno.test("replicas are independent only if nothing links them to another host",
     "a third-party plugin": { instance: { plugin: "custom" } },
     "a held update": { instance: { onHold: true } },
   };
-  for (const [name, variant] of Object.entries(linked)) equal(isIndependent(variant), false, name);
+  for (const [name, variant] of Object.entries(linked)) {
+    for (const want of ["running", "absent"]) equal(isIndependent(variant, want), false, name);
+  }
 });

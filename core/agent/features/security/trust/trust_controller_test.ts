@@ -1,28 +1,32 @@
 import { deepEqual } from "node:assert/strict";
 import { trustController } from "./trust_controller.ts";
 
-/** Returns the seconds at which keys are synced while the membership keeps changing. */
-async function syncTimes(isAway: (second: number) => boolean, hosts = 3) {
-  let [second, onChange] = [0, () => {}];
+function createHost(hosts: number, isAway = (_second: number) => false) {
+  const host = { second: 0, synced: [] as number[], onChange: () => {} };
   const context = {
-    clock: { monotonicMs: () => second * 1_000 },
+    clock: { monotonicMs: () => host.second * 1_000 },
     membership: {
       list: () => Array(hosts),
-      away: () => isAway(second) ? ["h2"] : [],
-      onChange: (listener: () => void) => onChange = listener,
+      away: () => isAway(host.second) ? ["h2"] : [],
+      onChange: (listener: () => void) => host.onChange = listener,
     },
   };
-  const synced: number[] = [];
   const controller = trustController(
     context as unknown as Parameters<typeof trustController>[0],
-    ({ syncsKeys }) => Promise.resolve(void (syncsKeys && synced.push(second))),
+    ({ syncsKeys }) => Promise.resolve(void (syncsKeys && host.synced.push(host.second))),
   );
   for (const trigger of controller.triggers!) trigger(() => {});
-  for (; second < 90; second += 2) {
-    onChange();
-    await controller.reconcile(undefined, new AbortController().signal);
+  return { host, reconcile: () => controller.reconcile(undefined, new AbortController().signal) };
+}
+
+/** Returns the seconds at which keys are synced while the membership keeps changing. */
+async function syncTimes(isAway: (second: number) => boolean, hosts = 3) {
+  const { host, reconcile } = createHost(hosts, isAway);
+  for (; host.second < 90; host.second += 2) {
+    host.onChange();
+    await reconcile();
   }
-  return synced;
+  return host.synced;
 }
 
 Deno.test("key syncs back off while hosts join, and start again when a host dies or returns", async () => {
@@ -32,4 +36,16 @@ Deno.test("key syncs back off while hosts join, and start again when a host dies
 
 Deno.test("membership changes add no key syncs in a large cluster", async () => {
   deepEqual(await syncTimes((second) => second % 4 === 2, 100), [0, 60]);
+});
+
+Deno.test("hosts that see the same membership change keep syncing at different times", async () => {
+  for (const start of [0, 7]) {
+    const { host, reconcile } = createHost(100);
+    host.second = start;
+    await reconcile();
+    host.second = 10;
+    host.onChange();
+    while (host.second < 150) host.second += (await reconcile() as { ms: number }).ms / 1_000;
+    deepEqual(host.synced, [start, start + 60, start + 120]);
+  }
 });
