@@ -8,8 +8,12 @@ import type { PassState } from "./pass_state.ts";
 const pollShare = 0.2;
 const pollMinMs = 500;
 
-/** The other hosts check after this delay, because the first host may have failed or may run an agent that does not poll. */
-const fallbackMs = 30_000;
+/**
+ * The other hosts check later, because the first host may have failed or may run an agent that does not poll. They check one after
+ * the other, so that a slow deletion causes no burst of reads.
+ */
+const fallbackMinMs = 30_000;
+const fallbackPerHostMs = 1_000;
 
 /** Returns true if this host has removed the service from shared storage. `written` is this host's new status. */
 export async function completeDeletion(pass: PassState, written: ObservedSpec): Promise<boolean> {
@@ -41,10 +45,13 @@ function scheduleCheck(pass: PassState, { acted }: ObservedSpec): boolean {
     memory.deletion = { generation: acted, sinceMs: nowMs };
   }
   const waitedMs = nowMs - memory.deletion.sinceMs;
-  if (instances.find((each) => !away.has(each.host))?.host === host) {
+  const hosts = new Set([...instances.map((each) => each.host), host]);
+  const position = [...hosts].filter((each) => each === host || !away.has(each)).indexOf(host);
+  if (position === 0) {
     pass.requeueAfter(Math.max(pollMinMs, Math.round(waitedMs * pollShare)));
     return true;
   }
+  const fallbackMs = fallbackMinMs + position * fallbackPerHostMs;
   if (waitedMs < fallbackMs) pass.requeueAfter(fallbackMs - waitedMs);
   return waitedMs >= fallbackMs;
 }
@@ -64,10 +71,15 @@ async function isRemovedEverywhere(
   const rank = (each: Instance): number =>
     isGone(each) ? 2 : each.host === self || state.away.has(each.host) ? 0 : 1;
   const ordered = state.instances.toSorted((a, b) => rank(a) - rank(b));
-  for (const [host, instances] of Map.groupBy(ordered, ({ host }) => host)) {
-    const found = host === self ? undefined : await store.observed(state.ref, host).read();
-    if (found) observed.set(host, found);
-    if (!instances.every(isGone)) return false;
+  const unread = [...Map.groupBy(ordered, ({ host }) => host)];
+  // The batches grow, because concurrent reads share a round trip to the storage.
+  for (let size = 1; unread.length > 0; size *= 4) {
+    const batch = unread.splice(0, size);
+    await Promise.all(batch.map(async ([host]) => {
+      const found = host === self ? undefined : await store.observed(state.ref, host).read();
+      if (found) observed.set(host, found);
+    }));
+    if (!batch.every(([, instances]) => instances.every(isGone))) return false;
   }
   return true;
 }
