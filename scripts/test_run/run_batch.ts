@@ -4,6 +4,7 @@ import { formatDurationMs } from "../../core/base/mod.ts";
 import { mountsBelow, unmountBelow } from "../../tests/lab/reap.ts";
 import type { Batch } from "./batches.ts";
 import { parseJunit, type TestResult } from "./junit.ts";
+import { inPrivateNetwork, usesBrowser } from "./private_network.ts";
 import { processesWith, stopProcesses, waitForExit } from "./processes.ts";
 import { root } from "./tiers.ts";
 
@@ -62,21 +63,22 @@ export async function runBatch(batch: Batch, options: BatchOptions = {}): Promis
 }
 
 async function runDeno(
-  { files }: Batch,
+  batch: Batch,
   folder: string,
   tmp: string,
   { signal, env, coverage, timeoutMs = defaultTimeoutMs }: BatchOptions,
 ): Promise<{ readonly code: number; readonly stopReason?: string }> {
-  const imports = files.map((path) => new URL(path, pathToFileURL(root)))
+  const imports = batch.files.map((path) => new URL(path, pathToFileURL(root)))
     .map((url) => `await import(${JSON.stringify(url)});\n`);
   await Deno.writeTextFile(`${folder}/batch.js`, imports.join(""));
   // A process that crashes or is killed early does not create these files.
   for (const name of ["junit.xml", "output"]) await Deno.writeTextFile(`${folder}/${name}`, "");
-  const argv = [
+  const test = [
     ...[Deno.execPath(), "test", "-A", "--no-check", `--junit-path=${folder}/junit.xml`],
     ...coverage === undefined ? [] : [`--coverage=${coverage}`, "--coverage-raw-data-only"],
     `${folder}/batch.js`,
   ];
+  const argv = usesBrowser(batch) ? inPrivateNetwork(test, `${folder}/batch.js`) : test;
   // Output goes to a file: a pipe would stay open as long as any process that a test has left behind.
   const child = new Deno.Command("/bin/sh", {
     args: ["-c", 'exec "$@" >"$0" 2>&1', `${folder}/output`, ...argv],

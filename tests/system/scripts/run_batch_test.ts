@@ -52,3 +52,17 @@ Deno.test("a batch fails if it hangs or is interrupted", async () => {
   assert.match((await run(source, { timeoutMs: 100 })).summary, /timed out after/);
   assert.match((await run(source, { signal: AbortSignal.abort() })).summary, /interrupted/);
 });
+
+Deno.test("a batch that uses the browser sees none of the machine's network interfaces", async () => {
+  const browser = import.meta.resolve("../dashboard/support/browser.ts");
+  const machine = Deno.readLinkSync("/proc/self/ns/net");
+  const { isPassed, summary } = await run([
+    `import "${browser}";`,
+    'import assert from "node:assert/strict";',
+    'Deno.test("a", () => {',
+    `  assert.notEqual(Deno.readLinkSync("/proc/self/ns/net"), "${machine}");`,
+    '  assert.deepEqual([...new Set(Deno.networkInterfaces().map(({ name }) => name))], ["lo"]);',
+    "});",
+  ].join("\n"));
+  assert.ok(isPassed, summary);
+});

@@ -1,4 +1,7 @@
-/** Browser support for dashboard tests. Drives Debian's Chromium, because playwright-core includes no browser. */
+/**
+ * Browser support for dashboard tests. Drives Debian's Chromium, because playwright-core includes no browser. A test file that imports
+ * this module runs in its own network namespace (`scripts/test_run/private_network.ts`).
+ */
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import axe from "axe-core";
 import { chromiumPath, testWith } from "../../../support/needs.ts";
