@@ -136,6 +136,8 @@ async function rebuild(): Promise<void> {
 /**
  * Bundles the program. Code splitting lets each command load only the code that it needs. Minification removes module
  * paths, which would reveal the location of this machine's package cache.
+ *
+ * `--keep-names` is not used: it redefines the name of every function and closure, which costs the agent 7 MB.
  */
 async function bundle(folder: string): Promise<void> {
   const workers = [...walkFiles(root, ["core"], "_worker.ts")];
@@ -147,7 +149,7 @@ async function bundle(folder: string): Promise<void> {
   try {
     const { success, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
-        ...["bundle", "--quiet", "--code-splitting", "--minify", "--keep-names"],
+        ...["bundle", "--quiet", "--code-splitting", "--minify"],
         ...["--outdir", folder, "main.ts", ...workers, ...chunkRoots],
       ],
       cwd: staged,
@@ -159,7 +161,7 @@ async function bundle(folder: string): Promise<void> {
   const scripts = [...walkFiles(folder, entriesOf(folder), ".js")];
   for (const worker of workers) rewriteWorkerUrl(worker, folder, scripts);
   for (const script of scripts) {
-    addRequireShim(`${folder}/${script}`);
+    replaceCreateRequire(folder, script);
     rejectNonAscii(folder, script);
     hideDynamicImports(`${folder}/${script}`);
   }
@@ -218,19 +220,25 @@ function rewriteWorkerUrl(worker: string, folder: string, scripts: readonly stri
 }
 
 /**
- * Prepends a `require` shim, because CommonJS packages use `require` to load Node's built-in modules. The
- * implementation in `node:module` would add 20 ms to every command.
+ * Replaces the bundler's import of `createRequire` with a shim. CommonJS packages use `require` only to load Node's built-in
+ * modules, and loading `node:module` would add 20 ms to every command.
  *
  * The YAML library requires `process` and `buffer`, and rarely uses them. They load on first use, which saves a deploy 30 ms.
  */
-function addRequireShim(path: string): void {
-  const text = Deno.readTextFileSync(path);
-  if (!text.includes("Dynamic require of")) return;
+function replaceCreateRequire(folder: string, script: string): void {
   const missing = 'Object.assign(new Error(`No module "${name}"`),{code:"MODULE_NOT_FOUND"})';
   const lazy = "new Proxy({},{get:(_,key)=>process.getBuiltinModule(name)[key]})";
-  const make = `var require=name=>{if(name==="node:process"||name==="node:buffer")return ${lazy};` +
-    `const found=process.getBuiltinModule(name);if(!found)throw ${missing};return found};`;
-  Deno.writeTextFileSync(path, make + text);
+  const shim = `()=>name=>{if(name==="node:process"||name==="node:buffer")return ${lazy};` +
+    `const found=process.getBuiltinModule(name);if(!found)throw ${missing};return found}`;
+  const text = Deno.readTextFileSync(`${folder}/${script}`);
+  const changed = text.replace(
+    /import\{createRequire as (__deno_\w+)\} ?from ?"node:module";/,
+    (_, name) => `const ${name}=${shim};`,
+  );
+  if (/"node:module"|Dynamic require of/.test(changed)) {
+    throw new Error(`"${script}" gets "require" in a form that the build cannot replace`);
+  }
+  if (changed !== text) Deno.writeTextFileSync(`${folder}/${script}`, changed);
 }
 
 /**
