@@ -70,14 +70,19 @@ function faultOf(
   };
 }
 
-/** Warns about the schedules that daylight saving time affects within a year. */
+/**
+ * Warns about the schedules that daylight saving time affects within a year.
+ *
+ * @param readHostZone Called only if the service has a schedule, because the first call loads the runtime's locale data.
+ */
 export function clockChangeProblems(
   clout: Clout,
   nowMs: number,
-  hostZone: string,
+  readHostZone: () => string,
 ): readonly Problem[] {
   return schedulesOf(clout).flatMap((each) => {
     const { kind, schedule, calendar, where } = each;
+    const hostZone = readHostZone();
     // A backup also runs in the second pass of a repeated hour.
     const missed = missedTimes(calendar, { afterMs: nowMs, untilMs: nowMs + yearMs }, hostZone)
       .find((time) => kind === "Job" || time.kind === "skipped");

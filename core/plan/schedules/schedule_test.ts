@@ -51,9 +51,13 @@ Deno.test("job properties on a non-job are rejected, and so is a job with restar
 
 Deno.test("the plan warns about a job that the start of daylight saving time skips", () => {
   const clout = graph({ backup: { properties: { schedule: "*-*-* 02:30" } } });
-  const tell = (zone: string) => clockChangeProblems(clout, Date.UTC(2026, 11, 24), zone);
+  const tell = (zone: string) => clockChangeProblems(clout, Date.UTC(2026, 11, 24), () => zone);
   assert.equal(tell("Europe/Berlin")[0]?.what, 'Job "backup" will not run on 2027-03-28');
   assert.deepEqual(tell("UTC"), []);
+});
+
+Deno.test("a service without schedules does not read the host's time zone", () => {
+  assert.deepEqual(clockChangeProblems(graph({ web: {} }), 0, assert.fail), []);
 });
 
 function withBackup(schedule: string) {
@@ -64,7 +68,9 @@ function withBackup(schedule: string) {
 
 Deno.test("the plan warns about a backup in the skipped hour, and about a job that pauses in autumn", () => {
   const warnings = (clout: ReturnType<typeof graph>) =>
-    clockChangeProblems(clout, Date.UTC(2026, 11, 24), "Europe/London").map(({ what }) => what);
+    clockChangeProblems(clout, Date.UTC(2026, 11, 24), () => "Europe/London").map(({ what }) =>
+      what
+    );
   assert.deepEqual(warnings(withBackup("*-*-* 01:30")), [
     'Backup policy "nightly" will run at the end of the skipped hour on 2027-03-28',
   ]);

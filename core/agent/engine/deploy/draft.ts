@@ -279,7 +279,7 @@ export class Drafter {
       ...[...earlier, ...sources, ...service.problems, ...sites],
       ...await folderProblems(store, graph, service.instances),
       ...emptiedData(state, clout, service.instances),
-      ...clockChangeProblems(clout, clock.nowMs(), hostZone()),
+      ...clockChangeProblems(clout, clock.nowMs(), hostZone),
     ];
     const asked = isFailover ? destinationsOf(service) : undefined;
     const hosts = hasErrors(problems)
