@@ -288,8 +288,6 @@ export interface Succession {
 }
 
 export interface CurrentPackage extends PackageRef {
-  readonly facts: JsonObject;
-  readonly registered: string;
   /** Absent for packages that older releases registered. */
   readonly by?: PackageChooser;
   /**

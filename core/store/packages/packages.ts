@@ -98,13 +98,10 @@ export class DirectoryPackages implements Packages {
         if (pointer === undefined) return [];
         const { digest, by } = pointer.spec;
         const succession = successionIn(pointer.spec);
-        const ref = { ...where, digest };
-        const { facts = {}, registered = "" } = await this.#facts(ref).read() ?? {};
         const isFirst = pointer.generation === 1;
         return [{
-          ...ref,
-          facts,
-          registered,
+          ...where,
+          digest,
           isFirst,
           ...(by && { by }),
           ...(succession && { succession }),
