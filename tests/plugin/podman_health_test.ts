@@ -25,3 +25,16 @@ Deno.test("the podman plugin reads health statuses in batches, and a missing con
     deepEqual(await observe(), expected.with(3, null));
   });
 });
+
+Deno.test("the podman plugin keeps a container's last health status if the inspection fails", async () => {
+  await withPodman({}, async (host, podman) => {
+    const [web] = replicas;
+    podman.health.set(web.name, "healthy");
+    await host.apply("podman", "reconcile", [web]);
+    const [{ attributes }] = (await host.call("podman", "observe", [web])).items;
+    podman.health.delete(web.name);
+    const [after] =
+      (await host.call("podman", "observe", [{ ...web, attributes: attributes! }])).items;
+    equal(after.attributes?.podman_health, "healthy");
+  });
+});
