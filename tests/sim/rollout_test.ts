@@ -65,6 +65,25 @@ for (const isFirstHostLost of [false, true]) {
   });
 }
 
+Deno.test("the hosts of a stalled deletion do not read the statuses all at once", async () => {
+  using rollout = await deployed();
+  const { clock, hosts: all } = rollout.cluster;
+  all[5].injectFault({ operations: ["rename"], subject: /\/observed\//, fault: { fail: "EIO" } });
+  await rollout.delete();
+  await clock.advance(25_000);
+  const stalled = `/observed/${all[5].name}.yaml`;
+  const reads: number[] = [];
+  rollout.onOperation = (operation, path) => {
+    if (operation === "stat" && path.endsWith(stalled)) reads[reads.length - 1]++;
+  };
+  for (let seconds = 0; seconds < 20; seconds++) {
+    reads.push(0);
+    await clock.advance(1_000);
+  }
+  ok(reads.reduce((sum, each) => sum + each) >= hosts - 1, String(reads));
+  ok(Math.max(...reads) < hosts / 2, String(reads));
+});
+
 Deno.test("a wide rolling update keeps its pause", async () => {
   using rollout = await deployed();
   await rollout.deploy("v2", { Update: { parallel: 6, pause: "20 s" } });
