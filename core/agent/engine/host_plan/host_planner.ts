@@ -44,8 +44,9 @@ import { describeDrainWaits } from "./drain_descriptions.ts";
 /** Limits the rounds of attribute propagation, in case the items form a cycle. */
 const predictionRoundsMax = 16;
 
-/** A failed call with up to this many items is retried item by item, so that a bad item blocks no other item. */
-const singlesMax = 256;
+/** A plugin's memory, its deadline and its commands' timeouts are limited per call, so one call has at most this many items. */
+const itemsPerCallMax = 256;
+
 /** The retry interval for a plugin server that is unavailable. */
 const pluginRetryMs = 3_000;
 /** Cache options that store new responses and reuse stored responses. */
@@ -247,7 +248,7 @@ export class HostPlanner {
     return answers;
   }
 
-  /** Calls each plugin once with all of its items, in order. */
+  /** Calls each plugin with its items, in order. */
   ask(
     verb: Verb,
     { pins }: Pick<PluginResolver, "pins">,
@@ -263,12 +264,33 @@ export class HostPlanner {
     const groups = Map.groupBy(items, ({ plugin }) => plugin);
     const seen = items[0]?.seen;
     const calls = [...groups].map(([plugin, group]) =>
-      this.#askOne(plugin, { ...query, seen }, group.map(({ item }) => item))
+      this.#askInBatches(plugin, { ...query, seen }, group.map(({ item }) => item))
     );
     return mergeResponses(...await Promise.all(calls));
   }
 
-  async #askOne(
+  /**
+   * Calls a plugin once for each batch of items. If the only batch fails, its items are retried one by one, so that a bad item blocks
+   * no other item. With more batches, these retries would take too long.
+   */
+  async #askInBatches(
+    plugin: PinnedPlugin,
+    query: PluginQuery,
+    items: readonly Item[],
+  ): Promise<PluginResponses> {
+    const ask = async (size: number): Promise<PluginResponses> => {
+      const all: PluginResponses[] = [];
+      for (let at = 0; at < items.length; at += size) {
+        all.push(await this.#askOnce(plugin, query, items.slice(at, at + size)));
+      }
+      return mergeResponses(...all);
+    };
+    const answers = await ask(itemsPerCallMax);
+    const canRetry = items.length > 1 && items.length <= itemsPerCallMax;
+    return canRetry && answers.problems.size > 0 ? await ask(1) : answers;
+  }
+
+  async #askOnce(
     plugin: PinnedPlugin,
     query: PluginQuery,
     items: Item[],
@@ -291,11 +313,6 @@ export class HostPlanner {
         const pending = { phase: "pending", fix, again: { afterMs: pluginRetryMs }, why } as const;
         const responses = new Map(items.map(({ id, owned }) => [id, { id, owned, ...pending }]));
         return { responses, steps: [], problems: new Map() };
-      }
-      if (items.length > 1 && items.length <= singlesMax) {
-        const all: PluginResponses[] = [];
-        for (const item of items) all.push(await this.#askOne(plugin, query, [item]));
-        return mergeResponses(...all);
       }
       const found = toProblem(error, `ask plugin "${plugin.manifest.name}" to ${verb}`);
       const where = found.where ?? { host: host.id, subject: items[0]?.id };
