@@ -137,7 +137,7 @@ async function rebuild(): Promise<void> {
  * Bundles the program. Code splitting lets each command load only the code that it needs. Minification removes module
  * paths, which would reveal the location of this machine's package cache.
  *
- * `--keep-names` is not used: it redefines the name of every function and closure, which costs the agent 7 MB.
+ * `--keep-names` is not used: it redefines the name of every function and closure, which costs memory and CPU time.
  */
 async function bundle(folder: string): Promise<void> {
   const workers = [...walkFiles(root, ["core"], "_worker.ts")];
