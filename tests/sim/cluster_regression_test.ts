@@ -343,3 +343,19 @@ Deno.test("a host takes the claim of a running instance again if the claim was r
   await cluster.clock.advance(70_000);
   assert.deepEqual(claimsIn(cluster).sort(), held);
 });
+
+Deno.test("20 concurrent deploys that need automatic ports all succeed, on one host and on several", async () => {
+  for (const senders of [1, 3]) {
+    const cluster = await clusterOf(3);
+    const answers = await cluster.clock.run(Promise.all(
+      Array.from({ length: 20 }, (_, at) =>
+        handlers(cluster, at % senders).services.deploy(
+          fullDeployRequest(`web${at}`, { version: "v1", count: 3 }),
+        )),
+    ));
+    assert.ok(answers.every(({ changed }) => changed));
+    await cluster.clock.advance(10_000);
+    assert.equal(claimsIn(cluster).length, 60);
+    assert.deepEqual(cluster.findings(), []);
+  }
+});

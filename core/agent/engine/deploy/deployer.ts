@@ -17,6 +17,7 @@ import type { Clout } from "../../../clout/mod.ts";
 import { isPlacementFailure, type RestoredData, siteUrlsIn } from "../../../plan/mod.ts";
 import type { GenerationCause } from "../../runtime/context/events.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
+import { Backoff } from "../../runtime/controllers/backoff.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import {
   readServiceState,
@@ -51,6 +52,13 @@ import { announceGeneration, askedNow, type RequestOrigin, writeDraft } from "./
 
 /** The maximum number of attempts if concurrent writes conflict. */
 const attemptsMax = 5;
+
+/**
+ * Concurrent deploys choose the same free port, and only one of them gets the claim. Without a random delay, the other deploys
+ * would collide again on the next port.
+ */
+const claimBackoff = new Backoff(100, 5_000);
+const claimAttemptsMax = 12;
 
 interface ChangeOptions extends RequestOrigin, PlannedChange, Confirmation {
   /** Decides whether the new graph is equivalent to the deployed graph, in which case nothing is written. */
@@ -324,6 +332,7 @@ export class Deployer {
 
   /** Runs a read-decide-write cycle, and repeats the cycle if it conflicts with a concurrent write. */
   async #transact(ref: ServiceRef, decide: () => Promise<DeployAnswer>): Promise<DeployAnswer> {
+    const { clock, random } = this.#context;
     const key = formatServiceRef(ref);
     this.#inProgress.set(key, (this.#inProgress.get(key) ?? 0) + 1);
     try {
@@ -332,7 +341,10 @@ export class Deployer {
           return await decide();
         } catch (error) {
           const isConflict = error instanceof ProblemError && conflictCodes.has(error.problem.code);
-          if (!isConflict || attempt >= attemptsMax) throw error;
+          if (!isConflict) throw error;
+          const isClaim = error.problem.code === "AGENT_CLAIM_HELD";
+          if (attempt >= (isClaim ? claimAttemptsMax : attemptsMax)) throw error;
+          if (isClaim) await clock.sleep(claimBackoff.jitteredMs(attempt, random));
         }
       }
     } finally {
