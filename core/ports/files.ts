@@ -130,4 +130,9 @@ export interface Files {
   setOwner(path: string, uid: number, gid: number): Promise<void>;
   /** Fsyncs a directory, so that renames, links and removals in it survive a power loss. */
   syncDirectory(path: string): Promise<void>;
+  /**
+   * A hint that the caller will stat `path` after each file creation, and after each read that finds nothing. An implementation may
+   * then stat the path directly after such an operation, and return that result.
+   */
+  prefetchStat?(path: string): void;
 }

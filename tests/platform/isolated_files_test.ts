@@ -115,6 +115,51 @@ Deno.test("IsolatedFiles splits large read results across several worker message
   }
 });
 
+Deno.test("IsolatedFiles prefetches a stat after a miss or a creation, and never from before the last operation", async () => {
+  const directory = await Deno.makeTempDir();
+  const [marker, missing] = [`${directory}/marker`, `${directory}/missing`];
+  let messages = 0;
+  const isolated = new IsolatedFiles({
+    startWorker: () => {
+      const url = new URL("../../core/platform/files/files_worker.ts", import.meta.url);
+      const worker = new Worker(url, { type: "module" });
+      worker.addEventListener("message", () => messages++);
+      return worker;
+    },
+  });
+  const { files } = isolated;
+  files.prefetchStat!(marker);
+  try {
+    for (
+      const operation of [
+        () => files.stat(missing),
+        () => codeOf(files.readText(missing)),
+        () => Promise.all([files.stat(missing), files.list(directory)]),
+        () => files.append(`${directory}/log`, "line"),
+      ]
+    ) {
+      await Deno.writeTextFile(marker, "first");
+      // On a busy machine, a prefetched result may expire before it is used.
+      await eventually(async () => {
+        await operation();
+        const before = messages;
+        assert.equal((await files.stat(marker))?.sizeBytes, 5);
+        return messages === before;
+      });
+      Deno.removeSync(marker);
+      await operation();
+      assert.equal(await files.stat(marker), undefined);
+    }
+    await Deno.writeTextFile(marker, "");
+    await files.stat(missing);
+    await files.remove(marker);
+    assert.equal(await files.stat(marker), undefined);
+  } finally {
+    isolated.close();
+    await Deno.remove(directory, { recursive: true });
+  }
+});
+
 Deno.test("IsolatedFiles releases the locks of a hung worker", () =>
   withFifo(async (fifo, directory) => {
     const isolated = new IsolatedFiles({ deadlineMs });

@@ -51,9 +51,12 @@ export class FilesThread {
     return Atomics.load(this.#progress, 0);
   }
 
-  send(batch: readonly FilesRequest[]): void {
+  /** @param prefetch Applies to the last request, so that the stat follows all operations of the batch. */
+  send(batch: readonly FilesRequest[], prefetch: string | undefined): void {
     Atomics.store(this.#progress, 0, notBegun);
-    const requests = batch.map(({ id, operation, args }) => ({ id, operation, args }));
+    const requests = batch.map(({ id, operation, args }, at) =>
+      at === batch.length - 1 ? { id, operation, args, prefetch } : { id, operation, args }
+    );
     this.#worker.postMessage(requests satisfies FilesMessage);
   }
 

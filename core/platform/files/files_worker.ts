@@ -2,7 +2,7 @@
  * The worker thread of `IsolatedFiles`. It receives batches of operations, runs them synchronously in order, and sends
  * one reply per batch.
  */
-import { FileError } from "../../ports/mod.ts";
+import { FileError, type FileInfo } from "../../ports/mod.ts";
 import { batchBudgetMs, type FileOperation, runFileOperation } from "./_sync_files.ts";
 import { tryLockSync } from "./_sync_locks.ts";
 
@@ -11,6 +11,8 @@ export interface FilesRequest {
   readonly id: number;
   readonly operation: FileOperation | "tryLock" | "release";
   readonly args: readonly unknown[];
+  /** A path to stat after this request, if the batch has created a file or found nothing. See `Files.prefetchStat`. */
+  readonly prefetch?: string;
 }
 
 /**
@@ -26,9 +28,10 @@ export type FilesMessage = Int32Array | readonly FilesRequest[];
 export type FilesAnswers = { readonly ready: true } | readonly FilesAnswer[];
 
 export type FilesAnswer =
-  | { readonly id: number; readonly value: unknown }
+  | { readonly id: number; readonly value: unknown; readonly prefetched?: FileInfo }
   | {
     readonly id: number;
+    readonly prefetched?: FileInfo;
     readonly error: {
       readonly code: FileError["code"];
       readonly operation: string;
@@ -40,6 +43,12 @@ export type FilesAnswer =
 /** The worker ends a batch early once the files that it has read reach this total size. */
 const answerBytesMax = 4 * 1_024 * 1_024;
 
+const creations: ReadonlySet<FilesRequest["operation"]> = new Set([
+  "writeNew",
+  "append",
+  "tryLock",
+]);
+
 const heldLocks = new Map<number, () => void>();
 
 let progress: Int32Array;
@@ -48,16 +57,32 @@ function answerBatch(requests: readonly FilesRequest[]): readonly FilesAnswer[] 
   const answers: FilesAnswer[] = [];
   const endMs = performance.now() + batchBudgetMs;
   let bytes = 0;
+  let needsPrefetch = false;
   for (const request of requests) {
     Atomics.store(progress, 0, answers.length);
     const done = answer(request);
-    answers.push(done);
+    needsPrefetch ||= creations.has(request.operation) || foundNothing(request, done);
+    const prefetched = needsPrefetch && request.prefetch && statQuietly(request.prefetch);
+    answers.push(prefetched ? { ...done, prefetched } : done);
     const value = "value" in done && done.value;
     if (typeof value === "string" || value instanceof Uint8Array) bytes += value.length;
     if (bytes >= answerBytesMax || performance.now() >= endMs) break;
   }
   Atomics.store(progress, 0, -1);
   return answers;
+}
+
+function foundNothing({ operation }: FilesRequest, done: FilesAnswer): boolean {
+  if ("error" in done) return done.error.code === "ENOENT";
+  return operation === "list"
+    ? (done.value as string[]).length === 0
+    : operation === "stat" && done.value === undefined;
+}
+
+/** If the stat fails, the caller's own stat reports the error. */
+function statQuietly(path: string): FileInfo | undefined {
+  const done = answer({ id: 0, operation: "stat", args: [path] });
+  return "value" in done ? done.value as FileInfo | undefined : undefined;
 }
 
 function answer({ id, operation, args }: FilesRequest): FilesAnswer {

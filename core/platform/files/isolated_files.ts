@@ -42,6 +42,12 @@ interface SlowCall {
   isOverdue: boolean;
 }
 
+interface Prefetched {
+  readonly path: string;
+  readonly expiresMs: number;
+  readonly info: FileInfo;
+}
+
 type Operation = FilesRequest["operation"];
 
 const deadlineMsDefault = 10_000;
@@ -60,6 +66,9 @@ const reads: ReadonlySet<Operation> = new Set(["list", "stat", "readText", "read
 /** The operations that write the heartbeat. They go to the front of the queue. */
 const urgent: ReadonlySet<Operation> = new Set(["overwrite", "replace"]);
 
+/** A prefetched stat is used only if its batch was sent this recently, so a paused process does not act on an old result. */
+const prefetchAgeMsMax = 100;
+
 /** A worker that is blocked in the kernel outlives `close()`. Only `Deno.exit()` ends such a process. */
 export class IsolatedFiles {
   readonly files: Files;
@@ -72,13 +81,22 @@ export class IsolatedFiles {
   /** The calls that `#thread` is running. */
   #batch: readonly Call[] = [];
   #slowTimer: ReturnType<typeof setTimeout> | undefined;
+  #prefetchPath: string | undefined;
+  /** The prefetch that was requested with `#batch`. */
+  #prefetching: Omit<Prefetched, "info"> | undefined;
+  /** The stat of `#prefetchPath`, if the stat ran after the last completed operation. */
+  #prefetched: Prefetched | undefined;
   #lastId = 0;
   #isClosed = false;
 
   constructor(options: IsolatedFilesOptions = {}) {
     this.#deadlineMs = options.deadlineMs ?? deadlineMsDefault;
     this.#startWorker = options.startWorker ?? startFilesWorker;
-    this.files = remoteFiles((operation, args) => this.#call(operation, args));
+    this.files = {
+      ...remoteFiles((operation, args) => this.#call(operation, args)),
+      stat: (path) => this.#stat(path),
+      prefetchStat: (path) => void (this.#prefetchPath = path),
+    };
     this.locks = { tryLock: (path) => this.#tryLock(path) };
   }
 
@@ -93,6 +111,13 @@ export class IsolatedFiles {
     }
     this.#slow.clear();
     this.#failAll("the files were closed");
+  }
+
+  #stat(path: string): Promise<FileInfo | undefined> {
+    const found = this.#prefetched;
+    return found?.path === path && performance.now() < found.expiresMs && !this.#isClosed
+      ? Promise.resolve(found.info)
+      : this.#call("stat", [path]) as Promise<FileInfo | undefined>;
   }
 
   async #tryLock(path: string): Promise<HeldLock | undefined> {
@@ -178,7 +203,12 @@ export class IsolatedFiles {
 
   #send(): void {
     this.#watchBatch(this.#deadlineMs - slowMs);
-    this.#thread!.send(this.#batch);
+    // If the prefetched file hangs, it would block one worker after another.
+    const path = this.#slow.size === 0 ? this.#prefetchPath : undefined;
+    this.#prefetching = path === undefined
+      ? undefined
+      : { path, expiresMs: performance.now() + prefetchAgeMsMax };
+    this.#thread!.send(this.#batch, path);
   }
 
   /** A worker that has not begun its batch only lacks CPU time, and starting another worker would take more. */
@@ -194,6 +224,8 @@ export class IsolatedFiles {
     clearTimeout(this.#slowTimer);
     const batch = this.#batch;
     this.#batch = [];
+    const info = answers.at(-1)?.prefetched;
+    this.#prefetched = info && { ...this.#prefetching!, info };
     this.#queue.unshift(...batch.slice(answers.length));
     answers.forEach((answer, index) => settle(batch[index], answer));
     this.#dispatch();
@@ -220,6 +252,7 @@ export class IsolatedFiles {
       clearTimeout(timer);
       thread.terminate();
       this.#slow.delete(slow);
+      this.#prefetched = undefined;
       if (answer) settle(call, answer);
       else call.reject(timedOut(call, "its worker failed"));
       this.#dispatch();
@@ -265,9 +298,9 @@ function rebuildError(
   return new FileError(error.code, error.operation, error.path, error.detail || undefined);
 }
 
-type Invoke = (operation: keyof Files, args: readonly unknown[]) => Promise<unknown>;
+type Invoke = (operation: Operation, args: readonly unknown[]) => Promise<unknown>;
 
-function remoteFiles(call: Invoke): Files {
+function remoteFiles(call: Invoke): Omit<Files, "stat"> {
   return {
     readText: (...args) => call("readText", args) as Promise<string>,
     readBytes: (...args) => call("readBytes", args) as Promise<Uint8Array>,
@@ -283,7 +316,6 @@ function remoteFiles(call: Invoke): Files {
     makeDirectory: (...args) => call("makeDirectory", args) as Promise<void>,
     removeDirectory: (...args) => call("removeDirectory", args) as Promise<void>,
     list: (...args) => call("list", args) as Promise<string[]>,
-    stat: (...args) => call("stat", args) as Promise<FileInfo | undefined>,
     statMany: (...args) => call("statMany", args) as Promise<Float64Array>,
     realPath: (...args) => call("realPath", args) as Promise<string>,
     setMode: (...args) => call("setMode", args) as Promise<void>,

@@ -65,6 +65,7 @@ class MountGuard {
     this.#context = context;
     this.#cluster = cluster;
     this.#path = new Layout(context.root).cluster;
+    context.files.prefetchStat?.(this.#path);
   }
 
   get isNfs(): boolean {

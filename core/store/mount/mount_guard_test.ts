@@ -94,10 +94,12 @@ Deno.test("a file that another host removed reads as missing, although its handl
   const { options } = state.life();
   let staleUntilMs = 0;
   const files = new Proxy(options.files, {
-    get: (real, operation: keyof Files) => (path: string, ...others: unknown[]) =>
-      String(path).includes("/shop/") && state.clock.monotonicMs() < staleUntilMs
-        ? Promise.reject(new FileError("ESTALE", operation, path))
-        : Reflect.apply(real[operation], real, [path, ...others]),
+    get: (real, operation: keyof Files) =>
+      real[operation] &&
+      ((path: string, ...others: unknown[]) =>
+        String(path).includes("/shop/") && state.clock.monotonicMs() < staleUntilMs
+          ? Promise.reject(new FileError("ESTALE", operation, path))
+          : Reflect.apply(real[operation]!, real, [path, ...others])),
   });
   const store = await state.clock.run(openStore({ ...options, files }));
 
