@@ -115,6 +115,29 @@ Deno.test("after a restore, the hosts add their changes since the backup and tou
   ok((await facts()).services.includes("new ready 2"));
 });
 
+Deno.test("services that change together share a sequence number of the mirror, and a restore keeps them all", async () => {
+  const { clock, cluster, deploy, facts, handlers, lose } = await started();
+  await deploy("deleted", "v1", 4);
+  const backup = backUpState(cluster);
+  const names = Array.from({ length: 20 }, (_, at) => `web${at}`);
+  await clock.run(handlers().services.delete(refOf("deleted"), {}));
+  for (const name of names) {
+    await clock.run(
+      handlers().services.deploy(fullDeployRequest(name, { version: "v1", count: 4 })),
+    );
+  }
+  await clock.advance(40_000);
+  const sequences = Object.keys(cluster.shared.texts())
+    .filter((path) => /\/h1\/mirror\/sequence\.\d+$/.test(path));
+  // Each service is saved twice: with its graph, and with its first status.
+  ok(sequences.length > 0 && sequences.length < 1.5 * names.length, `${sequences.length} numbers`);
+  const before = await facts();
+  equal(before.services.length, names.length);
+  for (const mount of await lose(backup)) mount();
+  await clock.advance(300_000);
+  deepEqual(await facts(), before);
+});
+
 Deno.test("a restore keeps a change of a namespace's confinement that is newer than the backup", async () => {
   const { clock, cluster, deploy, handlers, lose, settle } = await started();
   await deploy("web", "v1", 1);

@@ -91,31 +91,19 @@ export class MirrorFiles {
   ): Promise<ServiceCopy | undefined> {
     return guarded(this.#context, `read service "${ref.service}"`, async () => {
       const directory = this.#layout.service(ref);
-      const [graphCopy, request] = await Promise.all([
+      const sealedPaths = [
+        `${this.#layout.upkeep("confinement")}/${encodeName(ref.namespace)}`,
+        `${this.#layout.trustedOf(ref.namespace)}/${encodeName(ref.service)}/nodes`,
+        ...secrets.map((name) => `${this.#layout.secretsOf(ref.namespace)}/${encodeName(name)}`),
+      ];
+      const [graphCopy, request, status, ...sealed] = await Promise.all([
         this.#copy(`${directory}/clout`, graph.generation),
         this.#copy(`${directory}/service`, graph.spec.serviceGeneration),
+        this.#copyStatus(directory),
+        ...sealedPaths.map((base) => this.#copyNewest(base)),
       ]);
       if (graphCopy === undefined || request === undefined) return undefined;
-      const sealed: GenerationCopy[] = [];
-      for (
-        const base of [
-          `${this.#layout.upkeep("confinement")}/${encodeName(ref.namespace)}`,
-          `${this.#layout.trustedOf(ref.namespace)}/${encodeName(ref.service)}/nodes`,
-          ...secrets.map((name) => `${this.#layout.secretsOf(ref.namespace)}/${encodeName(name)}`),
-        ]
-      ) {
-        const newest = (await this.#generations(base)).at(-1);
-        const copy = newest && await this.#copy(base, newest);
-        if (copy) sealed.push(copy);
-      }
-      const status: Record<string, string> = {};
-      const names = await listNames(this.#context, directory);
-      for (const kind of ["observed", "reported", "jobs"].filter((each) => names.includes(each))) {
-        const path = `${directory}/${kind}/${encodeName(this.#context.writer.host)}.yaml`;
-        const text = await readIfThere(this.#context, path);
-        if (text !== undefined) status[this.#relative(path)] = text;
-      }
-      return { graph: graphCopy, request, sealed, status };
+      return { graph: graphCopy, request, sealed: sealed.filter((each) => !!each), status };
     });
   }
 
@@ -204,6 +192,23 @@ export class MirrorFiles {
   async #copy(base: string, generation: number): Promise<GenerationCopy | undefined> {
     const text = await readIfThere(this.#context, `${base}.${generation}`);
     return text === undefined ? undefined : { path: this.#relative(base), generation, text };
+  }
+
+  async #copyNewest(base: string): Promise<GenerationCopy | undefined> {
+    const newest = (await this.#generations(base)).at(-1);
+    return newest === undefined ? undefined : await this.#copy(base, newest);
+  }
+
+  /** Returns this host's status files of the service in `directory`. */
+  async #copyStatus(directory: string): Promise<ServiceCopy["status"]> {
+    const status: Record<string, string> = {};
+    const names = await listNames(this.#context, directory);
+    for (const kind of ["observed", "reported", "jobs"].filter((each) => names.includes(each))) {
+      const path = `${directory}/${kind}/${encodeName(this.#context.writer.host)}.yaml`;
+      const text = await readIfThere(this.#context, path);
+      if (text !== undefined) status[this.#relative(path)] = text;
+    }
+    return status;
   }
 
   #acknowledgements(restore: string): string {

@@ -2,12 +2,13 @@
  * The mirror: a local copy of the shared documents of this host's services. If the state is restored from a backup, the host copies
  * the changes since that backup back into the state (`restore_controller.ts`).
  *
- * Each save first increases the mirror's sequence number in the state. So the entries with a higher number than the restored state
+ * Each batch of saves first increases the mirror's sequence number in the state. So the entries with a higher number than the restored state
  * has are newer than the backup, regardless of clocks.
  */
 import { fail, formatServiceRef, type ServiceRef, toProblem } from "../../../base/mod.ts";
 import {
   changeDocument,
+  type MirrorEntry,
   type MirrorIndex,
   type ServiceCopy,
   type ServiceSpec,
@@ -25,9 +26,23 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 
 /** A new graph is saved at once. Changes of the status are collected for this long, and a failed save is retried after it. */
 const batchMs = 10_000;
+/** The services of a batch share one sequence number, and their documents are in memory at the same time. */
+const batchServicesMax = 16;
 const lineageMax = 20;
 const deletedMax = 200;
 const templateBytesMax = 4 * 1024 * 1024;
+
+/** A service that differs from its mirror entry. */
+interface Change {
+  readonly ref: ServiceRef;
+  readonly before: MirrorEntry | undefined;
+  /** Missing if the service has been deleted. */
+  readonly current?: {
+    readonly copy: ServiceCopy;
+    readonly digest: string;
+    readonly request: ServiceSpec;
+  };
+}
 
 export class Mirror {
   readonly #dirty = new Map<string, ServiceRef>();
@@ -101,7 +116,7 @@ export class Mirror {
    * @param checkRestore Pauses the host if the state has been restored. The older documents must not overwrite the mirror.
    */
   controller(checkRestore: () => Promise<void>): Controller {
-    const { bus, isolation, logger } = this.context;
+    const { bus, isolation } = this.context;
     const isCurrent = async (): Promise<boolean> => {
       await checkRestore();
       return !isolation.problem;
@@ -113,21 +128,11 @@ export class Mirror {
       triggers: [() => bus.listen((signal) => this.#onSignal(signal))],
       ...(this.#dirty.size > 0 && { initialDelay: { ms: batchMs } }),
       reconcile: async (_, signal) => {
-        for (const [name, ref] of [...this.#dirty]) {
+        const refs = [...this.#dirty.values()];
+        for (let at = 0; at < refs.length; at += batchServicesMax) {
           if (signal.aborted || isolation.problem) break;
-          this.#dirty.delete(name);
-          try {
-            if (!await this.#mutex.run(() => this.#save(ref, isCurrent))) {
-              this.#dirty.set(name, ref);
-            }
-          } catch (error) {
-            const { code, what, why } = toProblem(error, "mirror a service");
-            if (code !== "STATE_DAMAGED") this.#dirty.set(name, ref);
-            logger.log("warning", "The local copy of a service could not be updated", {
-              ...ref,
-              why: why ?? what,
-            });
-          }
+          const batch = refs.slice(at, at + batchServicesMax);
+          await this.#mutex.run(() => this.#saveBatch(batch, isCurrent));
         }
         return this.#dirty.size > 0 ? { ms: batchMs } : undefined;
       },
@@ -150,46 +155,95 @@ export class Mirror {
     }
   }
 
-  /** Returns false if the save has to be repeated. */
-  async #save(ref: ServiceRef, isCurrent: () => Promise<boolean>): Promise<boolean> {
+  /**
+   * Saves the services that differ from their entries, under one sequence number. All documents are read before the number
+   * increases, so a backup that has the number also has the documents.
+   */
+  async #saveBatch(refs: readonly ServiceRef[], isCurrent: () => Promise<boolean>): Promise<void> {
+    const changes: Change[] = [];
+    for (const ref of refs) {
+      this.#dirty.delete(formatServiceRef(ref));
+      const change = await this.#readChange(ref).catch((error) => this.#onFailure([ref], error));
+      if (change) changes.push(change);
+    }
+    if (changes.length === 0) return;
+    const changed = changes.map(({ ref }) => ref);
+    try {
+      if (!await isCurrent()) return this.#requeue(changed);
+      const sequence = await this.#nextSequence();
+      const deleted = changes.filter(({ current }) => current === undefined)
+        .map(({ ref, before }) => ({ ref, sequence, lineage: before!.lineage }));
+      await this.#writeIndex({
+        sequence,
+        deleted: [...this.#index.deleted, ...deleted].slice(-deletedMax),
+      });
+    } catch (error) {
+      return this.#onFailure(changed, error);
+    }
+    for (const change of changes) {
+      await this.#writeChange(change).catch((error) => this.#onFailure([change.ref], error));
+    }
+  }
+
+  /** Returns `undefined` if the service's entry needs no new sequence number. */
+  async #readChange(ref: ServiceRef): Promise<Change | undefined> {
     const { own, store } = this.context;
     const name = formatServiceRef(ref);
     const graph = await store.graph(ref).listed() ?? await store.graph(ref).newest();
-    if (graph === undefined) return await this.#saveDeletion(ref, isCurrent);
-    const copy = await store.mirror.copyOut(ref, graph, [
-      ...secretsNamedIn(graph.spec.clout).keys(),
+    if (graph === undefined) {
+      const before = await own.mirror.entry(ref).read();
+      if (before !== undefined) return { ref, before };
+      await this.#remove(ref);
+      return undefined;
+    }
+    const [copy, request] = await Promise.all([
+      store.mirror.copyOut(ref, graph, [...secretsNamedIn(graph.spec.clout).keys()]),
+      store.asked(ref).at(graph.spec.serviceGeneration),
     ]);
-    const request = await store.asked(ref).at(graph.spec.serviceGeneration);
     // The service is being removed, and its next pass schedules another save.
-    if (copy === undefined || request === undefined) return true;
+    if (copy === undefined || request === undefined) return undefined;
     const digest = digestOf(copy);
-    if (this.#saved.get(name) === digest) return true;
+    if (this.#saved.get(name) === digest) return undefined;
     const before = await own.mirror.entry(ref).read();
     if (before === undefined || digestOf(before) !== digest) {
-      if (!await isCurrent()) return false;
-      const sequence = await this.#nextSequence();
-      await this.#writeIndex({ sequence });
-      if (before?.request.text !== copy.request.text) await this.#saveTemplate(ref, request.spec);
-      const lineage = [...new Set([...before?.lineage ?? [], shortDigest(copy.graph.text)])];
-      await own.mirror.entry(ref).write({ ...copy, sequence, lineage: lineage.slice(-lineageMax) });
+      return { ref, before, current: { copy, digest, request: request.spec } };
     }
     this.#saved.set(name, digest);
-    return true;
   }
 
-  async #saveDeletion(ref: ServiceRef, isCurrent: () => Promise<boolean>): Promise<boolean> {
+  async #writeChange({ ref, before, current }: Change): Promise<void> {
+    if (current === undefined) return await this.#remove(ref);
+    const { copy, digest, request } = current;
+    if (before?.request.text !== copy.request.text) await this.#saveTemplate(ref, request);
+    const lineage = [...new Set([...before?.lineage ?? [], shortDigest(copy.graph.text)])];
+    await this.context.own.mirror.entry(ref).write({
+      ...copy,
+      sequence: this.#index.sequence,
+      lineage: lineage.slice(-lineageMax),
+    });
+    this.#saved.set(formatServiceRef(ref), digest);
+  }
+
+  async #remove(ref: ServiceRef): Promise<void> {
     const { mirror } = this.context.own;
-    const before = await mirror.entry(ref).read();
-    if (before !== undefined) {
-      if (!await isCurrent()) return false;
-      const sequence = await this.#nextSequence();
-      const deleted = [...this.#index.deleted, { ref, sequence, lineage: before.lineage }];
-      await this.#writeIndex({ sequence, deleted: deleted.slice(-deletedMax) });
-    }
     await mirror.template(ref).remove();
     await mirror.entry(ref).remove();
     this.#saved.delete(formatServiceRef(ref));
-    return true;
+  }
+
+  #onFailure(refs: readonly ServiceRef[], error: unknown): undefined {
+    const { code, what, why } = toProblem(error, "mirror a service");
+    if (code !== "STATE_DAMAGED") this.#requeue(refs);
+    for (const ref of refs) {
+      this.context.logger.log("warning", "The local copy of a service could not be updated", {
+        ...ref,
+        why: why ?? what,
+      });
+    }
+  }
+
+  #requeue(refs: readonly ServiceRef[]): void {
+    for (const ref of refs) this.#dirty.set(formatServiceRef(ref), ref);
   }
 
   async #saveTemplate(ref: ServiceRef, { template }: ServiceSpec): Promise<void> {
