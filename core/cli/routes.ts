@@ -1,125 +1,125 @@
 import { type Application, type ApplicationText, buildApplication } from "@stricli/core";
-import { adoptCommand, ejectCommand } from "./commands/migrate/adopt_routes.ts";
 import {
-  demoCommand,
-  installCommand,
-  joinCommand,
-  leaveCommand,
-  seedCommand,
-  uninstallCommand,
-} from "./commands/agent/agent_routes.ts";
-import { alertRoutes } from "./commands/status/alert_routes.ts";
-import { applyCommand } from "./commands/apply/apply_routes.ts";
-import { type CliContext, command, type CommandGroup, group } from "./parser/command.ts";
+  type CliContext,
+  command,
+  type CommandGroup,
+  group,
+  type RoutingTarget,
+} from "./parser/command.ts";
 import type { VersionFlags } from "./commands/about.ts";
-import { completionRoutes } from "./completion/completion_routes.ts";
-import { dashboardCommand } from "./commands/status/dashboard_routes.ts";
-import { dataRoutes } from "./commands/data/data_routes.ts";
-import { eventRoutes } from "./commands/status/event_routes.ts";
 import { outputFlag, switchFlag } from "./parser/flags.ts";
-import { helpCommand } from "./help/help_routes.ts";
-import { hostRoutes } from "./commands/hosts/host_routes.ts";
-import { importCommand } from "./commands/migrate/import_routes.ts";
-import { jobRoutes } from "./commands/service/job_routes.ts";
-import { packageRoutes } from "./commands/packages/package_routes.ts";
-import { rehearseCommand } from "./commands/hosts/rehearse_routes.ts";
-import { serviceRoutes } from "./commands/service/service_routes.ts";
-import { restoreStateCommand, stateBackupRoutes } from "./commands/data/state_backup_routes.ts";
-import {
-  clusterStatusCommand,
-  connectionRoutes,
-  doctorCommand,
-  instanceRoutes,
-  namespaceRoutes,
-  topCommand,
-  whyCommand,
-} from "./commands/status/status_routes.ts";
-import { toscaRoutes } from "./commands/tosca/tosca_routes.ts";
-import {
-  auditCommand,
-  authorityRoutes,
-  certificateRoutes,
-  contextRoutes,
-  keyRoutes,
-  secretRoutes,
-  tokenRoutes,
-} from "./commands/security/security_routes.ts";
-import { typeRoutes } from "./commands/packages/type_routes.ts";
 
-/** The root of the command tree. */
-export const routes: CommandGroup = group({
+const adopt = () => import("./commands/migrate/adopt_routes.ts");
+const agent = () => import("./commands/agent/agent_routes.ts");
+const packages = () => import("./commands/packages/package_routes.ts");
+const security = () => import("./commands/security/security_routes.ts");
+const status = () => import("./commands/status/status_routes.ts");
+
+/** The top-level commands, in the order of the help. Loading all declarations would slow down every command. */
+const topics: Readonly<Record<string, () => RoutingTarget | Promise<RoutingTarget>>> = {
+  seed: async () => (await agent()).seedCommand,
+  join: async () => (await agent()).joinCommand,
+  leave: async () => (await agent()).leaveCommand,
+  install: async () => (await agent()).installCommand,
+  uninstall: async () => (await agent()).uninstallCommand,
+  demo: async () => (await agent()).demoCommand,
+  dashboard: async () => (await import("./commands/status/dashboard_routes.ts")).dashboardCommand,
+  top: async () => (await status()).topCommand,
+  service: async () => (await import("./commands/service/service_routes.ts")).serviceRoutes,
+  apply: async () => (await import("./commands/apply/apply_routes.ts")).applyCommand,
+  instance: async () => (await status()).instanceRoutes,
+  connection: async () => (await status()).connectionRoutes,
+  job: async () => (await import("./commands/service/job_routes.ts")).jobRoutes,
+  data: async () => (await import("./commands/data/data_routes.ts")).dataRoutes,
+  certificate: async () => (await security()).certificateRoutes,
+  cluster: clusterRoutes,
+  context: async () => (await security()).contextRoutes,
+  secret: async () => (await security()).secretRoutes,
+  audit: async () => (await security()).auditCommand,
+  host: async () => (await import("./commands/hosts/host_routes.ts")).hostRoutes,
+  namespace: async () => (await status()).namespaceRoutes,
+  rehearse: async () => (await import("./commands/hosts/rehearse_routes.ts")).rehearseCommand,
+  event: async () => (await import("./commands/status/event_routes.ts")).eventRoutes,
+  alert: async () => (await import("./commands/status/alert_routes.ts")).alertRoutes,
+  why: async () => (await status()).whyCommand,
+  doctor: async () => (await status()).doctorCommand,
+  template: async () => (await packages()).packageRoutes("template"),
+  profile: async () => (await packages()).packageRoutes("profile"),
+  plugin: async () => (await packages()).packageRoutes("plugin"),
+  type: async () => (await import("./commands/packages/type_routes.ts")).typeRoutes,
+  tosca: async () => (await import("./commands/tosca/tosca_routes.ts")).toscaRoutes,
+  import: async () => (await import("./commands/migrate/import_routes.ts")).importCommand,
+  adopt: async () => (await adopt()).adoptCommand,
+  eject: async () => (await adopt()).ejectCommand,
+  version: versionCommand,
+};
+
+const about = {
   brief: "Run services on clusters of machines, as a good sysadmin would have done by hand",
   details: "For help with a command: khutulun COMMAND --help. For the cause and fix of an error: " +
     "khutulun help CODE. For a remote cluster: --context NAME, see khutulun context --help",
-  routes: {
-    seed: seedCommand,
-    join: joinCommand,
-    leave: leaveCommand,
-    install: installCommand,
-    uninstall: uninstallCommand,
-    demo: demoCommand,
-    dashboard: dashboardCommand,
-    top: topCommand,
-    service: serviceRoutes,
-    apply: applyCommand,
-    instance: instanceRoutes,
-    connection: connectionRoutes,
-    job: jobRoutes,
-    data: dataRoutes,
-    certificate: certificateRoutes,
-    cluster: group({
-      brief: "Manage the cluster as a whole",
-      routes: {
-        status: clusterStatusCommand,
-        backup: stateBackupRoutes,
-        restore: restoreStateCommand,
-        token: tokenRoutes,
-        key: keyRoutes,
-        authority: authorityRoutes,
-      },
-    }),
-    context: contextRoutes,
-    secret: secretRoutes,
-    audit: auditCommand,
-    host: hostRoutes,
-    namespace: namespaceRoutes,
-    rehearse: rehearseCommand,
-    event: eventRoutes,
-    alert: alertRoutes,
-    why: whyCommand,
-    doctor: doctorCommand,
-    template: packageRoutes("template"),
-    profile: packageRoutes("profile"),
-    plugin: packageRoutes("plugin"),
-    type: typeRoutes,
-    tosca: toscaRoutes,
-    import: importCommand,
-    adopt: adoptCommand,
-    eject: ejectCommand,
-    version: command<VersionFlags, []>({
-      brief: "Print the version",
-      load: async () => (await import("./commands/about.ts")).printVersion,
-      parameters: {
-        flags: {
-          output: outputFlag,
-          licences: switchFlag(
-            "Print the licences of the program and its bundled software instead",
-          ),
-        },
-        aliases: { o: "output" },
-      },
-    }),
-    completion: completionRoutes(buildKhutulun),
-    help: helpCommand(() => routes),
-  },
-});
+};
 
-/** Builds the argument parser for all commands. `text` replaces the parser's built-in messages. */
-export function buildKhutulun(text?: ApplicationText): Application<CliContext> {
-  return buildApplication<CliContext>(routes, {
+/**
+ * Returns the root of the command tree. If `firstWord` names a top-level command other than `help` or `completion`, the tree has
+ * only that command.
+ */
+export async function loadRoutes(firstWord = ""): Promise<CommandGroup> {
+  if (Object.hasOwn(topics, firstWord)) {
+    return group({ ...about, routes: { [firstWord]: await topics[firstWord]() } });
+  }
+  const [{ completionRoutes }, { helpCommand }, ...loaded] = await Promise.all([
+    import("./completion/completion_routes.ts"),
+    import("./help/help_routes.ts"),
+    ...Object.entries(topics).map(async ([name, load]) => [name, await load()] as const),
+  ]);
+  const root: CommandGroup = group({
+    ...about,
+    routes: {
+      ...Object.fromEntries(loaded),
+      completion: completionRoutes(() => buildKhutulun(root)),
+      help: helpCommand(() => root),
+    },
+  });
+  return root;
+}
+
+/** Builds the argument parser for a command tree. `text` replaces the parser's built-in messages. */
+export function buildKhutulun(root: CommandGroup, text?: ApplicationText): Application<CliContext> {
+  return buildApplication<CliContext>(root, {
     name: "khutulun",
     scanner: { caseStyle: "allow-kebab-for-camel", allowArgumentEscapeSequence: true },
     documentation: { onlyRequiredInUsageLine: true, disableAnsiColor: true },
     ...(text && { localization: { text } }),
+  });
+}
+
+async function clusterRoutes(): Promise<RoutingTarget> {
+  const [{ clusterStatusCommand }, { authorityRoutes, keyRoutes, tokenRoutes }, backups] =
+    await Promise.all([status(), security(), import("./commands/data/state_backup_routes.ts")]);
+  return group({
+    brief: "Manage the cluster as a whole",
+    routes: {
+      status: clusterStatusCommand,
+      backup: backups.stateBackupRoutes,
+      restore: backups.restoreStateCommand,
+      token: tokenRoutes,
+      key: keyRoutes,
+      authority: authorityRoutes,
+    },
+  });
+}
+
+function versionCommand(): RoutingTarget {
+  return command<VersionFlags, []>({
+    brief: "Print the version",
+    load: async () => (await import("./commands/about.ts")).printVersion,
+    parameters: {
+      flags: {
+        output: outputFlag,
+        licences: switchFlag("Print the licences of the program and its bundled software instead"),
+      },
+      aliases: { o: "output" },
+    },
   });
 }

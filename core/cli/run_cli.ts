@@ -8,14 +8,14 @@ import {
 } from "@stricli/core";
 import { nearest, problem, toProblem } from "../base/mod.ts";
 import { toProblems } from "../api/mod.ts";
-import type { CliContext } from "./parser/command.ts";
+import type { CliContext, CommandGroup } from "./parser/command.ts";
 import { exitCodes } from "./exit_codes.ts";
 import { findCommand } from "./parser/find_command.ts";
 import { wrapHelp } from "./parser/help.ts";
 import { painter } from "./render/terminal/style.ts";
 import { guardedOutput } from "./render/terminal/guarded_output.ts";
 import { formatProblem } from "./render/problems.ts";
-import { buildKhutulun } from "./routes.ts";
+import { buildKhutulun, loadRoutes } from "./routes.ts";
 import type { CliEnvironment } from "./environment.ts";
 
 /** Parses the arguments, runs the command and returns its exit code. */
@@ -23,7 +23,8 @@ export async function runCli(words: readonly string[], baseEnv: CliEnvironment):
   const { args, env: given } = takeContext(words, baseEnv);
   const env = withGuardedOutputs(given);
   const inputs = args.length === 0 ? ["--help"] : args[0] === "--version" ? ["version"] : args;
-  const application = buildKhutulun(parserMessages(env, args));
+  const root = await loadRoutes(inputs[0]);
+  const application = buildKhutulun(root, parserMessages(env, root, args));
   const process = {
     // The parser writes only help text here. Commands write to the environment's stdout directly.
     stdout: { write: (text: string) => env.stdout.write(wrapHelp(env, text)) },
@@ -73,7 +74,11 @@ function isUsage(code: number): boolean {
 }
 
 /** Replaces the argument parser's messages, so that usage errors are formatted like all other problems. */
-function parserMessages(env: CliEnvironment, args: readonly string[]): ApplicationText {
+function parserMessages(
+  env: CliEnvironment,
+  root: CommandGroup,
+  args: readonly string[],
+): ApplicationText {
   const paint = painter(env, env.stderr);
   const usage = (what: string, fix: string) =>
     formatProblem(problem("CLI_USAGE", { what, fix }), paint).trimEnd();
@@ -83,7 +88,7 @@ function parserMessages(env: CliEnvironment, args: readonly string[]): Applicati
   const commands = firstOption < 0 ? words : args.slice(0, firstOption);
   const seeHelp = (count: number) =>
     `See: khutulun ${commands.slice(0, count).map((word) => `${word} `).join("")}--help`;
-  const found = findCommand(commands);
+  const found = findCommand(root, commands);
   const unexpected = (error: unknown) =>
     formatProblem(toProblem(error, "run the command"), paint).trimEnd();
   return {

@@ -1,6 +1,6 @@
 /** Finds the `khutulun` command lines in a Markdown page, and checks them with the program's argument parser. */
 import { buildApplication, run } from "@stricli/core";
-import { type CommandTarget, routes, subcommandsOf } from "../../core/cli/help/mod.ts";
+import { type CommandTarget, loadRoutes, subcommandsOf } from "../../core/cli/help/mod.ts";
 
 export interface CommandLine {
   /** The line number in the page. */
@@ -8,6 +8,8 @@ export interface CommandLine {
   /** The arguments after `khutulun`, without quotes. */
   readonly words: readonly string[];
 }
+
+const routes = await loadRoutes();
 
 const shellBlock = /^ *```(console|sh|bash|shell)\n([^]*?)^ *```$/gm;
 const prompt = /^ *(?:[\w@-]+#|[\w@-]*\$) /;

@@ -10,5 +10,5 @@ export { exitCodeMeanings } from "../exit_codes.ts";
 export type { CommandTarget } from "../parser/command.ts";
 export { subcommandsOf } from "../parser/command_tree.ts";
 export type { HelpPage } from "../parser/help.ts";
-export { routes } from "../routes.ts";
+export { loadRoutes } from "../routes.ts";
 export { type CodeExplanation, codeExplanations } from "./code_texts.ts";

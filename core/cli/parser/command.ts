@@ -121,7 +121,7 @@ export function group<const Routes extends Record<string, RoutingTarget>>(parts:
   };
 }
 
-type RoutingTarget = Command<CliContext> | RouteMap<CliContext>;
+export type RoutingTarget = Command<CliContext> | RouteMap<CliContext>;
 
 /** Gives `--namespace` the default of the context in use, unless the first argument has the form `NAMESPACE/NAME`. */
 async function withContextNamespace(

@@ -1,6 +1,5 @@
 import type { RouteMap } from "@stricli/core";
 import type { CliContext } from "./command.ts";
-import { routes } from "../routes.ts";
 
 /** A command found at the start of a command line. */
 export interface FoundCommand {
@@ -11,8 +10,11 @@ export interface FoundCommand {
 }
 
 /** Returns the command that the leading words name, or `undefined` if they name none. */
-export function findCommand(words: readonly string[]): FoundCommand | undefined {
-  let map: RouteMap<CliContext> = routes;
+export function findCommand(
+  root: RouteMap<CliContext>,
+  words: readonly string[],
+): FoundCommand | undefined {
+  let map = root;
   for (const [at, word] of words.entries()) {
     const target = map.getRoutingTargetForInput(word);
     if (target === undefined) return undefined;

@@ -1,16 +1,19 @@
 import assert from "node:assert/strict";
 import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import { findCommand } from "./find_command.ts";
+import { loadRoutes } from "../routes.ts";
+
+const routes = await loadRoutes();
 
 Deno.test("findCommand() returns the length of a command's name and its usage lines", () => {
-  assert.deepEqual(findCommand(["seed", "extra"]), { words: 1, usages: ["seed"] });
-  assert.deepEqual(findCommand(["cluster", "token", "revoke", "x"]), {
+  assert.deepEqual(findCommand(routes, ["seed", "extra"]), { words: 1, usages: ["seed"] });
+  assert.deepEqual(findCommand(routes, ["cluster", "token", "revoke", "x"]), {
     words: 3,
     usages: ["cluster token revoke ID"],
   });
-  assert.equal(findCommand(["host", "label", "vm"])?.usages.length, 2);
+  assert.equal(findCommand(routes, ["host", "label", "vm"])?.usages.length, 2);
   for (const words of [[], ["service"], ["nonsense"], ["service", "nonsense"]]) {
-    assert.equal(findCommand(words), undefined);
+    assert.equal(findCommand(routes, words), undefined);
   }
 });
 

@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import type { Command, RouteMap } from "@stricli/core";
 import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import type { CliContext } from "./command.ts";
-import { routes } from "../routes.ts";
+import { loadRoutes } from "../routes.ts";
 import type { UsageParameters } from "./usage.ts";
+
+const routes = await loadRoutes();
 
 interface Found {
   readonly words: readonly string[];

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
 import { hasErrors } from "../../base/mod.ts";
 import { findCommand } from "../../cli/parser/find_command.ts";
+import { loadRoutes } from "../../cli/routes.ts";
 import { graph, host, type NodeOptions, plan, type PolicyOptions } from "../_shop.ts";
 import type { HostInventory } from "./inventory.ts";
 import type { ServicePlanInput } from "../service/service_plan.ts";
+
+const routes = await loadRoutes();
 
 interface Given {
   readonly nodes?: Record<string, NodeOptions>;
@@ -18,7 +21,7 @@ function fix(hosts: readonly HostInventory[], given: Given = {}): string {
   assert.ok(hasErrors(problems));
   assert.deepEqual([...new Set(problems.map(({ code }) => code))], ["PLAN_REFUSED"]);
   for (const [, command] of problems[0].fix!.matchAll(/\b(khutulun [a-z ]+[a-z])\b/g)) {
-    assert.equal(typeof findCommand(command.split(" ").slice(1)), "object", command);
+    assert.equal(typeof findCommand(routes, command.split(" ").slice(1)), "object", command);
   }
   return problems[0].fix!;
 }

@@ -2,10 +2,12 @@
 import {
   type CommandTarget,
   exitCodeMeanings,
-  routes,
+  loadRoutes,
   subcommandsOf,
 } from "../../../core/cli/help/mod.ts";
 import { type Block, code, heading, type Page, paragraphs, terms } from "./page.ts";
+
+const routes = await loadRoutes();
 
 /** Returns the page that lists all top-level commands and the exit codes. */
 export function commandIndex(): Page {
