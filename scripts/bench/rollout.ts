@@ -2,32 +2,48 @@
 import { RolloutCluster } from "../../tests/support/cluster/rollout_cluster.ts";
 import { type Benchmark, replaySamples, timeMs } from "./runner/benchmark.ts";
 import { quantile } from "./runner/result.ts";
-import { eachHostTemplate } from "./support/agent.ts";
+import { type BenchAgent, eachHostTemplate } from "./support/agent.ts";
 import { AgentCluster } from "./support/agent_cluster.ts";
 import { sleep } from "./support/process_stats.ts";
 
 const steps = ["deploy", "update"] as const;
+const changes: Record<string, (first: BenchAgent, service: string) => Promise<unknown>> = {
+  deploy: rollOut,
+  update: rollOut,
+  deletion: (first, service) => first.remove(service),
+};
 const queries = ["host list", "cluster status", "why measured"];
 
 /** After its start, an agent warms its caches and collects garbage. */
 const warmUpMs = 75_000;
 const idleWindowMs = 10_000;
+/** An earlier round only warms the agents. */
+const measuredRounds = 3;
+const smallHosts = 10;
 
 /** The figures of one cluster, by step or query. */
 type Figures = Record<string, number>;
 
 const real = cached(measureAgents);
+const realInSmallClusters = cached((hosts) => measureAgents(smallHosts, hosts / smallHosts));
 const simulated = cached(countOperations);
 
 export const rows: readonly Benchmark[] = [
-  ...[...steps, "deletion"].map((step) =>
+  ...Object.keys(changes).flatMap((step) => [
     agentsRow(`CPU per host, ${step}`, async (large) => ({
       sample: replaySamples([large[step]]),
-      floor: replaySamples([(await real(10))[step]]),
+      floor: replaySamples([(await real(smallHosts))[step]]),
       floorName: "10 agents",
       target: { ratioAtMost: 1.3 },
-    }))
-  ),
+    })),
+    // Agents that share a machine also share its CPU caches. This floor has as many agents, so only the cluster's size differs.
+    agentsRow(`CPU per host, ${step}, at equal load`, async (large, hosts) => ({
+      sample: replaySamples([large[step]]),
+      floor: replaySamples([(await realInSmallClusters(hosts))[step]]),
+      floorName: "as many agents in clusters of 10",
+      target: { ratioAtMost: 1.3 },
+    })),
+  ]),
   ...steps.map((step) =>
     agentsRow(`CPU per host, ${step}, absolute`, (large) => ({
       sample: replaySamples([large[step]]),
@@ -62,7 +78,7 @@ type Prepared = Awaited<ReturnType<Benchmark["prepare"]>>;
 
 function agentsRow(
   name: string,
-  prepare: (large: Figures) => Prepared | Promise<Prepared>,
+  prepare: (large: Figures, hosts: number) => Prepared | Promise<Prepared>,
 ): Benchmark {
   return {
     name: `rollout: 100 agents, ${name}`,
@@ -72,34 +88,53 @@ function agentsRow(
     optInFilter: "100 agents",
     limitMs: 30 * 60_000,
     skipReason: () => Deno.systemMemoryInfo().total < 20e9 ? "it needs 20 GB of memory" : undefined,
-    prepare: async (isShort) => await prepare(await real(isShort ? 40 : 100)),
+    async prepare(isShort) {
+      const hosts = isShort ? 40 : 100;
+      return await prepare(await real(hosts), hosts);
+    },
   };
 }
 
-/** The CPU figures exclude the time that idle agents use, because a rollout lasts longer if more agents share the machine. */
-async function measureAgents(hosts: number): Promise<Figures> {
-  await using cluster = await AgentCluster.start(hosts);
-  const [first, last] = [cluster.agents[0], cluster.agents.at(-1)!];
-  const roll = async (service: string): Promise<void> => {
-    const inputs = { mark: await first.newMarks() };
-    await first.settled(service, await first.deploy(service, "sleeper", inputs));
-  };
-  const timeQuery = (query: string): Promise<number> =>
-    timeMs(() => last.command(...query.split(" ")));
-  await first.register("sleeper", eachHostTemplate());
+/**
+ * Measures clusters that share this machine and make each change at the same time. The CPU figures exclude the time that idle agents
+ * use, because a rollout lasts longer if more agents share the machine.
+ */
+async function measureAgents(hosts: number, clusterCount = 1): Promise<Figures> {
+  await using stack = new AsyncDisposableStack();
+  const clusters: AgentCluster[] = [];
+  while (clusters.length < clusterCount) clusters.push(stack.use(await AgentCluster.start(hosts)));
+  const everywhere = (change: (first: BenchAgent) => Promise<unknown>): Promise<unknown> =>
+    Promise.all(clusters.map(({ agents }) => change(agents[0])));
+  const cpuMs = (): number => clusters.reduce((sum, each) => sum + each.cpuMs(), 0) / clusterCount;
+  await everywhere((first) => first.register("sleeper", eachHostTemplate()));
   await sleep(warmUpMs);
-  const idleShare = await cluster.cpuShare(idleWindowMs);
-  console.error(`  ${hosts} agents, each idle at ${(idleShare * 100).toFixed(2)} % of a core`);
-  await roll("warm-up");
-  const figures: Figures = {};
-  const measure = async (step: string, change: () => Promise<unknown>): Promise<void> => {
-    const before = cluster.cpuMs();
-    const elapsedMs = await timeMs(change);
-    figures[step] = cluster.cpuMs() - before - idleShare * elapsedMs;
-    console.error(`  ${step}: ${Math.round(elapsedMs)} ms, ${Math.round(figures[step])} ms of CPU`);
+  const idleFromMs = cpuMs();
+  const idleMs = await timeMs(() => sleep(idleWindowMs));
+  const idleShare = (cpuMs() - idleFromMs) / idleMs;
+  console.error(
+    `  ${clusterCount} × ${hosts} agents, each idle at ${(idleShare * 100).toFixed(2)} % of a core`,
+  );
+  const samples: Record<string, number[]> = {};
+  for (let round = 0; round <= measuredRounds; round++) {
+    for (const [step, change] of Object.entries(changes)) {
+      const before = cpuMs();
+      const elapsedMs = await timeMs(() => everywhere((first) => change(first, `s${round}`)));
+      const usedMs = cpuMs() - before - idleShare * elapsedMs;
+      console.error(`  ${step}: ${Math.round(elapsedMs)} ms, ${Math.round(usedMs)} ms of CPU`);
+      if (round > 0) (samples[step] ??= []).push(usedMs);
+    }
+  }
+  return {
+    ...Object.fromEntries(Object.entries(samples).map(([step, all]) => [step, quantile(all, 0.5)])),
+    ...(hosts > smallHosts && await measureQueries(clusters[0])),
   };
-  for (const step of steps) await measure(step, () => roll("measured"));
-  // The queries get their own update, so that the CPU figures exclude them.
+}
+
+/** The queries get their own update, so that the CPU figures exclude them. */
+async function measureQueries({ agents }: AgentCluster): Promise<Figures> {
+  const timeQuery = (query: string): Promise<number> =>
+    timeMs(() => agents.at(-1)!.command(...query.split(" ")));
+  await rollOut(agents[0], "measured");
   const busy = queries.map((): number[] => []);
   let isRolling = true;
   const ask = async (): Promise<void> => {
@@ -107,15 +142,20 @@ async function measureAgents(hosts: number): Promise<Figures> {
       for (const [at, query] of queries.entries()) busy[at].push(await timeQuery(query));
     }
   };
-  await Promise.all([roll("measured").finally(() => isRolling = false), ask()]);
+  await Promise.all([rollOut(agents[0], "measured").finally(() => isRolling = false), ask()]);
   await sleep(idleWindowMs);
+  const figures: Figures = {};
   for (const [at, query] of queries.entries()) {
     figures[query] = quantile(busy[at], 0.5);
     figures[`idle ${query}`] = Math.min(await timeQuery(query), await timeQuery(query));
   }
-  await first.remove("warm-up");
-  await measure("deletion", () => first.remove("measured"));
   return figures;
+}
+
+/** Deploys or updates a service with one process on every host. */
+async function rollOut(first: BenchAgent, service: string): Promise<void> {
+  const inputs = { mark: await first.newMarks() };
+  await first.settled(service, await first.deploy(service, "sleeper", inputs));
 }
 
 async function countOperations(hosts: number): Promise<Figures> {

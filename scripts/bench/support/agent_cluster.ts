@@ -1,6 +1,5 @@
-import { timeMs } from "../runner/benchmark.ts";
 import { BenchAgent, type BenchAgentOptions, until } from "./agent.ts";
-import { cpuMsOf, sleep } from "./process_stats.ts";
+import { cpuMsOf } from "./process_stats.ts";
 
 /** Real agents on the loopback address of this machine, with one state directory. */
 export class AgentCluster {
@@ -28,13 +27,6 @@ export class AgentCluster {
   /** The mean CPU time of an agent so far, including the commands that the agent has run. */
   cpuMs(): number {
     return this.agents.reduce((sum, { pid }) => sum + cpuMsOf(pid, true), 0) / this.agents.length;
-  }
-
-  /** Returns the mean share of one core that an agent uses during the given time. */
-  async cpuShare(windowMs: number): Promise<number> {
-    const before = this.cpuMs();
-    const elapsedMs = await timeMs(() => sleep(windowMs));
-    return (this.cpuMs() - before) / elapsedMs;
   }
 
   /** The first agent has the state directory, so it stops last. */
