@@ -10,6 +10,8 @@ export class ContainerRun {
   /** The container has started since the last observation. */
   readonly isNew: bool;
   readonly mayHaveCheck: bool;
+  /** The health status to report without a successful inspection. An empty status ends the agent's polling. */
+  readonly fallbackHealth: string;
 
   /** @param observed The process plugin's answer for the item. */
   constructor(item: Item, observed: Json) {
@@ -22,7 +24,9 @@ export class ContainerRun {
       (!before.has("image_id") || before.integerOr("pid", 0) != now.integerOr("pid", 0));
     this.hasExited = hasExited;
     this.isNew = isNew;
-    this.mayHaveCheck = isReady && !isJob(item) && !hasExited &&
-      (isNew || before.textOr(healthAttribute, "").length > 0);
+    const lastHealth = before.textOr(healthAttribute, "");
+    const mayHaveCheck = isReady && !isJob(item) && !hasExited && (isNew || lastHealth.length > 0);
+    this.mayHaveCheck = mayHaveCheck;
+    this.fallbackHealth = !mayHaveCheck ? "" : isNew ? "unknown" : lastHealth;
   }
 }

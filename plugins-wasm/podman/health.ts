@@ -1,9 +1,9 @@
-import { exec, Item, parseJson } from "../../plugin-pdk/assemblyscript/mod";
+import { exec, Item, log, parseJson } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName } from "./container";
 
 /**
  * The attribute with the result of podman's own health check, usually the image's `HEALTHCHECK`: `starting`, `healthy` or `unhealthy`.
- * The agent polls instances that have it.
+ * The value is `unknown` if no inspection of the container has succeeded yet. The agent polls instances that have the attribute.
  */
 export const healthAttribute = "podman_health";
 
@@ -22,6 +22,10 @@ function inspect(names: string[], statuses: Map<string, string>): void {
   const found = exec(["podman", "container", "inspect", "--format", format].concat(names));
   const lines = found.stdout.trim().split("\n");
   if (!found.isOk || lines.length != names.length) {
+    if (names.length == 1) {
+      const why = found.failure.length > 0 ? found.failure : found.stderr.trim();
+      log("warning", `Cannot read the health status of container ${names[0]}: ${why}`);
+    }
     // A container that is gone or locked must not hide the status of the other containers.
     for (let i = 0; names.length > 1 && i < names.length; i++) inspect([names[i]], statuses);
     return;

@@ -190,9 +190,7 @@ class Podman extends Plugin {
       const hasExited = runs[i].hasExited;
       if (runs[i].isNew) reportImage(answer, item, files[i], request, images);
       const name = podmanName(item.name);
-      // If the inspection has failed, the last status stays, because an empty status ends the agent's polling.
-      const last = runs[i].mayHaveCheck ? item.attributes.textOr(healthAttribute, "") : "";
-      const health = statuses.has(name) ? statuses.get(name) : last;
+      const health = statuses.has(name) ? statuses.get(name) : runs[i].fallbackHealth;
       if (health.length > 0 || item.attributes.has(healthAttribute)) {
         answer.attribute(healthAttribute, Json.text(health));
       }

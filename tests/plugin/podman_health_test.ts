@@ -21,8 +21,8 @@ Deno.test("the podman plugin reads health statuses in batches, and a missing con
     podman.lines.length = 0;
     deepEqual(await observe(), expected);
     equal(podman.lines.filter((line) => line.includes("container inspect")).length, 2);
-    podman.health.delete(replicas[3].name);
-    deepEqual(await observe(), expected.with(3, null));
+    podman.uninspectable.add(replicas[3].name);
+    deepEqual(await observe(), expected.with(3, "unknown"));
   });
 });
 
@@ -32,9 +32,30 @@ Deno.test("the podman plugin keeps a container's last health status if the inspe
     podman.health.set(web.name, "healthy");
     await host.apply("podman", "reconcile", [web]);
     const [{ attributes }] = (await host.call("podman", "observe", [web])).items;
-    podman.health.delete(web.name);
+    podman.uninspectable.add(web.name);
     const [after] =
       (await host.call("podman", "observe", [{ ...web, attributes: attributes! }])).items;
     equal(after.attributes?.podman_health, "healthy");
+  });
+});
+
+Deno.test("the podman plugin repeats a failed inspection of a new container, and does not reuse the previous container's status", async () => {
+  await withPodman({}, async (host, podman) => {
+    const [web] = replicas;
+    const observe = async (attributes = {}) =>
+      (await host.call("podman", "observe", [{ ...web, attributes }])).items[0].attributes!;
+    await host.apply("podman", "reconcile", [web]);
+    podman.uninspectable.add(web.name);
+    const failed = await observe();
+    equal(failed.podman_health, "unknown");
+    equal(
+      (await observe({ ...failed, pid: 1, podman_health: "healthy" })).podman_health,
+      "unknown",
+    );
+    podman.uninspectable.clear();
+    podman.health.set(web.name, "unhealthy");
+    equal((await observe(failed)).podman_health, "unhealthy");
+    podman.health.set(web.name, null);
+    equal((await observe(failed)).podman_health, "");
   });
 });

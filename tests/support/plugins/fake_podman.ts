@@ -10,8 +10,10 @@ export class FakePodman {
   readonly networksInUse = new Set<string>();
   /** The output of `podman container inspect` for containers that Khutulun did not create, by name. */
   readonly containers = new Map<string, string>();
-  /** The health status of running containers, by name. A container without a health check has `null`. */
+  /** The health status of running containers, by name. Other containers have no health check. */
   readonly health = new Map<string, string | null>();
+  /** The containers whose inspection fails. */
+  readonly uninspectable = new Set<string>();
   /** The volumes that images declare. */
   declared: readonly string[] = [];
   /** The image content for each tag, in the registry and locally. The default content is the tag itself. */
@@ -101,9 +103,9 @@ export class FakePodman {
   };
 
   #describeHealth(names: readonly string[]) {
-    const lines = names.filter((name) => this.health.has(name)).map((name) => {
+    const lines = names.filter((name) => !this.uninspectable.has(name)).map((name) => {
       const Status = this.health.get(name);
-      return `${name} ${JSON.stringify(Status && { Status })}\n`;
+      return `${name} ${JSON.stringify(Status ? { Status } : null)}\n`;
     });
     return { exit: lines.length === names.length ? 0 : 125, stdout: lines.join("") };
   }
