@@ -2,8 +2,8 @@
  * The mirror: a local copy of the shared documents of this host's services. If the state is restored from a backup, the host copies
  * the changes since that backup back into the state (`restore_controller.ts`).
  *
- * Each batch of saves first increases the mirror's sequence number in the state. So the entries with a higher number than the restored state
- * has are newer than the backup, regardless of clocks.
+ * Each batch of saves first increases the mirror's sequence number in the state. An entry whose number is higher than the number in
+ * the restored state is therefore newer than the backup, regardless of clocks.
  */
 import { fail, formatServiceRef, type ServiceRef, toProblem } from "../../../base/mod.ts";
 import {
@@ -130,9 +130,8 @@ export class Mirror {
       reconcile: async (_, signal) => {
         const refs = [...this.#dirty.values()];
         for (let at = 0; at < refs.length; at += batchServicesMax) {
-          if (signal.aborted || isolation.problem) break;
           const batch = refs.slice(at, at + batchServicesMax);
-          await this.#mutex.run(() => this.#saveBatch(batch, isCurrent));
+          await this.#mutex.run(() => this.#saveBatch(batch, isCurrent, signal));
         }
         return this.#dirty.size > 0 ? { ms: batchMs } : undefined;
       },
@@ -159,9 +158,14 @@ export class Mirror {
    * Saves the services that differ from their entries, under one sequence number. All documents are read before the number
    * increases, so a backup that has the number also has the documents.
    */
-  async #saveBatch(refs: readonly ServiceRef[], isCurrent: () => Promise<boolean>): Promise<void> {
+  async #saveBatch(
+    refs: readonly ServiceRef[],
+    isCurrent: () => Promise<boolean>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const changes: Change[] = [];
     for (const ref of refs) {
+      if (signal.aborted || this.context.isolation.problem) break;
       this.#dirty.delete(formatServiceRef(ref));
       const change = await this.#readChange(ref).catch((error) => this.#onFailure([ref], error));
       if (change) changes.push(change);
