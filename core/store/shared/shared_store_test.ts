@@ -239,7 +239,7 @@ Deno.test("beat() makes only one file system call", async () => {
   const files = new Proxy(options.files, {
     get(target, name) {
       asked.push(String(name));
-      return Reflect.get(target, name).bind(target);
+      return Reflect.get(target, name)?.bind(target);
     },
   });
   const store = await state.clock.run(openStore({ ...options, files }));
