@@ -1,7 +1,8 @@
+import { ensureFolder } from "./cache.ts";
 import { must } from "./command.ts";
 import { labCache } from "./laboratory.ts";
 import { aptSources, suites } from "./machine.ts";
-import { diesWithLab, ensureFolder, lockRoots } from "./root.ts";
+import { diesWithLab } from "./root.ts";
 
 /** The `needs:` entry of scenarios whose guests boot a cloud image, by BIOS or UEFI, with cloud-init. */
 export const cloudImageNeed = "cloud-image";
@@ -44,7 +45,6 @@ export async function stageCloudImage(shared: string): Promise<void> {
 }
 
 async function ensureImage(): Promise<string> {
-  using _lock = await lockRoots(labCache, debian);
   return `${await ensureFolder(labCache, [packages, debian, setupScript], makeImage)}/disk.raw`;
 }
 

@@ -1,7 +1,7 @@
 /** Provides Debian's node exporter as a package file, so that a scenario can test the installation of a real daemon. */
+import { ensureFolder } from "./cache.ts";
 import { must } from "./command.ts";
 import { labCache } from "./laboratory.ts";
-import { ensureFolder } from "./root.ts";
 
 export const exporterPackageNeed = "node-exporter.deb";
 

@@ -1,3 +1,4 @@
+import { ensureEntry } from "./cache.ts";
 import { must, run } from "./command.ts";
 import { labCache } from "./laboratory.ts";
 
@@ -35,8 +36,11 @@ async function download(need: string): Promise<string> {
     throw new Error(`${wanted} comes from conda-forge. Install micromamba and add it to PATH`);
   }
   const argv = ["micromamba", "create", "--quiet", "--yes", "--no-deps", "-c", "conda-forge"];
-  await must([...argv, "--prefix", cachePath(need), wanted], { timeoutMs: installMsMax });
-  return `${cachePath(need)}/${path}`;
+  const folder = await ensureEntry(cachePath(need), async (folder) => {
+    await must([...argv, "--prefix", `${folder}.new`, wanted], { timeoutMs: installMsMax });
+    await Deno.rename(`${folder}.new`, folder);
+  });
+  return `${folder}/${path}`;
 }
 
 function cachePath(need: string): string {

@@ -7,10 +7,11 @@ import { hostsMax } from "./lab_host.ts";
 import { keepLaboratory, labCache, openLaboratory, prefixOf, removeKept } from "./laboratory.ts";
 import { debians, defaultDebian, whyNoLab } from "./machine.ts";
 import { installQuadletGenerator } from "./quadlet_generator.ts";
-import { ensureRoot, pruneRoots } from "./root.ts";
+import { ensureRoot } from "./root.ts";
 import { allScenarios, needsOf } from "./scenarios.ts";
 import { stage } from "./stage.ts";
 import { UmlHost } from "./uml_host.ts";
+import { pruneCache } from "./cache.ts";
 
 const task = "deno task lab";
 
@@ -30,7 +31,7 @@ export async function prepareCommand(args: readonly string[]): Promise<void> {
       Deno.exitCode = 1;
     }
   }));
-  await pruneRoots(labCache);
+  await pruneCache(labCache);
 }
 
 export async function bootCommand(args: readonly string[]): Promise<void> {

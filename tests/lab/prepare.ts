@@ -1,11 +1,13 @@
 /** Prepares a run: builds the root file systems and stages the files that the selected scenarios need. */
+import { mapConcurrently } from "../../core/base/mod.ts";
 import { labCache, type Laboratory } from "./laboratory.ts";
 import { whyNoInterface } from "./machine.ts";
 import { ensureQemuImage, qemuPackages } from "./qemu_image.ts";
-import { ensureRoot, pruneRoots } from "./root.ts";
+import { ensureRoot } from "./root.ts";
 import { needsOf, type Scenario } from "./scenarios.ts";
 import { copyStaged, stage } from "./stage.ts";
 import { ensureUmlImage, umlPackages } from "./uml_image.ts";
+import { pruneCache } from "./cache.ts";
 
 /** A scenario with the root file system of its hosts, or with the reason why it cannot be played. */
 export type Prepared =
@@ -29,7 +31,7 @@ export async function prepare(
     buildRoots(isCold ? first.folder : labCache, scenarios),
     stage(first.shared, new Set(scenarios.flatMap(needsOf)), onError),
   ]);
-  await pruneRoots(labCache);
+  await pruneCache(labCache);
   for (const other of others) await copyStaged(first.shared, other.shared);
   return await Promise.all(rooted.map(async (prepared) => {
     const { scenario } = prepared;
@@ -42,7 +44,8 @@ export async function prepare(
 
 function buildRoots(cache: string, scenarios: readonly Scenario[]): Promise<Prepared[]> {
   const builds = new Map<string, Promise<string>>();
-  return Promise.all(scenarios.map(async (scenario) => {
+  // Limit the concurrent builds, because each build has a timeout.
+  return mapConcurrently(scenarios, navigator.hardwareConcurrency + 1, async (scenario) => {
     const { debian, transcript: { packages: named, kernels } } = scenario;
     const ofKernel = kernels === "own" ? umlPackages : kernels ? qemuPackages[kernels] : [];
     const packages = [...ofKernel, ...named];
@@ -60,5 +63,5 @@ function buildRoots(cache: string, scenarios: readonly Scenario[]): Promise<Prep
         `mirror is reachable and that ${cache} has free space.\n${(error as Error).message}`;
       return { scenario, problem };
     }
-  }));
+  });
 }

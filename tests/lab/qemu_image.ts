@@ -1,8 +1,9 @@
 /** The disk image, kernel and initial RAM disk of hosts that QEMU emulates. */
+import { ensureFolder } from "./cache.ts";
 import { must } from "./command.ts";
 import { guestUnitsScript } from "./guest_units.ts";
 import { aptSources, suites } from "./machine.ts";
-import { diesWithLab, ensureFolder, lockRoots } from "./root.ts";
+import { diesWithLab } from "./root.ts";
 import type { Kernels } from "./transcript.ts";
 
 export type QemuKernel = Exclude<Kernels, "own">;
@@ -86,7 +87,6 @@ export async function ensureQemuImage(
     kernel === "selinux" ? labelScript : "",
     imageScript,
   ].join("\n");
-  using _lock = await lockRoots(cache, "13");
   const folder = await ensureFolder(cache, [root, script], async (path) => {
     const argv = [...diesWithLab, "sh", "-euc", script, "sh", `${path}.new`, root];
     await must(argv, { timeoutMs: 600_000, stdin: await aptSources("13") });

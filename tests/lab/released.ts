@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { ensureEntry } from "./cache.ts";
 import { must, run } from "./command.ts";
 import { labCache } from "./laboratory.ts";
 
@@ -20,15 +21,12 @@ export function releaseName(commit: string): string {
 }
 
 /** Returns the path of a released executable, and builds it from the Git history if it is not cached. */
-export async function ensureReleased(commit: string): Promise<string> {
+export function ensureReleased(commit: string): Promise<string> {
   const path = `${labCache}/released-${commit.slice(0, 12)}_${Deno.build.arch}`;
-  await Deno.mkdir(labCache, { recursive: true });
-  using lock = await Deno.open(`${labCache}/released.lock`, { create: true, write: true });
-  await lock.lock(true);
-  if (await exists(path)) {
-    await Deno.utime(path, new Date(), new Date());
-    return path;
-  }
+  return ensureEntry(path, () => buildReleased(commit, path));
+}
+
+async function buildReleased(commit: string, path: string): Promise<void> {
   console.error(`building the released executable "${path}" (once, about half a minute)`);
   const folder = await Deno.makeTempDir({ prefix: "khutulun-released-" });
   try {
@@ -45,7 +43,6 @@ export async function ensureReleased(commit: string): Promise<string> {
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
-  return path;
 }
 
 /** Writes the files of a commit into an empty folder. */
@@ -57,8 +54,4 @@ export async function extractCommit(commit: string, folder: string): Promise<voi
   await must(["git", "-C", checkout, "archive", `--output=${archive}`, commit]);
   await must(["tar", "-xf", archive, "-C", folder]);
   await Deno.remove(archive);
-}
-
-async function exists(path: string): Promise<boolean> {
-  return await Deno.stat(path).then(() => true, () => false);
 }

@@ -1,4 +1,5 @@
-import { must, run } from "./command.ts";
+import { ensureFolder } from "./cache.ts";
+import { must } from "./command.ts";
 import { aptSources, type Debian, suites } from "./machine.ts";
 
 /**
@@ -114,9 +115,6 @@ const packageSetups: Readonly<Record<string, PackageSetup>> = {
   "libvirt-daemon-system": libvirt,
 };
 
-/** A cached root file system or executable is removed after being unused for this long. */
-const unusedMsMax = 24 * 3_600_000;
-
 const installMsMax = 15 * 60_000;
 
 export interface RootSpec {
@@ -136,7 +134,6 @@ export async function ensureRoot(
   spec: RootSpec = { debian: "12", packages: [] },
 ): Promise<string> {
   const { debian } = spec;
-  using _lock = await lockRoots(cache, debian);
   const what = `the root file system of Debian ${debian} hosts`;
   const base = await ensureFolder(cache, [packages, suites[debian], setupScript], async (path) => {
     log(`building ${what} in "${path}" (once, about a minute)`);
@@ -161,31 +158,6 @@ export async function ensureRoot(
     },
   );
   return `${layer}:${base}`;
-}
-
-/** Takes the lock for building or removing root file systems of this Debian version. */
-export async function lockRoots(cache: string, debian: string): Promise<Disposable> {
-  await Deno.mkdir(cache, { recursive: true });
-  const file = await Deno.open(`${cache}/root-${debian}.lock`, { create: true, write: true });
-  await file.lock(true);
-  return file;
-}
-
-/** Returns the cache folder for a recipe, and builds the folder if it is missing. */
-export async function ensureFolder(
-  cache: string,
-  recipe: readonly unknown[],
-  make: (path: string) => Promise<void>,
-): Promise<string> {
-  const text = new TextEncoder().encode(JSON.stringify(recipe));
-  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", text));
-  const path = `${cache}/root-${digest.slice(0, 6).toHex()}`;
-  if (!await exists(path)) {
-    await Deno.remove(`${path}.new`, { recursive: true }).catch(() => {});
-    await make(path);
-  }
-  await Deno.utime(path, new Date(), new Date());
-  return path;
 }
 
 /** Builds a root file system at `path`, which must not exist. */
@@ -223,25 +195,4 @@ chroot "$1/root" sh -euc "$5"
     ...[...diesWithLab, "sh", "-c", script, "sh"],
     ...[path, base, added.packages.join(","), suites[debian], added.setupScript],
   ], { timeoutMs: installMsMax, stdin: await aptSources(debian) });
-}
-
-/**
- * Removes unused root file systems and released executables from the cache. Waits for running builds first, because an
- * unfinished folder has the old modification time of an unpacked package.
- */
-export async function pruneRoots(cache: string): Promise<void> {
-  using locks = new DisposableStack();
-  for (const debian of Object.keys(suites)) locks.use(await lockRoots(cache, debian));
-  const mounts = await Deno.readTextFile("/proc/self/mountinfo");
-  for (const { name } of [...Deno.readDirSync(cache)]) {
-    const path = `${cache}/${name}`;
-    if (!/^(root|released)-\w+(\.new)?$/.test(name) || mounts.includes(path)) continue;
-    const { mtime } = await Deno.stat(path);
-    if (Date.now() - (mtime?.getTime() ?? 0) < unusedMsMax) continue;
-    await run(["rm", "-rf", "--one-file-system", path], { timeoutMs: 120_000 });
-  }
-}
-
-async function exists(path: string): Promise<boolean> {
-  return await Deno.stat(path).then(() => true, () => false);
 }

@@ -1,7 +1,8 @@
 /** The disk image of hosts that run User-Mode Linux. */
+import { ensureFolder } from "./cache.ts";
 import { must } from "./command.ts";
 import { guestUnitsScript } from "./guest_units.ts";
-import { diesWithLab, ensureFolder, lockRoots } from "./root.ts";
+import { diesWithLab } from "./root.ts";
 
 /** The kernel, NFS, and the server of the lab's shell. */
 export const umlPackages: readonly string[] = [
@@ -27,7 +28,6 @@ rm -rf "$1/files" "$1/work" "$1/root"
 
 /** Returns the path of the image for a root file system with `umlPackages`, and builds the image if it is not cached. */
 export async function ensureUmlImage(cache: string, root: string): Promise<string> {
-  using _lock = await lockRoots(cache, "13");
   const folder = await ensureFolder(cache, [root, setupScript, buildScript], async (path) => {
     const argv = [...diesWithLab, "sh", "-c", buildScript, "sh", `${path}.new`, root, setupScript];
     await must(argv, { timeoutMs: 300_000 });
