@@ -1,6 +1,7 @@
 /** `deno task lab [FILTER…]`: selects scenarios by the command line, runs them and prints the report. */
 import { nearest } from "../../core/base/mod.ts";
 import { exitWithUsageError, readArguments } from "../../scripts/lib/read_arguments.ts";
+import { areas } from "./areas.ts";
 import { coreScenarios } from "./core_list.ts";
 import { debians, defaultDebian } from "./machine.ts";
 import { formatReport, printIndented, printResult } from "./report.ts";
@@ -14,7 +15,12 @@ const usage = {
   options: {
     core: {
       about: "plays the core list, in which each scenario has a fixed mode and version of Debian",
-      conflictsWith: ["all", "debian"],
+      conflictsWith: ["all", "area", "debian"],
+    },
+    area: {
+      value: "NAME",
+      oneOf: areas,
+      about: "plays all scenarios of an area, such as compose, sites or data (tests/lab/areas.ts)",
     },
     all: {
       about: "includes the scenarios whose hosts need additional packages or their own kernels",
@@ -40,11 +46,17 @@ const usage = {
 
 export async function playCommand(args: readonly string[]): Promise<void> {
   const { values, words: filters } = readArguments(usage, args);
-  const { core, all, debian = defaultDebian, keep, cold, verbose } = values;
+  const { core, all, area, debian = defaultDebian, keep, cold, verbose } = values;
   const candidates = core ? await coreScenarios() : (await allScenarios())
     .filter((each) => debian === "both" || each.debian === debian)
-    .filter((each) => all || filters.length > 0 || isPlain(each));
-  const scenarios = applyFilters(candidates, filters, core ? "core list" : `Debian ${debian} set`);
+    .filter((each) =>
+      area ? each.transcript.areas.includes(area) : all || filters.length > 0 || isPlain(each)
+    );
+  const setName = core
+    ? "core list"
+    : `${area ? `area "${area}" in the ` : ""}Debian ${debian} set`;
+  if (candidates.length === 0) exitWithUsageError(usage, `the ${setName} has no scenario`);
+  const scenarios = applyFilters(candidates, filters, setName);
   if (keep && scenarios.length > lanesMax) {
     exitWithUsageError(
       usage,

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { areas } from "./areas.ts";
 import { cloudImageNeed } from "./cloud_image.ts";
 import { isFetched } from "./fetched.ts";
 import { playInLanes } from "./lanes.ts";
@@ -23,6 +24,13 @@ Deno.test("every scenario parses and addresses only hosts that it declares", asy
       assert(Number(host.slice(1)) <= hosts, `${page ?? name}:${line}: there is no host ${host}`);
     }
   }
+});
+
+Deno.test("every scenario names known areas, and every area has a scenario", async () => {
+  const all = await allScenarios();
+  assert.deepEqual(all.filter(({ transcript }) => transcript.areas.length === 0).map(idOf), []);
+  assert.deepEqual(new Set(all.flatMap(({ transcript }) => transcript.areas)), new Set(areas));
+  assert.throws(() => parseTranscript("# Title\nareas: data site\n"), /"site" is not one of/);
 });
 
 Deno.test("every release> line names a released commit", async () => {

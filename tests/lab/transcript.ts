@@ -1,7 +1,10 @@
+import { type Area, parseArea } from "./areas.ts";
+
 /**
  * A lab scenario, written as a terminal transcript: commands on hosts, each followed by its expected output.
  *
  *     # systemd restarts a killed process.
+ *     areas: processes
  *     hosts: 1
  *     modes: system user
  *
@@ -37,6 +40,7 @@
 export interface Transcript {
   /** The first comment line. */
   readonly title: string;
+  readonly areas: readonly Area[];
   /** The number of hosts to boot. */
   readonly hosts: number;
   readonly modes: readonly Mode[];
@@ -123,7 +127,9 @@ export function parseTranscript(text: string, follow?: (page: string) => Entry[]
     const line = lines[at];
     if (line.trim() === "" || line.startsWith("#")) continue;
     const field = entries.length === 0 &&
-      line.match(/^(hosts|modes|needs|packages|debian|kernel|kernels|disk|takes|alone): *(.*)$/);
+      line.match(
+        /^(areas|hosts|modes|needs|packages|debian|kernel|kernels|disk|takes|alone): *(.*)$/,
+      );
     if (field) {
       header.set(field[1], field[2].trim());
       continue;
@@ -157,6 +163,7 @@ export function parseTranscript(text: string, follow?: (page: string) => Entry[]
   }
   return {
     title: lines[titleAt].slice(2),
+    areas: words("areas").map(parseArea),
     hosts: Number(header.get("hosts") ?? 1),
     modes: header.has("modes") ? words("modes") as Mode[] : ["system"],
     needs: words("needs"),
