@@ -6,6 +6,16 @@
  */
 export { formatBytes, formatMemory } from "./bytes.ts";
 export { assert, InvariantError, unreachable } from "./assert.ts";
+export {
+  type CapabilityFields,
+  describeOlderAgent,
+  hasCapability,
+  olderAgentProblem,
+  ownCapabilities,
+  refuseOlderAgent,
+  requireCapability,
+  supportsContract,
+} from "./capabilities.ts";
 export { mapConcurrently, waitAtMost } from "./concurrency.ts";
 export { nfsSetupLines } from "./nfs_setup.ts";
 export { awaitedNames } from "./awaited_names.ts";

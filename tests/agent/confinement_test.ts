@@ -122,7 +122,8 @@ Deno.test("confining is refused without systemd, with an older agent, and for th
   }
   await it.confine();
   await it.deploy(template());
-  const { confines: _, ...older } = (await it.run(it.store.host("alpha").read()))!;
+  const { capabilities: _list, confines: _, ...older } =
+    (await it.run(it.store.host("alpha").read()))!;
   await it.run(it.store.host("beta").write({ ...older, id: "beta", name: "beta" }));
   deepEqual(codesOf(await it.confine("bank")), ["AGENT_HOST_OLDER"]);
   deepEqual(codesOf(await it.run(it.handlers.confinement.show("shop"))), ["AGENT_HOST_OLDER"]);

@@ -2,6 +2,7 @@
 import { deepEqual, equal, rejects } from "node:assert/strict";
 import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
 import { follow, helloRef, helloRequest } from "../support/simulation/simulated_service.ts";
+import { makeAgentOlder } from "../support/simulation/older_agent.ts";
 
 const policies = [{
   name: "here",
@@ -125,7 +126,7 @@ Deno.test("eject is refused if a host has no systemd, or runs an older agent tha
   const cluster = await served();
   const { handlers } = cluster.agent("alpha");
   const eject = () => cluster.clock.run(handlers.services.eject(helloRef, {}));
-  change(cluster, "bravo", "  ejects: true\n", "");
+  makeAgentOlder(cluster, "bravo", "ejects");
   await rejects(eject, /AGENT_HOST_OLDER: Cannot eject service "hello"/);
   change(cluster, "bravo", "systemd: system", "systemd: none");
   await rejects(eject, /AGENT_EJECT: Cannot eject service "hello"/);

@@ -15,6 +15,7 @@ import {
   versions,
 } from "../support/simulation/start_first.ts";
 import { clientTemplate, type WebCluster } from "../support/simulation/web_cluster.ts";
+import { makeAgentOlder } from "../support/simulation/older_agent.ts";
 
 /** Whether a healthy server runs at every moment. The result is `["true"]` if so. `reload_test.ts` tests the draining. */
 function trackAvailability(web: WebCluster): readonly string[] {
@@ -220,10 +221,7 @@ Deno.test("the plan says why an update is stop-first, and which updates are star
   match(noPort?.why ?? "", /port 8080 is held by instance "http-0"/);
   await fixed.cluster.close();
 
-  const [{ shared }, path] = [web.cluster, "/hosts/alpha/host.yaml"];
-  const older = shared.texts()[path].replace("  surges: true\n", "");
-  shared.remove(path);
-  shared.writeNew(path, new TextEncoder().encode(older), 0o644);
+  makeAgentOlder(web.cluster, "alpha", "surges");
   match(await outcome({}), /agent of host "alpha" has version/);
   await web.cluster.close();
 });

@@ -4,6 +4,7 @@ import type { FakeCommand } from "../../core/sim/mod.ts";
 import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { follow, helloRef } from "../support/simulation/simulated_service.ts";
+import { makeAgentOlder } from "../support/simulation/older_agent.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 const source = { file: "service.yaml", line: 1, column: 1 };
@@ -214,11 +215,7 @@ Deno.test("a relationship step runs its script on the source's host, with variab
 
 Deno.test("a run that needs a host with an older agent is rejected with that host's name", async () => {
   const fixture = await WorkflowCluster.started();
-  const { shared } = fixture.cluster;
-  const path = "/hosts/bravo/host.yaml";
-  const text = shared.texts()[path].replace("  runs: true\n", "");
-  shared.remove(path);
-  shared.writeNew(path, new TextEncoder().encode(text), 0o644);
+  makeAgentOlder(fixture.cluster, "bravo", "runs");
   await assert.rejects(
     fixture.run("all"),
     /AGENT_HOST_OLDER: Cannot run anything on host "bravo" yet/,

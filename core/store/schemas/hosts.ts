@@ -1,5 +1,5 @@
 /** The documents of the cluster and its hosts. */
-import type { JsonObject } from "../../base/mod.ts";
+import type { CapabilityFields, JsonObject } from "../../base/mod.ts";
 
 /** `cluster.yaml`: written once, by `seed`. */
 export interface ClusterSpec {
@@ -12,7 +12,7 @@ export interface ClusterSpec {
 }
 
 /** A host's description of itself. */
-export interface HostSpec {
+export interface HostSpec extends CapabilityFields {
   readonly id: string;
   readonly name: string;
   readonly address: string;
@@ -22,24 +22,9 @@ export interface HostSpec {
   readonly api: string;
   readonly mode: "system" | "user";
   readonly systemd: "system" | "user" | "none";
+  /** Identifies the build, as `khutulun version` prints it. */
   readonly version: string;
   readonly formats: readonly number[];
-  /** The plugin contract versions that the agent supports. If absent, the agent supports only version 1. */
-  readonly contracts?: readonly number[];
-  /** A combined digest of the plugins and profiles built into the agent's executable. Older agents omit it. */
-  readonly brings?: string;
-  /** The agent can execute operations and workflows. Older agents cannot. */
-  readonly runs?: true;
-  /** The agent can eject a service. Older agents would delete the service instead. */
-  readonly ejects?: true;
-  /** The agent takes part in a restore of the state. Older agents do not. */
-  readonly mirrors?: true;
-  /** The agent can unpack Folder artifacts. */
-  readonly folders?: true;
-  /** Whether the agent can run the services of confined namespaces. Older agents omit the field, and ignore confinements. */
-  readonly confines?: boolean;
-  /** The agent takes part in start-first and held updates. Older agents would restart the old replicas at once. */
-  readonly surges?: true;
   readonly boot: string;
   readonly facts: JsonObject;
 }

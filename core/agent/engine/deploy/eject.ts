@@ -1,4 +1,4 @@
-import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, requireCapability, type ServiceRef } from "../../../base/mod.ts";
 import { isExclusive, readControls, resourceName, stoppedByPolicy } from "../../../plan/mod.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
@@ -76,14 +76,7 @@ async function checkEjectable(context: EngineContext, state: ServiceState): Prom
         fix: "Move the programs to a host with systemd first",
       });
     }
-    if (spec.ejects) continue;
-    fail("AGENT_HOST_OLDER", {
-      what,
-      where: { host: spec.name },
-      why:
-        `The agent of host "${spec.name}" has version ${spec.version}, and may delete the service instead of ejecting it`,
-      fix: "Upgrade the agent: on that host, run the new executable with: khutulun install",
-    });
+    requireCapability(spec, "eject", { what });
   }
 }
 

@@ -1,4 +1,10 @@
-import { mapConcurrently, sameJson, type ServiceRef } from "../../../base/mod.ts";
+import {
+  hasCapability,
+  mapConcurrently,
+  sameJson,
+  type ServiceRef,
+  supportsContract,
+} from "../../../base/mod.ts";
 import {
   type HeldClaim,
   type HostInventory,
@@ -7,7 +13,6 @@ import {
   sumUsage,
 } from "../../../plan/mod.ts";
 import type { HostSpec } from "../../../store/mod.ts";
-import { supportsContract } from "../../services/packages/built_in.ts";
 import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { findMissing } from "./missing_commands.ts";
@@ -91,7 +96,7 @@ async function readHost(
     // A host that was declared lost and has returned removes its instances like any other host.
     ...(isLost && membership.liveness(id) !== "alive" && { isLost }),
     ...(unknown && { unknownPlugin: unknown.manifest.name }),
-    ...(!spec.folders && { lacksFolders: true }),
+    ...(!hasCapability(spec, "folders") && { lacksFolders: true }),
     machine: machineOf(spec),
     capacity: capacityOf(spec),
     ...networkOf(spec),

@@ -1,5 +1,12 @@
 /** Adds the images that came with a template to its graph, and checks that hosts can use the graph's folders. */
-import { folderType, type Outcome, type Problem, problem } from "../../../base/mod.ts";
+import {
+  folderType,
+  hasCapability,
+  olderAgentProblem,
+  type Outcome,
+  type Problem,
+  problem,
+} from "../../../base/mod.ts";
 import { type Artifact, type Clout, imageSourceOf, type Vertex } from "../../../clout/mod.ts";
 import { type Instance, kernelArchitecture } from "../../../plan/mod.ts";
 import { sha256, type Store } from "../../../store/mod.ts";
@@ -55,10 +62,8 @@ export async function folderProblems(
     if (vertex === undefined || spec === undefined) continue;
     const what = `Cannot run "${vertex.name}" on host "${spec.name}"`;
     const where = { host: spec.name, subject: vertex.name };
-    if (!spec.folders) {
-      const why = `Its agent has version ${spec.version}, which does not know Folder artifacts`;
-      const fix = "Upgrade the agent: on that host, run the new executable with: khutulun install";
-      add(problem("AGENT_HOST_OLDER", { what, where, why, fix }));
+    if (!hasCapability(spec, "folders")) {
+      add(olderAgentProblem(spec, "folders", { what, where }));
       continue;
     }
     for (const [name, artifact] of folders) {

@@ -4,7 +4,14 @@
  * Only the hosts' steps show whether a replica restarts. So the draft is planned with the likely surge replicas, and
  * planned again if the decision differs.
  */
-import { formatServiceRef, hasErrors, type Problem, problem } from "../../../base/mod.ts";
+import {
+  describeOlderAgent,
+  formatServiceRef,
+  hasCapability,
+  hasErrors,
+  type Problem,
+  problem,
+} from "../../../base/mod.ts";
 import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
 import {
   hasLocalData,
@@ -275,7 +282,6 @@ function cannotHold({ ref }: ServiceState, why: string, fix?: string): Problem {
 /** Names a host whose agent would ignore surge replicas and holds. Hosts that are down count, because they may return. */
 async function olderAgentReason(store: Store): Promise<string | undefined> {
   const specs = await Promise.all((await store.hosts()).map((host) => store.host(host).read()));
-  const older = specs.find((spec) => spec !== undefined && !spec.surges);
-  return older &&
-    `The agent of host "${older.name}" has version ${older.version}, which has no start-first or held updates`;
+  const older = specs.find((spec) => spec !== undefined && !hasCapability(spec, "start-first"));
+  return older && describeOlderAgent(older, "start-first");
 }

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../base/mod.ts";
-import { formatOtherVersions, hostsOfOtherVersions } from "../../services/packages/built_in.ts";
+import { describeOtherVersions } from "../../services/packages/host_versions.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { Compiled } from "./compile_request.ts";
 
@@ -10,10 +10,10 @@ export async function withUpgradeHint(
 ): Promise<readonly Problem[]> {
   const isUnknown = ({ code }: Problem): boolean => code === "TOSCA_PROFILE_UNKNOWN";
   if ("org.khutulun:1.1" in profiles || !problems.some(isUnknown)) return problems;
-  const hosts = await hostsOfOtherVersions(context);
-  if (hosts.length === 0) return problems;
+  const versions = await describeOtherVersions(context);
+  if (versions === undefined) return problems;
   const fix = "For org.khutulun:1.1, run khutulun install with the same version on every host";
   return problems.map((each) =>
-    isUnknown(each) ? { ...each, why: `${each.why}. ${formatOtherVersions(hosts)}`, fix } : each
+    isUnknown(each) ? { ...each, why: `${each.why}. ${versions}`, fix } : each
   );
 }

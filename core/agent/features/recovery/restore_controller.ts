@@ -9,6 +9,7 @@
  */
 import {
   formatServiceRef,
+  hasCapability,
   type Problem,
   problem,
   ProblemError,
@@ -176,7 +177,7 @@ export class RestoreController {
       if (liveness === "left" || liveness === "dead" && !includesDead) continue;
       const spec = await store.host(host).read().catch(skipDamaged);
       // Older agents have no mirror, and never acknowledge a restore.
-      if (spec === undefined || spec.mirrors) return host;
+      if (spec === undefined || hasCapability(spec, "mirror")) return host;
     }
   }
 

@@ -1,4 +1,4 @@
-import { fail, parseEndpoint, problem, ProblemError } from "../../../base/mod.ts";
+import { fail, parseEndpoint, problem, ProblemError, refuseOlderAgent } from "../../../base/mod.ts";
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { MembersContext } from "./members_context.ts";
 import type { HostPlanRequest } from "./peers.ts";
@@ -66,12 +66,7 @@ export async function requestMaintenance(
     if (code !== "API_NOT_FOUND" && !(code === "API_BAD_REQUEST" && "withData" in request)) {
       throw error;
     }
-    fail("AGENT_HOST_OLDER", {
-      what,
-      where: { host },
-      why: "Its agent runs an older version",
-      fix: "Upgrade it first: run khutulun install on that host. Services keep running",
-    });
+    refuseOlderAgent({ name: host }, "maintenance", { what });
   }
 }
 

@@ -1,16 +1,14 @@
-import { type Problem, problem } from "../../../base/mod.ts";
+import { hasCapability, olderAgentProblem, type Problem, problem } from "../../../base/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 
 /** Returns a problem for each host that would not enforce a confinement. Hosts that are down count, because they may return. */
 export async function unenforcingHosts(store: Store, what: string): Promise<Problem[]> {
   const specs = await Promise.all((await store.hosts()).map((host) => store.host(host).read()));
   return specs.filter((each) => each !== undefined).flatMap((spec) => {
-    const { confines, name, version } = spec;
+    const { confines, name } = spec;
     const where = { host: name };
-    if (confines === undefined) {
-      const why = `The agent of host "${name}" has version ${version}, and ignores confinements`;
-      const fix = "Upgrade the agent: on that host, run the new executable with: khutulun install";
-      return [problem("AGENT_HOST_OLDER", { what, where, why, fix })];
+    if (!hasCapability(spec, "confinement")) {
+      return [olderAgentProblem(spec, "confinement", { what })];
     }
     if (confines) return [];
     const why = `The agent of host "${name}" cannot give services their own users and sandboxes`;

@@ -1,14 +1,6 @@
-import {
-  commonNamespace,
-  compareStrings,
-  fail,
-  type JsonObject,
-  sameJson,
-} from "../../../base/mod.ts";
-import { contractVersions, type Manifest } from "../../../plugin/mod.ts";
+import { commonNamespace, compareStrings, type JsonObject, sameJson } from "../../../base/mod.ts";
 import {
   type CurrentPackage,
-  type HostSpec,
   packageDigest,
   type PackageRef,
   sha256,
@@ -20,6 +12,7 @@ import type { Controller } from "../../runtime/controllers/controller.ts";
 import type { ServicesContext } from "../services_context.ts";
 import { manifestFile, manifestOf } from "./plugin_catalog.ts";
 import type { PackageFiles } from "./upload.ts";
+import { haveSameBuiltIns } from "./host_versions.ts";
 
 /** The packages of the first release, which did not record who had registered a package. */
 const firstPackages: ReadonlySet<string> = new Set([
@@ -29,8 +22,6 @@ const firstPackages: ReadonlySet<string> = new Set([
   "plugin systemd",
   "plugin tcp",
 ]);
-
-type Context = Pick<ServicesContext, "membership" | "options" | "store">;
 
 interface BuiltInPackage {
   readonly where: Omit<PackageRef, "digest">;
@@ -91,101 +82,11 @@ export function builtInController(context: ServicesContext): Controller {
   };
 }
 
-/**
- * Returns the hosts whose built-in packages differ from this host's. New packages are not used until there are none.
- */
-export async function hostsOfOtherVersions(context: Context): Promise<string[]> {
-  const { builtIn } = context.options;
-  return builtIn ? await findHosts(({ brings }) => brings !== builtIn.digest, context) : [];
-}
-
-/** Rejects a plugin that some host could not call, because that host's agent could then reconcile no service. */
-export async function refuseUnknownContract(
-  { name, contract, hostChecks }: Pick<Manifest, "name" | "contract" | "hostChecks">,
-  context: Context,
-): Promise<void> {
-  const [other] = hostChecks ? await hostsOfOtherVersions(context) : [];
-  if (other !== undefined) {
-    fail("AGENT_HOST_OLDER", {
-      what: `Cannot register plugin "${name}" yet`,
-      where: { host: other },
-      why:
-        `Host "${other}" runs another version, which may not support "host_checks" in a manifest`,
-      fix: "Run khutulun install with the same version on every host",
-    });
-  }
-  const older = await findHosts((spec) => !supportsContract(spec, contract), context);
-  if (older.length === 0) return;
-  const hosts = older.map((each) => `"${each}"`).join(", ");
-  fail("AGENT_HOST_OLDER", {
-    what: `Cannot register plugin "${name}" yet`,
-    where: { host: older[0] },
-    why: `It needs version ${contract} of the plugin contract, which ${
-      older.length === 1 ? `host ${hosts} does` : `hosts ${hosts} do`
-    } not support: an older agent runs there`,
-    fix: `Run khutulun install on host "${older[0]}" with this version; ` +
-      `if it will not return: khutulun host lost ${older[0]} --confirm`,
-  });
-}
-
-/** Rejects a joining host that could not call one of the cluster's plugins. */
-export async function refuseOlderHost(
-  { name, contracts }: Pick<HostSpec, "name" | "contracts">,
-  { catalog, host, store }: Pick<ServicesContext, "catalog" | "host" | "store">,
-): Promise<void> {
-  // Every registered plugin has a contract version that this agent supports.
-  if (contractVersions.every((each) => supportsContract({ contracts }, each))) return;
-  for (const namespace of new Set([commonNamespace, ...await store.namespaces()])) {
-    for (const plugin of await store.packages.currents(namespace, "plugin")) {
-      const { contract } = (await catalog.read(plugin)).manifest;
-      if (supportsContract({ contracts }, contract)) continue;
-      fail("AGENT_HOST_OLDER", {
-        what: `Cannot let "${name}" join: its version of Khutulun is too old for this cluster`,
-        why: `Plugin "${plugin.name}" needs version ${contract} of the plugin contract, ` +
-          "which that version does not support",
-        fix: `Copy the khutulun executable of host "${host}" to "${name}", then join again with it`,
-      });
-    }
-  }
-}
-
-export function supportsContract(
-  { contracts = [1] }: Pick<HostSpec, "contracts">,
-  contract: number,
-): boolean {
-  return contracts.includes(contract);
-}
-
-/** Returns the names of the matching hosts, except for hosts that have left or are both lost and dead. */
-async function findHosts(
-  matches: (spec: HostSpec) => boolean,
-  { membership, store }: Pick<ServicesContext, "membership" | "store">,
-): Promise<string[]> {
-  const names: string[] = [];
-  await Promise.all((await store.hosts()).map(async (host) => {
-    const liveness = membership.liveness(host);
-    if (liveness === "left") return;
-    const [spec, wanted] = await Promise.all([
-      store.host(host).read(),
-      store.wanted(host).listed(),
-    ]);
-    const isLost = wanted?.spec.lost && liveness === "dead";
-    if (spec && matches(spec) && !isLost) names.push(spec.name);
-  }));
-  return names.sort(compareStrings);
-}
-
-export function formatOtherVersions(names: readonly string[]): string {
-  const hosts = names.map((name) => `"${name}"`).join(", ");
-  return `${names.length === 1 ? `Host ${hosts} runs` : `Hosts ${hosts} run`} another version: ` +
-    "new plugins and profiles are used once all hosts have them";
-}
-
 async function registerIfAllUpgraded(
   context: ServicesContext,
 ): Promise<"waiting" | "unchanged" | "registered"> {
   const { logger, options, recorder, store } = context;
-  if ((await hostsOfOtherVersions(context)).length > 0) return "waiting";
+  if (!await haveSameBuiltIns(context)) return "waiting";
   const changed = await registerBuiltIn(store, await options.builtIn!.read());
   if (changed.length === 0) return "unchanged";
   const packages = changed.map(({ kind, name }) => ({ kind, name }));

@@ -12,6 +12,7 @@ import type { PluginModel } from "../../../sim/mod.ts";
 import type { Embedded } from "../../runtime/context/agent_ports.ts";
 import { builtInDigest } from "./built_in.ts";
 import { toscaLanguage } from "./tosca_language.ts";
+import { makeAgentOlder } from "../../../../tests/support/simulation/older_agent.ts";
 
 /** The built-in plugins of another version: one is updated, and one is new. */
 function brought(version: string): Embedded {
@@ -90,6 +91,28 @@ Deno.test("an upgrade registers its plugins once every host is upgraded, and cha
   await cluster.close();
 });
 
+Deno.test("builds with the same plugins count as different versions, and do not delay the plugins", async () => {
+  const cluster = await SimulatedCluster.started(2);
+  for (const [name, version] of [["bravo", "0.2.0+old"], ["alpha", "0.2.0+fix"]]) {
+    const { host } = cluster.of(name);
+    host.options = { ...host.options, version };
+    await upgrade(cluster, name, brought("0.2.0"));
+  }
+  assert.equal(await findingOnVersions(cluster), "warning");
+  assert.equal(
+    await noteOnVersions(cluster),
+    'Host "bravo" runs another version: 0.2.0+old. Host "alpha" runs 0.2.0+fix',
+  );
+  assert.equal((await versions(cluster)).tcp, "0.2.0");
+  await cluster.stopAgent("bravo");
+  assert.equal(
+    await findingOnVersions(cluster),
+    "warning",
+    "a stopped host returns with its version",
+  );
+  await cluster.close();
+});
+
 Deno.test("an upgrade waits for a lost host that has returned", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.powerOff("bravo");
@@ -111,6 +134,7 @@ Deno.test("a host cannot be drained while its agent has an older version that wo
   const [home] = cluster.running("web");
   const other = home === "alpha" ? "bravo" : "alpha";
   await upgrade(cluster, other, brought("0.2.0"));
+  makeAgentOlder(cluster, home, "brings");
   const drain = () =>
     cluster.clock.run(cluster.agent(other).handlers.hosts.change(home, { drained: true }));
   await assert.rejects(

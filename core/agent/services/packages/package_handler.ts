@@ -16,7 +16,7 @@ import { packageDigest, type PackageRef, sha256, sizeOfFile } from "../../../sto
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { PluginInvoker } from "../../../plugin_host/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
-import { refuseUnknownContract } from "./built_in.ts";
+import { refuseUnknownContract } from "./host_versions.ts";
 import { isPackageMissing, manifestOf, moduleFile } from "./plugin_catalog.ts";
 import { mentions, substitutesIn } from "./substitutes.ts";
 import { requireFolders } from "./folder_index.ts";

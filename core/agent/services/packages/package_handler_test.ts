@@ -4,6 +4,7 @@ import { helloGraph } from "../../../../tests/support/fixtures/hello_graph.ts";
 import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
 import { helloRef, helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
 import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
+import { makeAgentOlder } from "../../../../tests/support/simulation/older_agent.ts";
 
 async function codeOf(work: Promise<unknown>): Promise<string> {
   const error = await work.then(() => undefined, (error) => error);
@@ -74,16 +75,6 @@ Deno.test("register() warns if the first call of a plugin fails", async () => {
   }
 });
 
-/** Rewrites a host's document as if its agent supported only contract 1. */
-function makeOlder({ shared }: SimulatedCluster, name: string): void {
-  const isOld = ([, text]: [string, string]) =>
-    text.includes("contracts:") && text.includes(`name: ${name}\n`);
-  const [path, text] = Object.entries(shared.texts()).find(isOld)!;
-  const without = text.replace(/^ *contracts:.*\n( *- \d+\n)*/m, "").replace(/^digest: .*\n/m, "");
-  shared.remove(path);
-  shared.writeNew(path, new TextEncoder().encode(without), 0o644);
-}
-
 Deno.test("a host that supports only contract 1 blocks the registration of contract 2 plugins, and gets no instance that needs one", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { clock } = cluster;
@@ -94,14 +85,14 @@ Deno.test("a host that supports only contract 1 blocks the registration of contr
   });
   const register = () =>
     clock.run(handlers.packages.register("plugin", files, { namespace: "common" }));
-  makeOlder(cluster, "bravo");
+  makeAgentOlder(cluster, "bravo", "contracts");
   const refused = await register().then(() => undefined, (error) => error.problem);
   assert.equal(refused.code, "AGENT_HOST_OLDER");
   assert.match(refused.fix, /^Run khutulun install on host "bravo"/);
   await cluster.stopAgent("bravo");
   await cluster.boot("bravo");
   assert.equal((await register()).changed, true);
-  makeOlder(cluster, "bravo");
+  makeAgentOlder(cluster, "bravo", "contracts");
   const there = {
     name: "there",
     types: ["org.khutulun:1.0::Placement"],

@@ -9,6 +9,7 @@ import {
   type Grant,
   isContextRole,
   isLimitable,
+  refuseOlderAgent,
 } from "../../../base/mod.ts";
 import { parseContext } from "../../context.ts";
 import type { CliEnvironment } from "../../environment.ts";
@@ -118,9 +119,8 @@ export function explainUnknownRole({ role }: Grant): (error: unknown) => never {
   return (error) => {
     const [{ code }] = toProblems(error, "create a context");
     if (code !== "TRUST_REQUEST_INVALID" || !isLimitable(role)) throw error;
-    fail("AGENT_HOST_OLDER", {
+    refuseOlderAgent(undefined, "roles", {
       what: `Cannot create a context with the role "${role}"`,
-      why: "The agent runs an older version of Khutulun, which has only the roles admin and reader",
       fix: "Upgrade all hosts first: khutulun install",
     });
   };

@@ -1,6 +1,6 @@
 /** `context issued` and `context revoke`: the cluster's contexts, as opposed to the context files of this user. */
 import type { Dependents, IssuedContext } from "../../../api/mod.ts";
-import { fail } from "../../../base/mod.ts";
+import { refuseOlderAgent } from "../../../base/mod.ts";
 import { showRows } from "../../client/show_rows.ts";
 import { withAgent } from "../../client/with_agent.ts";
 import type { CliEnvironment } from "../../environment.ts";
@@ -39,9 +39,8 @@ export async function revokeContext(
   if (dependents !== undefined) return env.stdout.write(formatDependents(name, dependents));
   // An older agent ignores the query, and revokes only the name.
   if (cascade) {
-    fail("AGENT_HOST_OLDER", {
+    refuseOlderAgent(undefined, "cascade", {
       what: `Cannot revoke the contexts that "${name}" issued: they stay valid`,
-      why: "The agent that received the request is too old for --cascade",
       fix: "Run the command again on a host that has been upgraded",
     });
   }

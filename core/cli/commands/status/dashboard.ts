@@ -1,5 +1,5 @@
 import type { Connection } from "../../../api/mod.ts";
-import { fail } from "../../../base/mod.ts";
+import { fail, refuseOlderAgent } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
 import type { CliEnvironment, DashboardOptions, SshSession } from "../../environment.ts";
 import { readLogin } from "./dashboard_login.ts";
@@ -91,10 +91,9 @@ async function checkPages(connection: Connection, host: string): Promise<void> {
   const answer = await connection.fetch("/", { method: "GET" });
   await answer.body?.cancel();
   if (answer.ok) return;
-  fail("AGENT_HOST_OLDER", {
-    what: `The agent of host "${host}" has no dashboard`,
-    where: { host },
-    why: "It runs an older version of Khutulun, or a checkout in which the pages are not built",
+  refuseOlderAgent({ name: host }, "dashboard", {
+    what: `Cannot show the dashboard of host "${host}"`,
+    detail: "If the agent runs from a checkout instead, its pages are not built",
     fix:
       "Copy this executable there, and run khutulun install with it; in a checkout, run deno task build",
   });

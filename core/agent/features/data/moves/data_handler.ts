@@ -4,6 +4,7 @@ import {
   hasErrors,
   type Problem,
   ProblemError,
+  refuseOlderAgent,
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
@@ -146,10 +147,8 @@ export class DataHandler {
     const request = { id: from!.id, ref, directory, from: from!.path };
     const imported = await peer.takeBackup(request).catch((error) => {
       if (!(error instanceof ProblemError && error.problem.code === "API_NOT_FOUND")) throw error;
-      fail("AGENT_HOST_OLDER", {
+      refuseOlderAgent({ name: host }, "backup-restore", {
         what: `Cannot restore ${directory} from a backup on that host`,
-        why: "Its agent is of an older version",
-        fix: "Upgrade it first: run khutulun install on that host. Services keep running",
       });
     });
     if (imported.copy === undefined || imported.at === undefined) {

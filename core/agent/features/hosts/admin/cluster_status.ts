@@ -2,7 +2,7 @@ import { formatServiceRef, livenessText } from "../../../../base/mod.ts";
 import { formatRequester } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
-import { formatOtherVersions, hostsOfOtherVersions } from "../../../services/packages/built_in.ts";
+import { describeOtherVersions } from "../../../services/packages/host_versions.ts";
 import type { ServiceView } from "../../../services/state/views.ts";
 import type { ClusterStatus, HostView } from "./views.ts";
 
@@ -19,8 +19,8 @@ export async function buildClusterStatus(
 ): Promise<ClusterStatus> {
   const { id, name, mode, created } = await context.store.cluster();
   const { problem: heartbeatProblem } = context.heartbeat;
-  const otherVersions = await hostsOfOtherVersions(context);
-  const versions = otherVersions.length > 0 ? [formatOtherVersions(otherVersions)] : [];
+  const otherVersions = await describeOtherVersions(context);
+  const versions = otherVersions ? [otherVersions] : [];
   const unavailable = hosts.filter(({ liveness, lost }) => liveness !== "alive" || lost);
   const closed = hosts.filter(({ drained, cordoned, lost }) => (drained || cordoned) && !lost)
     .map((host) => `Host "${host.name}" is ${host.drained ? "drained" : "cordoned"}`);

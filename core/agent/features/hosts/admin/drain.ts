@@ -1,8 +1,9 @@
 import {
-  fail,
   formatServiceRef,
+  hasCapability,
   type Problem,
   ProblemError,
+  refuseOlderAgent,
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
@@ -41,7 +42,7 @@ export async function servicesToDrain(
  */
 export async function checkDrainKeepsData(context: EngineContext, host: HostView): Promise<void> {
   const spec = await context.store.host(host.id).read();
-  if (!context.options.builtIn || spec === undefined || spec.brings !== undefined) return;
+  if (spec === undefined || hasCapability(spec, "data-retention")) return;
   const atRisk = (await servicesOn(context, host.id)).filter(({ instances }) =>
     instances.some((each) =>
       each.host === host.id && each.want !== "absent" && each.plugin === "directory"
@@ -49,11 +50,10 @@ export async function checkDrainKeepsData(context: EngineContext, host: HostView
   );
   if (atRisk.length === 0) return;
   const names = atRisk.map(({ ref }) => `"${formatServiceRef(ref)}"`).join(", ");
-  fail("AGENT_HOST_OLDER", {
+  refuseOlderAgent(spec, "data-retention", {
     what: `Cannot drain host "${host.name}"`,
     where: { host: host.id },
-    why: `Its agent runs an older version, which would delete the directories of ${names}`,
-    fix: `Upgrade it first: run khutulun install on that host. Services keep running`,
+    detail: `The host has directories of ${names}`,
   });
 }
 

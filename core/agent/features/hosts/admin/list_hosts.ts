@@ -57,6 +57,7 @@ export async function listHosts(
 /** Removes the capability flags, which only other agents need. */
 function withoutCapabilities(host: HostSpec) {
   const {
+    capabilities: _a,
     brings: _b,
     contracts: _c,
     runs: _r,

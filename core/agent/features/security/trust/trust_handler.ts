@@ -24,7 +24,7 @@ import {
 import type { RequestedBy } from "../../../runtime/context/progress.ts";
 import type { Membership } from "../../../runtime/members/membership.ts";
 import { type OtherHost, otherHosts } from "../../../runtime/members/other_hosts.ts";
-import { refuseOlderHost } from "../../../services/packages/built_in.ts";
+import { refuseOlderHost } from "../../../services/packages/host_versions.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
 import { usersOfSecret } from "../../../services/state/secrets_read.ts";
 import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";

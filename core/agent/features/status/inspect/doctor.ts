@@ -4,7 +4,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import { refusedLog } from "../../../runtime/context/refused_log.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
-import { formatOtherVersions, hostsOfOtherVersions } from "../../../services/packages/built_in.ts";
+import { describeOtherVersions } from "../../../services/packages/host_versions.ts";
 import { readServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../../data/directories/data_context.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
@@ -79,14 +79,16 @@ function examineMachine({ options }: EngineContext): DoctorFinding[] {
   return [provider, ...machine];
 }
 
-/** Warns of mixed versions, because new plugins and profiles are not activated until every host supports them. */
+/** Warns of mixed builds, because some hosts may lack a fix. */
 async function examineVersions(context: EngineContext): Promise<DoctorFinding[]> {
   if (!context.options.builtIn) return [];
-  const others = await hostsOfOtherVersions(context);
-  if (others.length === 0) return [ok("versions", "All hosts run the same version")];
+  const others = await describeOtherVersions(context);
+  if (others === undefined) {
+    return [ok("versions", `All hosts run the same version: ${context.options.version}`)];
+  }
   const fix = "Run khutulun install on each host with an older version; " +
     "if a host will not return: khutulun host lost HOST --confirm";
-  return [warning("versions", formatOtherVersions(others), fix)];
+  return [warning("versions", others, fix)];
 }
 
 /** Checks for commands that built-in plugins use. Planning rejects a service that needs a missing command. */

@@ -1,4 +1,10 @@
-import { didYouMean, fail, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  requireCapability,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import {
   hasTimes,
   hostZone,
@@ -23,9 +29,6 @@ type Jobs = ReadonlyMap<string, Readonly<Record<string, JobSpec>>>;
 
 /** The maximum number of pending job requests for a service. */
 const requestsMax = 100;
-
-/** Agents that support this plugin contract also support jobs. */
-const contractNeeded = 2;
 
 /** Handles API requests for jobs. Requests to run or cancel a job reach the job's host through shared storage. */
 export class JobHandler {
@@ -120,13 +123,7 @@ export class JobHandler {
         fix: "Try again when the host is back, or when another host has taken the job over",
       });
     }
-    if (spec?.contracts?.includes(contractNeeded)) return;
-    fail("AGENT_HOST_OLDER", {
-      what,
-      where,
-      why: `The version of Khutulun on host "${name}" does not support jobs`,
-      fix: "Upgrade it",
-    });
+    requireCapability(spec ?? { name }, "jobs", { what, where });
   }
 
   /** Stores a request, drops the completed requests, and notifies the hosts. Returns the request's id. */

@@ -4,6 +4,7 @@ import {
   formatServiceRef,
   type JsonObject,
   mapConcurrently,
+  requireCapability,
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { hasOperations, type RunStep, tasksOf } from "../../../../plan/mod.ts";
@@ -215,13 +216,8 @@ async function refuseOlder(
   const hosts = new Set(tasksOf(steps).map(({ host }) => host)).difference(new Set(forgotten));
   for (const host of hosts) {
     const spec = await store.host(host).read();
-    if (spec === undefined || spec.runs) continue;
-    fail("AGENT_HOST_OLDER", {
-      what: `Cannot run anything on host "${spec.name}" yet`,
-      where: { host: spec.name },
-      why: `Its agent has version ${spec.version}, which cannot run operations or workflows`,
-      fix: "Upgrade it: run the new executable there, with: khutulun install",
-    });
+    if (spec === undefined) continue;
+    requireCapability(spec, "runs", { what: `Cannot run anything on host "${spec.name}" yet` });
   }
 }
 
