@@ -10,6 +10,8 @@
  * `build/bundle.digest` records the inputs of the last build. If the inputs are unchanged, the build is skipped.
  */
 import { existsSync } from "node:fs";
+import { versionFile } from "../../core/wiring/version.ts";
+import { buildVersion, readCommit } from "./build_version.ts";
 import { buildDashboard } from "./dashboard.ts";
 import { digestOfInputs } from "./input_digest.ts";
 import { buildKits, kitInputs } from "./kits.ts";
@@ -89,17 +91,35 @@ export async function ensureBuilt(): Promise<void> {
   await build();
 }
 
-/** Like `ensureBuilt()`, for a caller that holds `lockBuild()`. Returns the digest of the bundle's inputs. */
+/** Like `ensureBuilt()`, for a caller that holds `lockBuild()`. Returns the digest of the bundle's inputs, and the version. */
 export async function build(): Promise<string> {
   const digest = digestOfInputs(root, inputs(), [Deno.version.deno]);
   const known = await Deno.readTextFile(digestPath).catch(() => undefined);
   const outputs = ["build/bundle/main.js", ...embedded];
-  if (known === digest && outputs.every((path) => existsSync(`${root}${path}`))) return digest;
-  await ensureFolder(`${root}build`);
-  await Deno.writeTextFile(digestPath, ""); // An interrupted build must not count as complete.
-  await rebuild();
-  await Deno.writeTextFile(digestPath, digest);
-  return digest;
+  if (known !== digest || !outputs.every((path) => existsSync(`${root}${path}`))) {
+    await ensureFolder(`${root}build`);
+    await Deno.writeTextFile(digestPath, ""); // An interrupted build must not count as complete.
+    await rebuild();
+    await Deno.writeTextFile(digestPath, digest);
+  }
+  return `${digest} ${await writeVersion()}`;
+}
+
+/** Writes the bundle's version to a separate file, so that a new commit of the same sources needs no rebuild. */
+async function writeVersion(): Promise<string> {
+  // The kits and their licences depend on the compilers of the build machine, and the agent uses neither.
+  const files = builtFiles().filter((path) =>
+    path !== versionFile && path !== licences && !path.startsWith("build/kits/")
+  );
+  const version = buildVersion(await readCommit(root), digestOfInputs(`${target}/`, files, []));
+  await Deno.writeTextFile(`${target}.version`, `${version}\n`);
+  await Deno.rename(`${target}.version`, `${target}/${versionFile}`);
+  return version;
+}
+
+/** Returns the version of the current bundle. */
+export function builtVersion(): string {
+  return Deno.readTextFileSync(`${target}/${versionFile}`).trim();
 }
 
 /** Returns the build's input files, excluding tests and compiler output in the example folders. */

@@ -7,7 +7,8 @@
  * Uses `deno compile` if Deno's base runtime is available (downloaded, or named by `DENORT_BIN`) and the result passes
  * a smoke test. Otherwise builds a self-extracting file around the Deno runtime from npm (see `scripts/release/executable/`).
  */
-import { build, builtFiles, lockBuild } from "../build/build.ts";
+import { versionFile } from "../../core/wiring/version.ts";
+import { build, builtFiles, builtVersion, lockBuild } from "../build/build.ts";
 import { tryEngine } from "../build/engine.ts";
 import { fetchRuntime, type RuntimePackage, runtimePackages } from "./executable/runtime.ts";
 import {
@@ -15,7 +16,6 @@ import {
   compressRuntime,
   selfExtracting,
 } from "./executable/self_extracting.ts";
-import type { TarEntry } from "./executable/tar.ts";
 import { smokeTestError } from "./executable/try_executable.ts";
 import { exitWithUsageError, readArguments } from "../lib/read_arguments.ts";
 
@@ -67,7 +67,7 @@ async function compileFor(runtime: RuntimePackage, inputs: string): Promise<Comp
   const temporary = `${path}.${crypto.randomUUID()}`;
   const how = await denoCompile(runtime, temporary) && await passesSmokeTest(runtime, temporary)
     ? "deno compile"
-    : await makeSelfExtracting(runtime, builtFiles(), temporary);
+    : await makeSelfExtracting(runtime, temporary);
   await Deno.chmod(temporary, 0o755);
   await Deno.rename(temporary, path);
   const measured = await measure(path);
@@ -109,38 +109,34 @@ async function passesSmokeTest({ target }: RuntimePackage, path: string): Promis
 
 async function makeSelfExtracting(
   runtime: RuntimePackage,
-  paths: readonly string[],
   path: string,
 ): Promise<"self-extracting"> {
-  await Deno.writeFile(path, await wrapBundle(runtime, paths));
+  await Deno.writeFile(path, await wrapBundle(runtime, builtVersion()));
   return "self-extracting";
 }
 
-/**
- * Builds a variant of the last compiled program that contains one extra file and so has a different digest, for upgrade
- * tests.
- */
-export async function compileVariant(machine: string, extra: TarEntry): Promise<Uint8Array> {
+/** Builds a variant of the last compiled program whose version ends in `.next`, for upgrade tests. */
+export async function compileVariant(machine: string): Promise<Uint8Array> {
   using _lock = await lockBuild();
   const runtime = runtimePackages.find((each) => each.machine === machine);
   if (!runtime) throw new Error(`There is no runtime for "${machine}"`);
-  return await wrapBundle(runtime, builtFiles(), [extra]);
+  return await wrapBundle(runtime, `${builtVersion()}.next`);
 }
 
-async function wrapBundle(
-  runtime: RuntimePackage,
-  paths: readonly string[],
-  extra: readonly TarEntry[] = [],
-): Promise<Uint8Array> {
-  const { version } = JSON.parse(await Deno.readTextFile(`${root}deno.json`));
-  const files = await Promise.all(paths.map(async (path) => {
-    return { path, bytes: await Deno.readFile(`${bundleFolder}/${path}`) };
-  }));
+async function wrapBundle(runtime: RuntimePackage, version: string): Promise<Uint8Array> {
+  const files = await Promise.all(
+    builtFiles().map(async (path) => ({
+      path,
+      bytes: path === versionFile
+        ? new TextEncoder().encode(`${version}\n`)
+        : await Deno.readFile(`${bundleFolder}/${path}`),
+    })),
+  );
   return await selfExtracting({
     version,
     machine: runtime.machine,
     runtime: await compressedRuntime(runtime),
-    files: [...files, ...extra],
+    files,
   });
 }
 

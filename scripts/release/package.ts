@@ -7,13 +7,14 @@
  *
  * Uses `dpkg-deb` and `rpmbuild`. If a tool is not installed, its format is skipped with a message.
  */
+import { sourceVersion } from "../../core/wiring/version.ts";
+import { readCommit } from "../build/build_version.ts";
 import { tryEngine } from "../build/engine.ts";
 import { compile, formatBuiltFile, measure } from "./compile.ts";
 import { runtimePackages } from "./executable/runtime.ts";
 import { makeDeb } from "./package/deb.ts";
 import { addToRepository } from "./package/repository.ts";
 import { makeRpm } from "./package/rpm.ts";
-import { must } from "../../tests/lab/command.ts";
 import { commandExists } from "../../tests/support/needs.ts";
 import type { Format, PackageOptions } from "./package/tree.ts";
 import { exitWithUsageError, readArguments } from "../lib/read_arguments.ts";
@@ -51,7 +52,8 @@ const usage = {
     revision: {
       value: "N",
       range: [1, Number.MAX_SAFE_INTEGER],
-      about: "the package revision (default: the time of the commit)",
+      about:
+        "the package revision, which the commit's hash follows (default: the time of the commit)",
     },
   },
   words: { name: "MACHINE", about: `${known.join(" or ")} (default: both)` },
@@ -99,13 +101,14 @@ async function makeAll(
   machines: readonly string[],
   revision: number | undefined,
 ): Promise<string[]> {
-  const built = await commitTime();
-  const { version } = JSON.parse(await Deno.readTextFile(`${root}deno.json`));
+  const commit = await readCommit(root);
+  const epoch = Deno.env.get("SOURCE_DATE_EPOCH");
+  const built = epoch ? Number(epoch) : commit?.time;
   await tryEngine();
   const compiled = await compile(machines);
   const about = {
-    version,
-    revision: `${revision ?? revisionOf(built)}`,
+    version: sourceVersion,
+    revision: `${revision ?? revisionOf(built)}${commit ? `.g${commit.hash}` : ""}`,
     epoch: built ?? 0,
     licences: await Deno.readTextFile(`${root}build/licences.txt`),
   };
@@ -121,17 +124,6 @@ async function makeAll(
 function toolOf(format: Format): string {
   const { tool, of } = builders[format];
   return `${tool}, from the package ${of}`;
-}
-
-/**
- * Returns `SOURCE_DATE_EPOCH` or the time of the last commit, in Unix seconds. Returns `undefined` if neither is
- * available.
- */
-async function commitTime(): Promise<number | undefined> {
-  const given = Deno.env.get("SOURCE_DATE_EPOCH");
-  if (given) return Number(given);
-  const argv = ["git", "-C", root, "log", "-1", "--format=%ct"];
-  return await must(argv).then(Number, () => undefined);
 }
 
 /** Formats a commit time as a package revision, in UTC to the minute: `202612241433`. */

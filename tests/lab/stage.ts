@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { sourceVersion } from "../../core/wiring/version.ts";
 import { checkoutParts } from "../../scripts/build/build.ts";
 import { buildPlugins } from "../../scripts/build/plugins.ts";
 import { compile, compileVariant } from "../../scripts/release/compile.ts";
@@ -70,15 +71,13 @@ async function stageExecutable(target: string, machine: typeof Deno.build.arch):
 }
 
 async function stageNext(shared: string): Promise<void> {
-  const extra = { path: "next", bytes: new TextEncoder().encode("another build\n") };
-  const bytes = await compileVariant(Deno.build.arch, extra);
+  const bytes = await compileVariant(Deno.build.arch);
   await Deno.writeFile(`${shared}/khutulun-next`, bytes, { mode: 0o755 });
 }
 
 async function stagePackages(shared: string): Promise<void> {
-  const { version } = JSON.parse(await Deno.readTextFile(here("../../deno.json")));
   const licences = await Deno.readTextFile(here("../../build/licences.txt"));
-  const about = { machine: Deno.build.arch, version, epoch: 0, licences };
+  const about = { machine: Deno.build.arch, version: sourceVersion, epoch: 0, licences };
   for (const [revision, name] of [["1", "khutulun"], ["2", "khutulun-next"]]) {
     const path = await makeDeb({ ...about, executable: `${shared}/${name}`, revision }, shared);
     await addToRepository(`${shared}/packages/${revision}`, [path], undefined);

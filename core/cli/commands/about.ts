@@ -8,8 +8,8 @@ export interface VersionFlags extends OutputFlags {
 }
 
 /**
- * Prints the version and build details. Scripts can rely on the first line and on `-o name`, which have no build
- * details.
+ * Prints the version and build details. Scripts can rely on the first line and on `-o name`, whose version is the same text
+ * as in `host list`.
  */
 export async function printVersion(
   env: CliEnvironment,

@@ -1,7 +1,7 @@
 /** Builds Debian packages with dpkg-deb. */
 import { about } from "./about.ts";
 import { must } from "../../../tests/lab/command.ts";
-import { maintainerScripts, makeTree, type PackageOptions } from "./tree.ts";
+import { maintainerScripts, makeTree, type PackageOptions, packageVersion } from "./tree.ts";
 
 /** Maps `uname -m` names to dpkg's architecture names. */
 const debArchitectures: Readonly<Record<string, string>> = {
@@ -17,7 +17,7 @@ const timeoutMs = 300_000;
  */
 export async function makeDeb(options: PackageOptions, target: string): Promise<string> {
   const architecture = debArchitectures[options.machine];
-  const version = `${options.version}-${options.revision}`;
+  const version = `${packageVersion(options.version)}-${options.revision}`;
   const path = `${target}/khutulun_${version}_${architecture}.deb`;
   const folder = await Deno.makeTempDir({ prefix: "khutulun-deb-" });
   try {

@@ -1,7 +1,7 @@
 /** Builds RPM packages with rpmbuild. */
 import { about } from "./about.ts";
 import { must } from "../../../tests/lab/command.ts";
-import { maintainerScripts, makeTree, type PackageOptions } from "./tree.ts";
+import { maintainerScripts, makeTree, type PackageOptions, packageVersion } from "./tree.ts";
 
 const timeoutMs = 300_000;
 
@@ -21,7 +21,7 @@ export async function makeRpm(options: PackageOptions, target: string): Promise<
       ...["rpmbuild", "-bb", "--quiet", "--target", `${machine}-linux`],
       ...["--define", `_topdir ${folder}`, `${folder}/khutulun.spec`],
     ], { env: { SOURCE_DATE_EPOCH: `${epoch}` }, timeoutMs });
-    const name = `khutulun-${version}-${revision}.${machine}.rpm`;
+    const name = `khutulun-${packageVersion(version)}-${revision}.${machine}.rpm`;
     await Deno.copyFile(`${folder}/RPMS/${machine}/${name}`, `${target}/${name}.new`);
     await Deno.rename(`${target}/${name}.new`, `${target}/${name}`);
     return `${target}/${name}`;
@@ -44,7 +44,7 @@ async function specOf({ version, revision }: PackageOptions, tree: string): Prom
 %global clamp_mtime_to_source_date_epoch 1
 
 Name: khutulun
-Version: ${version}
+Version: ${packageVersion(version)}
 Release: ${revision}
 Summary: ${about.summary}
 License: ${about.licence}

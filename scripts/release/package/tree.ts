@@ -21,6 +21,11 @@ export interface PackageOptions {
   readonly licences: string;
 }
 
+/** Converts `0.2.0-dev` to `0.2.0~dev`, which dpkg and rpm order before `0.2.0`. */
+export function packageVersion(version: string): string {
+  return version.replaceAll("-", "~");
+}
+
 /** The package format. Some install paths depend on the format. */
 export type Format = "deb" | "rpm";
 

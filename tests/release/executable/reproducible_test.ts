@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { checkoutParts, lockBuild } from "../../../scripts/build/build.ts";
 import { compile } from "../../../scripts/release/compile.ts";
+import { commitFile, readCommit } from "../../../scripts/build/build_version.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -41,6 +42,9 @@ Deno.test("compile() builds identical bytes from identical sources in a differen
         .output();
       assert.ok(success, name);
     }
+    // The copy has no Git repository, and names its commit as a source archive does.
+    const { hash, time } = (await readCommit(root))!;
+    await Deno.writeTextFile(`${folder}/${commitFile}`, `${hash} ${time}\n`);
     // Reuse the compressed runtime and the JavaScript engine: they take long to build, and do not depend on the
     // sources.
     await Deno.mkdir(`${folder}/build`);

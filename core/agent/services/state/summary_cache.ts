@@ -15,7 +15,7 @@ export interface CachedSummary {
   readonly summary: ServiceSummary;
 }
 
-/** Increment this when the summary format changes, because two builds may have the same version. */
+/** Increment this when the summary format changes, because all agents that run from a checkout have the same version. */
 const formatVersion = 4;
 
 /**
