@@ -124,12 +124,16 @@ const env: CliEnvironment = {
   },
   async demo({ keep }) {
     const { playDemo } = await import("./core/demo/play_demo.ts");
-    const { fileURLToPath } = await import("node:url");
+    const { copyExamples } = await import("./core/demo/copy_examples.ts");
     const { checkoutProgram } = await import("./core/demo/session.ts");
-    const { readBuildFacts } = await import("./core/platform/embedded/mod.ts");
+    const { readBuildFacts, readExample } = await import("./core/platform/embedded/mod.ts");
     const { executable } = await readBuildFacts(here, Deno.env.toObject());
     const argv = executable ? [executable] : checkoutProgram.argv.with(-1, Deno.mainModule);
-    return await playDemo({ program: { argv, folder: fileURLToPath(here) }, keep });
+    return await playDemo({
+      program: { argv },
+      keep,
+      prepare: (directory) => copyExamples(directory, (name) => readExample(here, name)),
+    });
   },
   async build() {
     const { readBuildFacts } = await import("./core/platform/embedded/mod.ts");

@@ -11,8 +11,8 @@ export interface DemoOptions {
   readonly program: Program;
   /** Leave the cluster running at the end, and print commands to try. */
   readonly keep: boolean;
-  /** Runs before the first command. */
-  readonly prepare?: () => Promise<void>;
+  /** Runs before the first command, and receives the demo's temporary directory. */
+  readonly prepare?: (directory: string) => Promise<void>;
 }
 
 /**
@@ -29,7 +29,7 @@ export async function playDemo({ program, keep, prepare }: DemoOptions): Promise
   };
   for (const signal of ["SIGINT", "SIGTERM"] as const) Deno.addSignalListener(signal, onSignal);
   try {
-    await prepare?.();
+    await prepare?.(session.directory);
     const url = await run(session);
     if (keep) return printNextSteps(session, url);
     await cleanUp(session);

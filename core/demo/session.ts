@@ -5,10 +5,11 @@ const waitMsMax = 60_000;
 /** How many times `close()` checks for remaining services before it stops the agent anyway. */
 const cleanupRoundsMax = 3;
 
-/** The command that runs `khutulun`, and the working directory, which must contain `examples/`. */
+/** The command that runs `khutulun`. */
 export interface Program {
   readonly argv: readonly string[];
-  readonly folder: string;
+  /** The working directory. The default is the session's directory. */
+  readonly folder?: string;
 }
 
 const root = new URL("../..", import.meta.url).pathname;
@@ -89,7 +90,7 @@ export class Session {
     const { code } = await new Deno.Command(command, {
       args: [...first, ...args],
       env: this.#env(),
-      cwd: this.program.folder,
+      cwd: this.program.folder ?? this.directory,
       stdin: "null",
     }).spawn().status;
     await this.#whileOpen();
@@ -103,7 +104,7 @@ export class Session {
     const [command, ...args] = argv;
     const { code, stdout, stderr } = await new Deno.Command(command, {
       args,
-      cwd: this.program.folder,
+      cwd: this.program.folder ?? this.directory,
     }).output();
     await Deno.stdout.write(stdout);
     await Deno.stdout.write(stderr);
@@ -202,7 +203,7 @@ export class Session {
     const { code, stdout, stderr } = await new Deno.Command(command, {
       args: [...first, ...args],
       env: this.#env(),
-      cwd: this.program.folder,
+      cwd: this.program.folder ?? this.directory,
       stdin: "null",
     }).output();
     const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);

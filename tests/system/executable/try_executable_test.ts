@@ -1,20 +1,37 @@
 import assert from "node:assert/strict";
+import { ensureBuilt } from "../../../scripts/build/build.ts";
+import { compileVariant } from "../../../scripts/release/compile.ts";
 import { smokeTestError } from "../../../scripts/release/executable/try_executable.ts";
-import { bundledProgram } from "../../support/system/bundled_program.ts";
 
-Deno.test("the executable's smoke test accepts the real bundle and rejects broken programs", async () => {
-  assert.equal(await smokeTestError(bundledProgram), undefined);
+Deno.test("the smoke test accepts the self-extracting executable, and names the check that a broken one fails", async () => {
   const folder = await Deno.makeTempDir();
   try {
-    const other = `${folder}/khutulun`;
-    const write = (text: string) => Deno.writeTextFile(other, text, { mode: 0o755 });
-    await write("#!/bin/sh\necho no module >&2; exit 3\n");
-    assert.match(await smokeTestError([other]) ?? "", /version exited with code 3: no module/);
-    // This program answers "version", but cannot run an agent.
-    await write('#!/bin/sh\n[ "$1" = version ] || exit 4\n');
-    assert.match(await smokeTestError([other]) ?? "", /agent exited with code 4/);
-    await write("\u007fELF of another machine");
-    assert.match(await smokeTestError([other]) ?? "", /./);
+    const [path, cache] = [`${folder}/khutulun`, `${folder}/cache`];
+    await ensureBuilt();
+    await Deno.writeFile(path, await compileVariant(Deno.build.arch), { mode: 0o755 });
+    const test = () => smokeTestError(["env", `KHUTULUN_CACHE=${cache}`, path]);
+    assert.equal(await test(), undefined);
+
+    // Each removal breaks an earlier check than the previous removal.
+    const [{ name }] = [...Deno.readDirSync(cache)];
+    for (
+      const [part, check] of [
+        ["examples/hello-world", /^demo: /],
+        ["core/platform/jinja/render_worker.js", /^rendered file: /],
+        ["build/dashboard", /^dashboard: /],
+      ] as const
+    ) {
+      await Deno.remove(`${cache}/${name}/${part}`, { recursive: true });
+      assert.match(await test() ?? "", check);
+    }
+    const withoutTls = '[ "$1" = --context ] && exit 7; exec "$0" "$@"';
+    const argv = ["env", `KHUTULUN_CACHE=${cache}`, "sh", "-c", withoutTls, path];
+    assert.match(await smokeTestError(argv) ?? "", /^request over TLS: .* code 7/);
+
+    await Deno.writeTextFile(path, '#!/bin/sh\n[ "$1" = version ] || exit 4\n');
+    assert.match(await test() ?? "", /^agent: .* code 4/);
+    await Deno.writeTextFile(path, "\u007fELF of another machine");
+    assert.match(await smokeTestError([path]) ?? "", /^version: /);
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
