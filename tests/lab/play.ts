@@ -47,7 +47,7 @@ export async function play(
 ): Promise<void> {
   let output = "";
   for (const entry of scenario.transcript.entries) {
-    if (entry.release !== undefined && entry.release !== scenario.release) continue;
+    if (entry.releases?.every((each) => each !== scenario.release)) continue;
     const host = hosts.get(entry.host);
     if (!host) throw new Mismatch(`${locationOf(entry)}: there is no host ${entry.host}`);
     if (entry.kind === "lab") {

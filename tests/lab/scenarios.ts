@@ -44,9 +44,10 @@ export async function allScenarios(): Promise<Scenario[]> {
   for (const name of scenarioNames()) {
     const transcript = await readTranscript(name);
     const supported = debians.filter((each) => Number(each) >= Number(transcript.debian ?? 0));
-    const releases = transcript.needs.includes(releasedNeed)
-      ? releasedCommits.map(releaseName)
-      : [undefined];
+    const origins = transcript.releases.length > 0
+      ? transcript.releases
+      : releasedCommits.map(releaseName);
+    const releases = transcript.needs.includes(releasedNeed) ? origins : [undefined];
     for (const mode of transcript.modes) {
       for (const debian of supported) {
         for (const release of releases) scenarios.push({ name, mode, debian, release, transcript });

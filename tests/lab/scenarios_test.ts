@@ -33,12 +33,11 @@ Deno.test("every scenario names known areas, and every area has a scenario", asy
   assert.throws(() => parseTranscript("# Title\nareas: data site\n"), /"site" is not one of/);
 });
 
-Deno.test("every release> line names a released commit", async () => {
-  const known = [undefined, ...releasedCommits.map(releaseName)];
+Deno.test("scenarios name only released commits", async () => {
+  const known = releasedCommits.map(releaseName);
   for (const { name, transcript } of await allScenarios()) {
-    for (const { line, release } of transcript.entries) {
-      assert(known.includes(release), `${name}, line ${line}: unknown release ${release}`);
-    }
+    const named = [transcript, ...transcript.entries].flatMap(({ releases = [] }) => releases);
+    assert.deepEqual(named.filter((each) => !known.includes(each)), [], name);
   }
 });
 

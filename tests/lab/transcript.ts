@@ -35,7 +35,7 @@ import { type Area, parseArea } from "./areas.ts";
  * `lab> follow docs/start/tutorial-template.md` plays the commands of a page of the manual (`page.ts`).
  *
  * A scenario that needs `khutulun-released` is played once per released commit, and `$RELEASE` names that commit. The
- * entries after `release> f2fce607` are played only for that commit, up to the line `release> all`.
+ * entries after `release> f2fce607 6d3d4ea0` are played only for those commits, up to the line `release> all`.
  */
 export interface Transcript {
   /** The first comment line. */
@@ -46,6 +46,8 @@ export interface Transcript {
   readonly modes: readonly Mode[];
   /** The files to stage in `/mnt/lab`, such as `khutulun` or a program of `tests/lab/programs/`. */
   readonly needs: readonly string[];
+  /** The releases that an upgrade scenario starts from. If empty, it starts from each release. */
+  readonly releases: readonly string[];
   /** Additional Debian packages for the hosts. Such a scenario is not part of the default selection. */
   readonly packages: readonly string[];
   /** The oldest Debian version that the scenario supports. */
@@ -75,8 +77,8 @@ export type Kernels = (typeof kernelKinds)[number];
 export type Account = "root" | "user" | "mode";
 
 export type Entry = (CommandEntry | LabEntry) & {
-  /** If set, the entry is played only in the upgrade from this release. */
-  readonly release?: string;
+  /** If set, the entry is played only in the upgrades from these releases. */
+  readonly releases?: readonly string[];
   /** If set, the entry comes from this page of the manual, and `line` is a line of the page. */
   readonly page?: string;
 };
@@ -122,21 +124,21 @@ export function parseTranscript(text: string, follow?: (page: string) => Entry[]
   if (titleAt < 0) throw new Error(`Line 1: expected a title ("# …")`);
   const header = new Map<string, string>();
   const entries: Entry[] = [];
-  let scope: Pick<Entry, "release"> = {};
+  let scope: Pick<Entry, "releases"> = {};
   for (let at = titleAt; at < lines.length; at++) {
     const line = lines[at];
     if (line.trim() === "" || line.startsWith("#")) continue;
     const field = entries.length === 0 &&
       line.match(
-        /^(areas|hosts|modes|needs|packages|debian|kernel|kernels|disk|takes|alone): *(.*)$/,
+        /^(areas|hosts|modes|needs|releases|packages|debian|kernel|kernels|disk|takes|alone): *(.*)$/,
       );
     if (field) {
       header.set(field[1], field[2].trim());
       continue;
     }
-    const release = line.match(/^release> (\w+)$/)?.[1];
+    const release = line.match(/^release> (\w[\w ]*)$/)?.[1];
     if (release) {
-      scope = release === "all" ? {} : { release };
+      scope = release === "all" ? {} : { releases: release.split(" ") };
       continue;
     }
     const page = line.match(/^lab> follow (\S+)$/)?.[1];
@@ -167,6 +169,7 @@ export function parseTranscript(text: string, follow?: (page: string) => Entry[]
     hosts: Number(header.get("hosts") ?? 1),
     modes: header.has("modes") ? words("modes") as Mode[] : ["system"],
     needs: words("needs"),
+    releases: words("releases"),
     packages: words("packages"),
     debian: header.get("debian"),
     kernel: header.get("kernel"),
