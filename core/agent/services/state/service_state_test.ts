@@ -18,3 +18,17 @@ Deno.test("readServiceState() reads the status of an instance's host even if a s
   const { observed } = await readServiceState(store, ref, undefined, "newest");
   deepEqual([...observed.keys()], ["a"]);
 });
+
+Deno.test("readServiceState() reads the newest request if the listed request is older than the graph", async () => {
+  const graph = { generation: 2, spec: { serviceGeneration: 2, instances: [] } };
+  const store = {
+    asked: () => ({
+      listed: () => Promise.resolve({ generation: 1, spec: {} }),
+      newest: () => Promise.resolve({ generation: 2, spec: {} }),
+    }),
+    graph: () => ({ listed: () => Promise.resolve(graph) }),
+    observers: () => Promise.resolve([]),
+  } as unknown as Store;
+  const { asked } = await readServiceState(store, { namespace: "default", service: "shop" });
+  deepEqual(asked?.generation, 2);
+});
