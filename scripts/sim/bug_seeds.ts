@@ -1,0 +1,148 @@
+/**
+ * The simulation seeds that have found a bug, and the directed test for each bug.
+ *
+ * A change to the agent can make a seed miss its original bug, so only a directed test guards a fix reliably. Add the
+ * seed and the test in the commit that fixes the bug.
+ */
+
+export type SimulationKind = "cluster" | "host";
+
+/** A test that sets up the bug's situation on purpose. `file` is relative to the repository's root. */
+interface DirectedTest {
+  readonly file: string;
+  readonly name: string;
+}
+
+interface BugSeeds {
+  readonly kind: SimulationKind;
+  readonly seeds: readonly number[];
+  readonly bug: string;
+  /** A "simulation bug" was in the simulator or a checker. An "unguarded" bug keeps its seeds in the merge check. */
+  readonly guard: DirectedTest | "simulation bug" | "unguarded";
+}
+
+// deno-fmt-ignore
+export const bugSeeds: readonly BugSeeds[] = [
+  { kind: "cluster", seeds: [27], bug: "a stale listing hid the graph that needed a released claim",
+    guard: { file: "tests/sim/cluster_regression_test.ts",
+      name: "a host with a stale directory listing does not release the claims of a graph that it cannot see yet" } },
+  { kind: "cluster", seeds: [36], bug: "a slow first deploy wrote a graph for a deleted service",
+    guard: { file: "tests/sim/cluster_regression_test.ts",
+      name: "a service that is deleted between writing its first desired state and its first graph ends up with both documents" } },
+  { kind: "cluster", seeds: [43], bug: "a failover used an outdated request from a stale listing",
+    guard: { file: "core/agent/services/state/service_state_test.ts",
+      name: "readServiceState() reads the newest request if the listed request is older than the graph" } },
+  { kind: "cluster", seeds: [368, 971], bug: "a recreated instance reused its tombstone's epoch and lost its claim",
+    guard: { file: "core/plan/service/plan_service_test.ts",
+      name: "planService() does not reuse the epoch of an instance that a host has just removed" } },
+  { kind: "cluster", seeds: [376], bug: "a slow removal briefly hid a recreated service",
+    guard: { file: "core/store/shared/service_removal_test.ts",
+      name: "a slow removal does not rename the directory of a recreated service" } },
+  { kind: "cluster", seeds: [1347], bug: "an interrupted deletion blocked a failover",
+    guard: { file: "tests/sim/cluster_regression_test.ts",
+      name: "a deletion that was interrupted before its graph does not prevent a failover" } },
+  { kind: "cluster", seeds: [2261], bug: "a change to a deleted service was written to its successor",
+    guard: { file: "core/store/shared/shared_store_test.ts",
+      name: "a write or removal based on a deleted service does not affect a recreated service with the same name" } },
+  { kind: "cluster", seeds: [2289, 2957, 3209], bug: "an exclusive instance ran twice after its host was frozen",
+    guard: { file: "tests/sim/cluster_regression_test.ts",
+      name: "an exclusive instance is not taken over while a host that was frozen for minutes is starting it" } },
+  { kind: "cluster", seeds: [3530], bug: "an aborted deploy released the claim of a concurrent deploy",
+    guard: { file: "core/store/shared/claims_test.ts",
+      name: "a claim taken by a second attempt cannot be released by the first attempt" } },
+  { kind: "cluster", seeds: [7034], bug: "a removed instance returned to another instance's moved data",
+    guard: { file: "core/agent/services/data/held_data_test.ts",
+      name: "heldData() does not attribute moved data to a removed instance" } },
+  { kind: "cluster", seeds: [8190], bug: "concurrent acknowledgements left a deletion incomplete",
+    guard: { file: "tests/sim/cluster_regression_test.ts",
+      name: "a deletion completes if the last hosts acknowledge it simultaneously and receive no gossip from each other" } },
+  { kind: "cluster", seeds: [11415, 14939], bug: "a deletion removed a first graph that it had not read",
+    guard: { file: "core/store/shared/shared_store_test.ts",
+      name: "removeService() is a conflict if the graph has a newer generation" } },
+  { kind: "cluster", seeds: [17835], bug: "a host ignored the first generation of a recreated service",
+    guard: { file: "tests/sim/cluster_regression_test.ts",
+      name: "a deleted and recreated service is started by a host that was notified only of the first incarnation" } },
+  { kind: "cluster", seeds: [100945], bug: "moved data on a missing disk was not listed after a deletion",
+    guard: { file: "core/agent/features/data/directories/missing_disk_test.ts",
+      name: "moved data on a missing disk is set aside when the disk returns" } },
+  { kind: "cluster", seeds: [201041], bug: "a slow change separated an instance from its new data",
+    guard: { file: "core/agent/features/data/moves/move_test.ts",
+      name: "a move includes data that the source host starts writing while the move is planned" } },
+  { kind: "cluster", seeds: [300115], bug: "a crash and a power loss dropped a record of set-aside data",
+    guard: { file: "core/store/local/set_aside_records_test.ts",
+      name: "the records that list() returns survive a power loss, even if the previous agent crashed while writing them" } },
+  { kind: "cluster", seeds: [328257], bug: "a program's exit during the first pass went unnoticed",
+    guard: { file: "core/agent/engine/reconcile/missed_exit_test.ts",
+      name: "a program that exits at any point during the agent's first pass is restarted" } },
+  { kind: "cluster", seeds: [328529], bug: "a stopping agent left an exclusive instance without a guard",
+    guard: { file: "core/agent/runtime/fencing/fence_test.ts",
+      name: "an agent that stops right after its guard was killed starts a new guard" } },
+  { kind: "cluster", seeds: [503537], bug: "a newer run hid a waiting run from `why`",
+    guard: { file: "core/agent/features/tasks/runs/run_progress_test.ts",
+      name: "runNotes() reports a waiting run even if a newer run with the same name has finished" } },
+  { kind: "cluster", seeds: [505930, 911637], bug: "a remounted disk restored a deleted node's completion records",
+    guard: { file: "core/agent/features/data/directories/stale_script_folders_test.ts",
+      name: "a node that was deleted without its disk runs create and add_source when it is deployed again" } },
+  { kind: "cluster", seeds: [508734], bug: "a relationship's script relied on a status from an older epoch",
+    guard: { file: "tests/sim/relationship_scripts_test.ts",
+      name: "a moved source ignores the target script's status from before the move" } },
+  { kind: "cluster", seeds: [511035], bug: "a relationship's script relied on the target's previous host",
+    guard: { file: "tests/sim/relationship_scripts_test.ts",
+      name: "a source ignores the target script's status on the target's previous host" } },
+  { kind: "cluster", seeds: [839817], bug: "a power loss while data was set aside left the data unlisted",
+    guard: { file: "core/agent/features/data/directories/missing_disk_test.ts",
+      name: "data is set aside even if a power loss interrupts the rename and the disk is missing at the next boot" } },
+  { kind: "cluster", seeds: [910198], bug: "a child request that was rolled back was reported as done",
+    guard: { file: "core/agent/features/mesh/child_services_test.ts",
+      name: "repeating a child request that was rolled back retries it after the rate limit" } },
+  { kind: "cluster", seeds: [3201000], bug: "a proxy kept an outdated list after a lost notification",
+    guard: { file: "tests/agent/shared_proxy_test.ts",
+      name: "a proxy follows a status whose notification was lost" } },
+  { kind: "cluster", seeds: [3201335], bug: "a power loss restored a deleted service's data records",
+    guard: { file: "core/agent/features/data/directories/missing_disk_test.ts",
+      name: "a power loss does not restore a host's claim to the data of a deleted service" } },
+  { kind: "cluster", seeds: [3202024], bug: "a slow `data restore --empty` gave up a disk that went missing later",
+    guard: { file: "core/agent/features/data/directories/unmounted_start_test.ts",
+      name: "a slow request for an empty directory does not give up a disk that goes missing meanwhile" } },
+  { kind: "cluster", seeds: [4100042], bug: "a crash and a power loss dropped a ledger",
+    guard: { file: "core/store/local/ledger_test.ts",
+      name: "an entry that the next agent repeats survives a power loss, wherever the first agent crashed" } },
+  { kind: "cluster", seeds: [7340106], bug: "a deploy failed if a host died while its claims were taken",
+    guard: { file: "tests/sim/nfs_test.ts",
+      name: "a deploy is planned again if a host dies and blocks its claim files" } },
+  { kind: "cluster", seeds: [7340106], bug: "a deploy rewrote a claim file that a dead host's delegation blocked",
+    guard: { file: "core/store/shared/claims_test.ts",
+      name: "take() does not change the claim file of the same instance if the claim's host is down" } },
+  { kind: "cluster", seeds: [7340146], bug: "the cleanup after a deleted service released its successor's claim",
+    guard: { file: "tests/sim/cluster_regression_test.ts",
+      name: "a host takes the claim of a running instance again if the claim was released" } },
+  { kind: "host", seeds: [1053], bug: "a rounding error caused an endless wait for the minimum uptime",
+    guard: { file: "core/agent/engine/reconcile/restarts/crash_loop_tracker_test.ts",
+      name: "startedInMs() rounds a tiny floating-point remainder up to one millisecond" } },
+
+  { kind: "cluster", seeds: [627], bug: "a simulated request to a peer had no timeout",
+    guard: "simulation bug" },
+  { kind: "cluster", seeds: [5226], bug: "a checker assumed one order of concurrent host changes",
+    guard: "simulation bug" },
+  { kind: "cluster", seeds: [100533], bug: "a checker missed data that a dead host had set aside",
+    guard: "simulation bug" },
+  { kind: "cluster", seeds: [503570, 503670], bug: "a checker treated a request without a graph as applied",
+    guard: "simulation bug" },
+  { kind: "cluster", seeds: [503632], bug: "a checker treated a temporary file as a completion record",
+    guard: "simulation bug" },
+  { kind: "cluster", seeds: [503657], bug: "the model of scripts differed from the plugin",
+    guard: "simulation bug" },
+  { kind: "cluster", seeds: [505218], bug: "the fault-free phase started while a deletion was pending",
+    guard: "simulation bug" },
+  { kind: "cluster", seeds: [839456], bug: "a checker expected a new replica on a host without power",
+    guard: "simulation bug" },
+  { kind: "cluster", seeds: [910582], bug: "the simulation misjudged the outcome of an interrupted deletion",
+    guard: "simulation bug" },
+
+  { kind: "cluster", seeds: [3011], bug: "data was unlisted if a pass reused a deploy's observations; cause unknown",
+    guard: "unguarded" },
+  { kind: "cluster", seeds: [507529], bug: "a relationship's script started while the other end was being undone",
+    guard: "unguarded" },
+  { kind: "cluster", seeds: [911637], bug: "a pass planned the same steps in every round; cause unknown",
+    guard: "unguarded" },
+];
