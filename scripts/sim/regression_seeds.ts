@@ -1,29 +1,45 @@
-/**
- * The simulations of `deno task sim --regression`, which is part of the merge check.
- *
- * Add a seed that finds a bug in the commit that fixes the bug. A change to the agent can make a seed miss its original
- * fault, so the fix also needs a directed test.
- */
+/** Divides the fixed simulation seeds between the merge check and the release tier. */
+import { bugSeeds, type SimulationKind } from "./bug_seeds.ts";
 import { defaults, type Simulation } from "./simulation.ts";
 
-/** Seeds of clusters that have found a bug in the product or in a checker. */
+/**
+ * Seeds that cover the simulation's features. The first three clusters of each row have plain, self-changing and
+ * dependent services. A single host draws its faults during the run, so its seed selects no feature in advance.
+ */
 // deno-fmt-ignore
-const clusterBugSeeds = [
-  27, 36, 43, 368, 376, 627, 971, 1347, 2261, 2289, 2957, 3011, 3209, 3530, 5226, 7034, 8190,
-  11415, 14939, 17835, 100533, 100945, 201041, 300115, 328257, 328529, 503537, 503570, 503632,
-  503657, 503670, 505218, 505930, 507529, 508734, 511035, 839456, 839817, 910198, 910582, 911637,
-  3201000, 3201335, 3202024, 4100042, 7340106, 7340146,
-];
-
-/** Seeds of single hosts that have found a bug. */
-const hostBugSeeds = [1053];
+const featureSeeds: Readonly<Record<SimulationKind, readonly number[]>> = {
+  cluster: [
+    2261, 43, 3201000, // no NFS
+    2289, 3201335, 17835, 7034, // NFS 3
+    7340146, 7340106, 129, // NFS 4.0
+    11415, 508734, 36, // NFS 4.2
+  ],
+  host: [101, 102, 103, 104, 105, 106, 107, 108, 109, 1053],
+};
 
 /** Arbitrary seeds, for breadth. The fast tier runs seeds below these. */
-const otherSeeds = Array.from({ length: 59 }, (_, index) => 101 + index);
+const arbitrarySeeds = Array.from({ length: 59 }, (_, index) => 101 + index);
 
-const { lives, hosts, minutes } = defaults;
+/** The simulations of `deno task sim --regression`, which is part of the merge check. */
+export const regressionSimulations: readonly Simulation[] = simulationsOf(mergeCheckSeeds);
 
-export const regressionSimulations: readonly Simulation[] = [
-  ...[...clusterBugSeeds, ...otherSeeds].map((seed) => ({ seed: String(seed), hosts, minutes })),
-  ...[...hostBugSeeds, ...otherSeeds].map((seed) => ({ seed: String(seed), lives })),
-];
+/** The simulations of all fixed seeds that the merge check omits. */
+export const releaseSimulations: readonly Simulation[] = simulationsOf(releaseSeeds);
+
+function mergeCheckSeeds(kind: SimulationKind): Set<number> {
+  const unguarded = bugSeeds.filter((bug) => bug.kind === kind && bug.guard === "unguarded");
+  return new Set([...unguarded.flatMap(({ seeds }) => seeds), ...featureSeeds[kind]]);
+}
+
+function releaseSeeds(kind: SimulationKind): Set<number> {
+  const seeds = bugSeeds.filter((bug) => bug.kind === kind).flatMap((bug) => bug.seeds);
+  return new Set([...seeds, ...arbitrarySeeds]).difference(mergeCheckSeeds(kind));
+}
+
+function simulationsOf(seedsOf: (kind: SimulationKind) => Set<number>): Simulation[] {
+  const { lives, hosts, minutes } = defaults;
+  return [
+    ...[...seedsOf("cluster")].map((seed) => ({ seed: String(seed), hosts, minutes })),
+    ...[...seedsOf("host")].map((seed) => ({ seed: String(seed), lives })),
+  ];
+}
