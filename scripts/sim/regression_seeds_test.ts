@@ -1,29 +1,26 @@
 import { deepEqual, equal } from "node:assert/strict";
-import { SeededRandom } from "../../core/sim/mod.ts";
 import {
+  contentsOf,
   hasDependentServices,
+  hasNodeOnEachHost,
   meshedServiceForSeed,
+  nfsOf,
+  pinnedHostOf,
 } from "../../tests/support/cluster/cluster_simulation.ts";
 import { bugSeeds } from "./bug_seeds.ts";
 import { regressionSimulations, releaseSimulations } from "./regression_seeds.ts";
-import type { Simulation } from "./simulation.ts";
+import { defaults, type Simulation } from "./simulation.ts";
 
-/** Returns the features that a cluster's seed selects. The random draws must match `cluster_simulation.ts`. */
+/** Returns the features that a cluster's seed selects. */
 function featuresOf(seed: string): string[] {
-  const stream = (name: string) => new SeededRandom(seed).stream(name);
-  const [nfs, directories] = [stream("nfs"), stream("directories")];
-  const storage = nfs.chance(0.4) ? `NFS ${nfs.pick(["3", "4.0", "4.2"])}` : "no NFS";
   const meshed = meshedServiceForSeed(seed);
   const services = meshed ? "self-changing" : hasDependentServices(seed) ? "dependent" : "plain";
   return [
-    `${services} services with ${storage}`,
+    `${services} services with NFS ${nfsOf(seed)}`,
     `self-changing service: ${meshed}`,
-    `pinned node: ${stream("bound").chance(0.3)}`,
-    `node on each host: ${stream("each host").chance(0.4)}`,
-    ...["alpha", "bravo", "only-one"].map((service) => {
-      const drawn = directories.next();
-      return `directory of ${service}: ${drawn < 0.3 ? "data" : drawn < 0.4 ? "scratch" : "none"}`;
-    }),
+    `pinned node: ${pinnedHostOf(seed, defaults.hosts) !== undefined}`,
+    `node on each host: ${hasNodeOnEachHost(seed)}`,
+    ...[...contentsOf(seed)].map(([service, content]) => `directory of ${service}: ${content}`),
   ];
 }
 

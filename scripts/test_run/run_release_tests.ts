@@ -1,6 +1,6 @@
 /**
  * `deno task test:release`: runs the parts of the release tier that have not yet passed for the current commit. A part is one
- * test file, or one lab scenario in one mode on one distribution.
+ * test file, the fixed simulation seeds, or one lab scenario in one mode on one distribution.
  */
 import { must } from "../../tests/lab/command.ts";
 import { printResult } from "../../tests/lab/report.ts";
@@ -11,6 +11,8 @@ import { tryEngine } from "../build/engine.ts";
 import { exitWithUsageError, readArguments } from "../lib/read_arguments.ts";
 import { Ledger, type PartStatus } from "./release_ledger.ts";
 import { formatTable } from "../lib/table.ts";
+import { releaseSimulations } from "../sim/regression_seeds.ts";
+import { runSimulations } from "../sim/run_simulations.ts";
 import { singleBatch } from "./batches.ts";
 import { hasPassed } from "./report.ts";
 import { runBatches } from "./run_batches.ts";
@@ -20,7 +22,7 @@ const task = "deno task test:release";
 const { values, words: filters } = readArguments({
   task,
   about:
-    "Runs the release tier: tests/release/, the long tests at full size, and the whole lab.\n" +
+    "Runs the release tier: tests/release/, the long tests at full size, simulations and the whole lab.\n" +
     "Results are recorded per commit, so a second run continues with the parts that have not passed.\n" +
     'Needs root and the tools that ".ci/install --release" installs.',
   options: { status: { about: "prints the state of each part for this commit, and runs nothing" } },
@@ -29,7 +31,8 @@ const { values, words: filters } = readArguments({
 
 const files = [...testFilesOf("release"), ...scalableTestFiles()];
 const scenarios = await allScenarios();
-const parts = [...files, ...scenarios.map(partOf)];
+const seedsPart = "sim: fixed seeds";
+const parts = [...files, seedsPart, ...scenarios.map(partOf)];
 const unknown = filters.find((filter) => !parts.some((part) => part.includes(filter)));
 if (unknown !== undefined) exitWithUsageError({ task }, `no part has "${unknown}" in its name`);
 
@@ -68,6 +71,7 @@ async function runPendingParts(): Promise<readonly string[]> {
         seconds: result.seconds,
       }),
   });
+  if (pending.has(seedsPart)) await runSeeds();
   const pendingScenarios = scenarios.filter((scenario) => pending.has(partOf(scenario)));
   if (pendingScenarios.length === 0) return [];
   const { leftovers } = await runScenarios(pendingScenarios, {
@@ -78,6 +82,13 @@ async function runPendingParts(): Promise<readonly string[]> {
     },
   });
   return leftovers;
+}
+
+async function runSeeds(): Promise<void> {
+  const start = performance.now();
+  const options = { jobs: navigator.hardwareConcurrency, isVerbose: false };
+  const hasPassed = await runSimulations(releaseSimulations, options);
+  ledger.record({ part: seedsPart, hasPassed, seconds: (performance.now() - start) / 1_000 });
 }
 
 function partOf(scenario: Scenario): string {

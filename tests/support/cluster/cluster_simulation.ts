@@ -84,11 +84,21 @@ export function hasDependentServices(seed: ClusterSimulationOptions["seed"]): bo
     new SeededRandom(seed).stream("dependent").chance(0.25);
 }
 
+/** Returns the host to which a node is pinned in the seed's run, if there is one. */
+export function pinnedHostOf(seed: string, hosts: number): string | undefined {
+  const random = new SeededRandom(seed).stream("bound");
+  return random.chance(0.3) ? `h${random.integer(1, hosts)}` : undefined;
+}
+
+export function hasNodeOnEachHost(seed: string): boolean {
+  return new SeededRandom(seed).stream("each host").chance(0.4);
+}
+
 /**
  * Returns the NFS version that hosts use for shared storage in the seed's run, or `undefined` if the run does not use
  * NFS.
  */
-function nfsOf(seed: ClusterSimulationOptions["seed"]): NfsVersion | undefined {
+export function nfsOf(seed: ClusterSimulationOptions["seed"]): NfsVersion | undefined {
   const random = new SeededRandom(seed).stream("nfs");
   return random.chance(0.4) ? random.pick(["3", "4.0", "4.2"] as const) : undefined;
 }
@@ -99,7 +109,7 @@ function nfsOf(seed: ClusterSimulationOptions["seed"]): NfsVersion | undefined {
  */
 type Contents = ReadonlyMap<string, NonNullable<ServiceParts["content"]>>;
 
-function contentsOf(seed: string): Contents {
+export function contentsOf(seed: string): Contents {
   const random = new SeededRandom(seed).stream("directories");
   const contents = new Map<string, "data" | "scratch">();
   for (const service of services) {
@@ -158,9 +168,8 @@ class ClusterSimulation {
   constructor(options: ClusterSimulationOptions) {
     this.#options = options;
     this.#random = new SeededRandom(options.seed).stream("story");
-    const random = new SeededRandom(options.seed).stream("bound");
-    this.#boundTo = random.chance(0.3) ? `h${random.integer(1, options.hosts)}` : undefined;
-    this.#isEachHost = new SeededRandom(options.seed).stream("each host").chance(0.4);
+    this.#boundTo = pinnedHostOf(options.seed, options.hosts);
+    this.#isEachHost = hasNodeOnEachHost(options.seed);
     this.#contents = contentsOf(options.seed);
     this.#meshed = meshedServiceForSeed(options.seed);
   }
