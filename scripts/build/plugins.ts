@@ -104,7 +104,7 @@ export async function compilePlugin(
   const { error, stderr } = await asc.main([
     entry,
     ...["--outFile", "plugin.wasm", "--runtime", "stub"],
-    ...isOptimized ? ["-O3", "--converge"] : [],
+    ...isOptimized ? ["-O3"] : [],
     ...["--use", `abort=${kit}/panic/abort`],
   ], {
     readFile: (path: string) => sources.get(path) ?? null,
