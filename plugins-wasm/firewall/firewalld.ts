@@ -71,6 +71,9 @@ class Configuration extends AddedRules {
 
 const timeoutMs: i32 = 60_000;
 
+/** Serialises changes while firewalld is stopped, because each command rewrites the zone's whole file. */
+const lockedOfflineCommand = ["flock", "/etc/firewalld", "firewall-offline-cmd"];
+
 const zoneMark = "rule:firewalld zone ";
 
 class Zone {
@@ -142,7 +145,7 @@ export class Firewalld {
       const runtime = this.zones[i].runtime;
       const permanent = this.zones[i].permanent;
       if (this.isInstalled) {
-        permanent.close(port, ["firewall-offline-cmd"].concat(permanent.zoneOptions));
+        permanent.close(port, lockedOfflineCommand.concat(permanent.zoneOptions));
       }
       if (!this.isActive) continue;
       if (runtime.needsRules) {

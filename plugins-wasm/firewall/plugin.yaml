@@ -18,16 +18,19 @@ commands:
   - observe: [firewall-offline-cmd, --version]
   - change: [firewall-cmd, "/--(add|remove)-(port|rich-rule)=.+/", "**"]
   - change: [firewall-cmd, --permanent, "/--(add|remove)-(port|rich-rule)=.+/", "**"]
-  - change: [firewall-offline-cmd, "/--remove-(port|rich-rule)=.+/", "**"]
+  - change: [flock, /etc/firewalld, firewall-offline-cmd, "/--remove-(port|rich-rule)=.+/", "**"]
   - change: [
-      "/firewall-cmd|firewall-offline-cmd/",
+      flock,
+      /etc/firewalld,
+      firewall-offline-cmd,
       "/--zone=.+/",
-      "/--(add|remove)-(port|rich-rule)=.+/",
+      "/--remove-(port|rich-rule)=.+/",
       "**",
     ]
+  - change: [firewall-cmd, "/--zone=.+/", "/--(add|remove)-(port|rich-rule)=.+/", "**"]
   - change: [firewall-cmd, --permanent, "/--zone=.+/", "/--(add|remove)-(port|rich-rule)=.+/", "**"]
-  - change: [ufw, allow, "**"]
-  - change: [ufw, delete, allow, "**"]
+  - change: [flock, /etc/ufw/before.rules, ufw, allow, "**"]
+  - change: [flock, /etc/ufw/before.rules, ufw, delete, allow, "**"]
 reads:
   - "{units}/{name}.service"
   - /etc/ufw/ufw.conf

@@ -2,6 +2,15 @@ import { exec, readFile, Request, Step } from "../../plugin-pdk/assemblyscript/m
 import { AddedRules, PendingWork } from "./added_rules";
 import { Port } from "./port";
 
+/**
+ * Serialises changes, also between services. ufw reads its rules before it takes its own lock, so concurrent commands
+ * overwrite each other's rules and still succeed. Only root can open the locked file, and ufw does not rewrite it.
+ */
+const lockedUfw = ["flock", "/etc/ufw/before.rules", "ufw"];
+
+/** Includes the wait for the lock. */
+const timeoutMs: i32 = 120_000;
+
 /** Opens ports permanently in ufw if it is enabled. Pre-existing rules are never owned or removed. */
 export class Ufw {
   isEnabled: bool = false;
@@ -35,12 +44,14 @@ export class Ufw {
     for (let i = 0; i < missing.length; i++) {
       new Step(`ufw ${missing[i]}`, id, `allow a client of ${id} in ufw`)
         .owning(this.rules.mark + missing[i])
-        .exec(["ufw"].concat(missing[i].split(" ")));
+        .within(timeoutMs).exec(lockedUfw.concat(missing[i].split(" ")));
     }
     const extra = this.rules.isLoaded ? this.rules.obsolete(port, wanted) : [];
     for (let i = 0; i < extra.length; i++) {
       new Step(`ufw delete ${extra[i]}`, id, `remove a former client of ${id} from ufw`)
-        .gated("stop").exec(["ufw", "delete"].concat(extra[i].split(" ")));
+        .gated("stop").within(timeoutMs).exec(
+          lockedUfw.concat(["delete"]).concat(extra[i].split(" ")),
+        );
     }
   }
 

@@ -275,6 +275,14 @@ Deno.test("pre-existing firewalld rules are not changed or removed", async () =>
   });
 });
 
+/** Like the real ufw beside another ufw command, this ufw loses a change that is made without a lock, and reports success. */
+function ufwCommands(ufw: FakeCommand): Record<string, FakeCommand> {
+  return {
+    ufw: (argv, ...rest) => argv[1] === "show" ? ufw(argv, ...rest) : {},
+    flock: (argv, ...rest) => ufw(argv.slice(2), ...rest),
+  };
+}
+
 Deno.test("a port is opened in ufw if ufw is enabled", async () => {
   const rules = new Set(["allow 22/tcp"]);
   const ufw: FakeCommand = (argv) => {
@@ -299,7 +307,7 @@ Deno.test("a port is opened in ufw if ufw is enabled", async () => {
     assert.deepEqual([...rules], ["allow 22/tcp", "allow 5432/tcp"]);
     await host.apply("tcp", "remove", [port([], { want: "absent", properties: {} })]);
     assert.deepEqual([...rules], ["allow 22/tcp"]);
-  }, { commands: { ufw } });
+  }, { commands: ufwCommands(ufw) });
 });
 
 Deno.test("client addresses are normalized to ufw's format, so that existing rules are recognized", async () => {
@@ -326,8 +334,11 @@ Deno.test("client addresses are normalized to ufw's format, so that existing rul
     const rules = listed.map(([, shown]) => `from ${shown} to any port 5432 proto tcp`);
     assert.deepEqual(added, rules);
     const { steps } = await host.call("tcp", "reconcile", [port(["0.0.0.0/0"])]);
-    assert(formatSteps(steps).includes("ufw allow 5432/tcp"), "the rule matches ufw's format");
-  }, { commands: { ufw } });
+    assert(
+      formatSteps(steps).includes("flock /etc/ufw/before.rules ufw allow 5432/tcp"),
+      "the rule matches ufw's format",
+    );
+  }, { commands: ufwCommands(ufw) });
 });
 
 Deno.test("the rules for a port bound to one address do not affect the host's other addresses", async () => {
@@ -368,7 +379,7 @@ Deno.test("the rules for a port bound to one address do not affect the host's ot
     assert.deepEqual([...added], ["allow from 10.0.0.0/8 to 10.0.0.1 port 5432 proto tcp"]);
     await host.apply("tcp", "reconcile", [bound("10.0.0.1", ["all"])]);
     assert.deepEqual([...added], ["allow to 10.0.0.1 port 5432 proto tcp"]);
-  }, { commands: { ufw } });
+  }, { commands: ufwCommands(ufw) });
 });
 
 Deno.test("the missing nftables rule is reported if the administrator's rules drop a port's traffic", async () => {
