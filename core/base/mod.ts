@@ -93,3 +93,4 @@ export { formatPosition, formatWhere, type SourcePosition, type Where } from "./
 export { slotToEvict } from "./fair_eviction.ts";
 export { type WaitCode, waitCodes, type WaitReason } from "./wait_reason.ts";
 export { SharedRuns } from "./shared_runs.ts";
+export { sourceVersion, versionFile } from "./version.ts";

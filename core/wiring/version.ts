@@ -1,8 +1,4 @@
-/** The version of the sources. `deno.json` and `package.json` repeat it. */
-export const sourceVersion = "0.2.0-dev";
-
-/** The file beside the bundle's `main.js` that contains the version of the build (`scripts/build/build_version.ts`). */
-export const versionFile = "version.txt";
+import { sourceVersion, versionFile } from "../base/mod.ts";
 
 /** The version of the running program, such as `0.2.0-dev+668a9da2.3fa1c29b`. */
 export const version: string = readVersion();

@@ -10,7 +10,7 @@
  * `build/bundle.digest` records the inputs of the last build. If the inputs are unchanged, the build is skipped.
  */
 import { existsSync } from "node:fs";
-import { versionFile } from "../../core/wiring/version.ts";
+import { versionFile } from "../../core/base/mod.ts";
 import { buildVersion, readCommit } from "./build_version.ts";
 import { buildDashboard } from "./dashboard.ts";
 import { digestOfInputs } from "./input_digest.ts";

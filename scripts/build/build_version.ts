@@ -3,7 +3,7 @@
  * which Git cannot report for a source archive. No part depends on the time or the machine, so builds are reproducible.
  */
 import { existsSync } from "node:fs";
-import { sourceVersion } from "../../core/wiring/version.ts";
+import { sourceVersion } from "../../core/base/mod.ts";
 
 export interface Commit {
   /** The abbreviated hash. */

@@ -7,7 +7,7 @@
  * Uses `deno compile` if Deno's base runtime is available (downloaded, or named by `DENORT_BIN`) and the result passes
  * a smoke test. Otherwise builds a self-extracting file around the Deno runtime from npm (see `scripts/release/executable/`).
  */
-import { versionFile } from "../../core/wiring/version.ts";
+import { versionFile } from "../../core/base/mod.ts";
 import { build, builtFiles, builtVersion, lockBuild } from "../build/build.ts";
 import { tryEngine } from "../build/engine.ts";
 import { fetchRuntime, type RuntimePackage, runtimePackages } from "./executable/runtime.ts";

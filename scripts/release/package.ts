@@ -7,7 +7,7 @@
  *
  * Uses `dpkg-deb` and `rpmbuild`. If a tool is not installed, its format is skipped with a message.
  */
-import { sourceVersion } from "../../core/wiring/version.ts";
+import { sourceVersion } from "../../core/base/mod.ts";
 import { readCommit } from "../build/build_version.ts";
 import { tryEngine } from "../build/engine.ts";
 import { compile, formatBuiltFile, measure } from "./compile.ts";

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { sourceVersion } from "../../core/wiring/version.ts";
+import { sourceVersion } from "../../core/base/mod.ts";
 import { checkoutParts } from "../../scripts/build/build.ts";
 import { buildPlugins } from "../../scripts/build/plugins.ts";
 import { compile, compileVariant } from "../../scripts/release/compile.ts";

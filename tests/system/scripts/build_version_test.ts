@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { sourceVersion } from "../../../core/wiring/version.ts";
+import { sourceVersion } from "../../../core/base/mod.ts";
 import { buildVersion, commitFile, readCommit } from "../../../scripts/build/build_version.ts";
 import { packageVersion } from "../../../scripts/release/package/tree.ts";
 import { root } from "../../../scripts/test_run/tiers.ts";
