@@ -4,7 +4,6 @@ import { stableJson } from "../../../core/base/mod.ts";
 import { execute } from "../../../core/agent/engine/execute/execute.ts";
 import { runStep } from "../../../core/agent/engine/execute/effects.ts";
 import { PluginInvoker, type PluginRequest } from "../../../core/plugin_host/mod.ts";
-import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 import type { Effect, Step } from "../../../core/plan/mod.ts";
 import type {
   HostFacts,
@@ -23,10 +22,8 @@ import {
   VirtualClock,
 } from "../../../core/sim/mod.ts";
 import { hostFacts, request } from "./plugin_requests.ts";
-import { builtPlugins } from "./plugins.ts";
-
-/** All hosts share one runtime, so that its threads start and compile only once. Idle threads exit by themselves. */
-const sharedRuntime = new ExtismRuntime();
+import { builtPlugins, sharedRuntime } from "./plugins.ts";
+import type { PluginRuntime } from "../../../core/ports/mod.ts";
 
 export interface PluginHostOptions {
   readonly systemd?: HostFacts["systemd"];
@@ -52,11 +49,10 @@ export class PluginHost {
   readonly ledger = new Map<string, Set<string>>();
   readonly clock = new VirtualClock();
   readonly #files: MemoryFiles;
-  readonly #runtime: ExtismRuntime;
   readonly #seen: PluginHostOptions["seen"];
 
   private constructor(
-    runtime: ExtismRuntime,
+    runtime: PluginRuntime,
     plugins: Awaited<ReturnType<typeof builtPlugins>>,
     options: PluginHostOptions,
   ) {
@@ -82,7 +78,6 @@ export class PluginHost {
       ...options.commands,
     });
     this.#files = new MemoryFiles(this.machine.disk);
-    this.#runtime = runtime;
     this.#seen = options.seen;
     this.invoker = new PluginInvoker(
       this.#files,

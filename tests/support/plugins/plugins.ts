@@ -4,8 +4,12 @@ import type { LoadedPlugin, PluginSource } from "../../../core/plugin_host/mod.t
 import { problem, ProblemError } from "../../../core/base/mod.ts";
 import { type Manifest, readManifest } from "../../../core/plugin/mod.ts";
 import { buildPlugins, compilePlugin, kitSources } from "../../../scripts/build/plugins.ts";
+import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
+
+/** Tests share one runtime, so that its threads start and compile only once. Idle threads exit by themselves. */
+export const sharedRuntime = new ExtismRuntime();
 
 /** Plugins in memory, by name. */
 export class MemoryPlugins implements PluginSource {
@@ -24,8 +28,14 @@ export class MemoryPlugins implements PluginSource {
   }
 }
 
-/** Builds the plugins in `plugins-wasm/` if necessary, and returns them. */
-export async function builtPlugins(): Promise<MemoryPlugins> {
+let built: Promise<MemoryPlugins> | undefined;
+
+/** Builds the plugins in `plugins-wasm/` if necessary, and returns them. Their sources are hashed once per process. */
+export function builtPlugins(): Promise<MemoryPlugins> {
+  return built ??= loadPlugins();
+}
+
+async function loadPlugins(): Promise<MemoryPlugins> {
   const names = (await buildPlugins()).map((each) => each.name);
   return new MemoryPlugins(
     await Promise.all(names.map(async (name) => {

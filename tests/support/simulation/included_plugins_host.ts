@@ -1,7 +1,6 @@
 /** A simulated host with systemd, whose agent runs the real built-in WebAssembly plugins in virtual time. */
 import type { AgentPorts, Embedded } from "../../../core/agent/mod.ts";
 import { seedCluster } from "../../../core/agent/mod.ts";
-import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 import type { PluginRuntime } from "../../../core/ports/mod.ts";
 import {
   FakeBackgroundCommands,
@@ -16,18 +15,22 @@ import { diskCommands } from "../plugins/plugin_host.ts";
 import { unitDirectory } from "./service_lifecycle.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 import { SimulatedHost } from "./simulated_host.ts";
+import { sharedRuntime } from "../plugins/plugins.ts";
+import { replayingRuntime } from "../plugins/replaying_runtime.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
+
+const runtime = replayingRuntime(sharedRuntime);
+
+let packages: Promise<Embedded["plugins"]> | undefined;
 
 type Commands = Readonly<Record<string, FakeCommand>>;
 
 export class IncludedPluginsHost extends SimulatedHost {
   readonly #plugins: Embedded["plugins"];
-  readonly #runtime: PluginRuntime;
   readonly #commands: Commands;
 
   private constructor(
-    runtime: PluginRuntime,
     plugins: Embedded["plugins"],
     { program, commands = {}, place }: {
       readonly program?: Program;
@@ -37,7 +40,6 @@ export class IncludedPluginsHost extends SimulatedHost {
   ) {
     super({ systemd: "system", unitDirectories: [unitDirectory], program }, {}, place);
     this.#plugins = plugins;
-    this.#runtime = runtime;
     this.#commands = commands;
     this.machine.disk.isJournaled = true; // systemctl, mkdir and rm sync nothing
     const { paths } = this.options;
@@ -48,36 +50,30 @@ export class IncludedPluginsHost extends SimulatedHost {
     };
   }
 
-  /** Runs `work` with a host factory. The hosts share the plugin workers, which stop when `work` finishes. */
+  /** Runs `work` with a host factory. */
   static async with(
     work: (
       seeded: (program?: Program, commands?: Commands) => Promise<SimulatedHost>,
     ) => Promise<void>,
   ): Promise<void> {
-    const plugins = await builtPackages();
-    const runtime = new ExtismRuntime();
-    try {
-      await work(async (program, commands) => {
-        const host = new IncludedPluginsHost(runtime, plugins, { program, commands });
-        await host.seed();
-        return host;
-      });
-    } finally {
-      await runtime.close();
-    }
+    const plugins = await (packages ??= builtPackages());
+    await work(async (program, commands) => {
+      const host = new IncludedPluginsHost(plugins, { program, commands });
+      await host.seed();
+      return host;
+    });
   }
 
   /** Runs `work` with a cluster that has no hosts yet. The hosts that are added have the built-in plugins. */
   static async withCluster(work: (cluster: SimulatedCluster) => Promise<void>): Promise<void> {
-    const plugins = await builtPackages();
-    const runtime = new ExtismRuntime();
+    const plugins = await (packages ??= builtPackages());
     const cluster = new SimulatedCluster();
     const builtIn = {
       digest: "sha256:0",
       read: () => Promise.resolve({ profiles: new Map(), plugins }),
     };
     cluster.createHost = (_options, _models, place) => {
-      const host = new IncludedPluginsHost(runtime, plugins, { place });
+      const host = new IncludedPluginsHost(plugins, { place });
       host.options = { ...host.options, builtIn };
       return host;
     };
@@ -85,7 +81,6 @@ export class IncludedPluginsHost extends SimulatedHost {
       await work(cluster);
     } finally {
       await cluster.close();
-      await runtime.close();
     }
   }
 
@@ -104,7 +99,7 @@ export class IncludedPluginsHost extends SimulatedHost {
       ...this.surroundings.commands,
     };
     const processes = new FakeProcesses(this.machine, made.faults, { ...diskCommands, ...words });
-    const pluginRuntime = inVirtualTime(this.#runtime, this.clock);
+    const pluginRuntime = inVirtualTime(runtime, this.clock);
     const background = new FakeBackgroundCommands(this.machine, made.faults, processes);
     const ports: AgentPorts = { ...made.ports, processes, background, pluginRuntime };
     return { ...made, ports, processes };

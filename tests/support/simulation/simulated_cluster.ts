@@ -150,7 +150,7 @@ export interface ClusterHost {
 }
 
 export class SimulatedCluster {
-  readonly clock = new VirtualClock();
+  readonly clock = new VirtualClock({ idleTurns: 0 });
   readonly shared = new MemoryDisk(() => this.clock.nowMs());
   readonly network = new TestNetwork(this.clock);
   readonly hosts: ClusterHost[] = [];
