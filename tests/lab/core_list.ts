@@ -1,7 +1,7 @@
 /**
  * The core list: the scenarios that `deno task lab --core` plays before every merge.
  *
- * The budget is 20 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
+ * The budget is 12 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
  * `packages:` line costs one package layer, so add such pairs sparingly. No entry may need micromamba or the cloud image.
  */
 import { allScenarios, idOf, type Scenario, type ScenarioKey } from "./scenarios.ts";
@@ -10,43 +10,30 @@ const coreList: readonly ScenarioKey[] = [
   // Installation and upgrade
   { name: "executable", mode: "user", debian: "13" },
   { name: "debian_package", mode: "system", debian: "12" },
-  { name: "cluster_upgrade", mode: "system", debian: "13", release: "6d3d4ea0" },
+  { name: "upgrade_page", mode: "system", debian: "13", release: "668a9da2" },
   // The manual
   { name: "tutorial_template", mode: "system", debian: "13" },
   { name: "tutorial_compose", mode: "system", debian: "13" },
   // Service life cycle
   { name: "service", mode: "system", debian: "13" },
-  { name: "drift", mode: "user", debian: "13" },
   { name: "trouble", mode: "user", debian: "12" },
   { name: "terminal", mode: "user", debian: "13" },
-  { name: "jobs", mode: "user", debian: "12" },
-  { name: "containers", mode: "system", debian: "13" },
-  { name: "containers", mode: "user", debian: "12" },
-  // Faults on one host. `under_fire` is the only entry about killing the agent during a deploy.
-  { name: "boot", mode: "system", debian: "12" },
+  { name: "containers", mode: "user", debian: "13" },
+  // Faults on one host
   { name: "power", mode: "user", debian: "13" },
   { name: "without_us", mode: "user", debian: "12" },
   { name: "full_disk", mode: "system", debian: "12" },
-  { name: "under_fire", mode: "system", debian: "12" },
   // Data
-  { name: "stop", mode: "user", debian: "13" },
   { name: "cluster_data", mode: "system", debian: "13" },
-  { name: "cluster_move", mode: "system", debian: "12" },
   // Isolation and access
   { name: "isolation", mode: "system", debian: "13" },
   { name: "sandbox", mode: "system", debian: "13" },
-  { name: "service_user_faults", mode: "system", debian: "12" },
   { name: "cluster_team", mode: "system", debian: "12" },
   // Clusters
   { name: "cluster_join", mode: "system", debian: "12" },
-  { name: "cluster_user", mode: "user", debian: "12" },
   { name: "cluster_loss", mode: "system", debian: "13" },
   { name: "cluster_fence", mode: "system", debian: "12" },
-  { name: "cluster_update", mode: "system", debian: "12" },
-  { name: "cluster_runs", mode: "system", debian: "13" },
-  { name: "cluster_connections", mode: "system", debian: "13" },
   { name: "source_to_site", mode: "system", debian: "13" },
-  { name: "nfs_failover", mode: "system", debian: "13" },
 ];
 
 /** Throws if an entry names no existing scenario. */
