@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { PluginModel } from "./model_plugins.ts";
 import { models } from "../../tests/support/plugins/model_plugins.ts";
 import { runHostSimulation } from "../../tests/support/simulation/host_simulation.ts";
+import { testSize } from "../../tests/support/test_size.ts";
 
 /** Regression seeds, each with the situation that exposed a bug. */
 const named: Readonly<Record<string, string>> = {
@@ -17,7 +18,9 @@ for (const [seed, what] of Object.entries(named)) {
 }
 
 Deno.test("an agent converges to the desired state after faults of every kind", async () => {
-  for (const seed of ["1", "2", "3", "4"]) await runHostSimulation({ seed, lives: 5 });
+  for (const seed of testSize({ sample: ["1"], full: ["1", "2", "3", "4"] })) {
+    await runHostSimulation({ seed, lives: 5 });
+  }
 });
 
 Deno.test("a single-host simulation is deterministic for a given seed", async () => {

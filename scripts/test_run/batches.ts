@@ -1,5 +1,5 @@
 /** Groups test files into batches. One process runs one batch. */
-import { createHash } from "node:crypto";
+import { estimatedSeconds } from "./durations.ts";
 import { tierOf } from "./tiers.ts";
 
 export interface Batch {
@@ -8,27 +8,34 @@ export interface Batch {
   readonly files: readonly string[];
 }
 
-/** Enough batches to keep all processors busy to the end, and few enough that loading modules costs little. */
-const sharedBatchCount = 8;
+/** Each further process loads and optimises the agent's modules again. */
+const sharedBatchesMax = 8;
 
 /**
- * Files of the fast tier share processes, so that the agent's modules are loaded and optimised once per batch. A hash of the
- * path selects the batch: a new file does not regroup the other files. Files of other tiers each get their own process.
+ * Files of the fast and simulation tiers are divided into batches of equal duration, which all run at once. Files of other
+ * tiers each get their own process, and the slowest start first.
  */
-export function batchesOf(files: readonly string[]): Batch[] {
-  const shared = Map.groupBy(files.filter((path) => tierOf(path) === "fast"), batchNumber);
+export function batchesOf(files: readonly string[], concurrency: number): Batch[] {
+  const slowestFirst = files.toSorted((a, b) => estimatedSeconds(b) - estimatedSeconds(a));
+  const { shared = [], single = [] } = Object.groupBy(
+    slowestFirst,
+    (path) => ["fast", "simulation"].includes(tierOf(path)) ? "shared" : "single",
+  );
+  const length = Math.min(concurrency, sharedBatchesMax, shared.length);
+  const groups = Array.from({ length }, () => ({ seconds: 0, paths: [] as string[] }));
+  for (const path of shared) {
+    const shortest = groups.reduce((a, b) => b.seconds < a.seconds ? b : a);
+    shortest.seconds += estimatedSeconds(path);
+    shortest.paths.push(path);
+  }
   return [
-    ...[...shared].sort(([a], [b]) => a - b).map(([number, paths]) =>
-      paths.length === 1 ? singleBatch(paths[0]) : { name: `batch ${number}`, files: paths }
+    ...groups.map(({ paths }, at) =>
+      paths.length === 1 ? singleBatch(paths[0]) : { name: `batch ${at + 1}`, files: paths }
     ),
-    ...files.filter((path) => tierOf(path) !== "fast").map(singleBatch),
+    ...single.map(singleBatch),
   ];
 }
 
 export function singleBatch(path: string): Batch {
   return { name: path, files: [path] };
-}
-
-function batchNumber(path: string): number {
-  return createHash("sha256").update(path).digest().readUInt32BE() % sharedBatchCount + 1;
 }

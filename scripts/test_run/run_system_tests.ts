@@ -8,5 +8,5 @@ await runTier({
     "Runs the system tier (tests/system/): real agents, sockets, a browser and other tools.\n" +
     'Needs root and the packages that ".ci/install" installs.',
   // These tests spend part of their time waiting.
-  concurrency: navigator.hardwareConcurrency + 1,
+  concurrency: navigator.hardwareConcurrency + 2,
 });

@@ -4,7 +4,8 @@ import { runTier } from "./run_tier.ts";
 await runTier({
   tier: "fast",
   task: "deno task test",
-  about: "Runs the fast tier: all tests outside tests/system/ and tests/release/. Needs only Deno.",
-  // Tests of plugins and sockets spend much of their time waiting for other threads.
-  concurrency: 2 * navigator.hardwareConcurrency,
+  about:
+    "Runs the fast tier: all tests outside tests/sim/, tests/system/ and tests/release/. Needs only Deno.",
+  // Tests of plugins and sockets spend part of their time waiting for other threads.
+  concurrency: navigator.hardwareConcurrency + 2,
 });

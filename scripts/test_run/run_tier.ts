@@ -1,4 +1,4 @@
-/** The command line that `task test` and `task test:system` share. */
+/** The command line that `task test`, `task test:sim` and `task test:system` share. */
 import { relative, resolve } from "node:path";
 import { ensureBuilt } from "../build/build.ts";
 import { exitWithUsageError, readArguments } from "../lib/read_arguments.ts";
@@ -29,7 +29,10 @@ export async function runTier({ tier, task, about, concurrency }: TierCommand): 
   await ensureBuilt();
   const options = { concurrency, coverage: values.coverage && resolve(values.coverage) };
   const results = [
-    ...await runBatches(batchesOf(files.filter((path) => path !== smokeTest)), options),
+    ...await runBatches(
+      batchesOf(files.filter((path) => path !== smokeTest), concurrency),
+      options,
+    ),
     ...await runBatches(files.filter((path) => path === smokeTest).map(singleBatch), options),
   ];
   console.log(formatSummary(results));

@@ -1,7 +1,7 @@
 /** Assigns each test file to a tier by its folder. `docs/design/testing.md` describes the tiers. */
 import { walkFiles } from "../lib/walk_files.ts";
 
-export type Tier = "fast" | "system" | "release";
+export type Tier = "fast" | "simulation" | "system" | "release";
 
 export const root: string = new URL("../..", import.meta.url).pathname;
 
@@ -12,6 +12,7 @@ const testFolders = ["core", "dashboard", "scripts", "tests"];
 
 /** Returns the tier of a test file, given relative to the root. */
 export function tierOf(path: string): Tier {
+  if (path.startsWith("tests/sim/")) return "simulation";
   if (path.startsWith("tests/system/")) return "system";
   return path.startsWith("tests/release/") ? "release" : "fast";
 }

@@ -9,7 +9,7 @@ import {
 } from "../../core/sim/gossip/mod.ts";
 import { testSize } from "../support/test_size.ts";
 
-const seeds = testSize({ sample: 3, full: 20 });
+const seeds = testSize({ sample: 1, full: 20 });
 
 function cluster(
   seed: number,

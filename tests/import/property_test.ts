@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { ProblemError } from "../../core/base/mod.ts";
 import { importFiles } from "../../core/import/mod.ts";
 import { defaultOptions, memoryImport, problemsOf } from "./samples.ts";
+import { testSize } from "../support/test_size.ts";
 
 const keys =
   `annotations blkio_config build cap_add cap_drop cgroup command configs container_name cpus
@@ -72,7 +73,7 @@ Deno.test("import: arbitrary compose values produce a valid template or exactly 
       });
       if (made) deepEqual(await problemsOf(made.template), [], `${text}\n${made.template}`);
     }),
-    { numRuns: 40 },
+    { numRuns: testSize({ sample: 20, full: 40 }) },
   );
 });
 
@@ -142,6 +143,6 @@ Deno.test("import: arbitrary unit settings produce a valid template or exactly o
         );
       }
     }),
-    { numRuns: 40 },
+    { numRuns: testSize({ sample: 20, full: 40 }) },
   );
 });

@@ -1,6 +1,7 @@
 /** Rollouts to so many hosts that each host reads only its own status. */
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { RolloutCluster } from "../support/cluster/rollout_cluster.ts";
+import { testSize } from "../support/test_size.ts";
 
 /** A quarter of the replicas are updated at once. */
 const [hosts, parallel] = [12, 3];
@@ -21,7 +22,7 @@ const updatedCount = (rollout: RolloutCluster) =>
 
 Deno.test("the file operations of a host do not grow with the cluster", async () => {
   const counts = [];
-  for (const size of [10, 60]) {
+  for (const size of [10, testSize({ sample: 24, full: 60 })]) {
     using rollout = await RolloutCluster.start(size);
     counts.push([
       await rollout.countOperations("v1"),
@@ -30,7 +31,7 @@ Deno.test("the file operations of a host do not grow with the cluster", async ()
     ]);
   }
   const [small, large] = counts;
-  // One read of every status would add 120 operations.
+  // One read of every status would add two operations for each further host.
   ok(large.every((count, at) => count <= small[at] + 20), String(counts));
   ok(small[0] <= 250 && small[1] <= 500 && small[2] <= 250, String(small));
 });

@@ -18,6 +18,10 @@ import {
   type ServiceParts,
 } from "../support/cluster/cluster_service.ts";
 import { backUpState, restoreState } from "../support/cluster/state_backup.ts";
+import { testSize } from "../support/test_size.ts";
+
+/** A restore waits one minute for hosts that are down. The full size also covers the periodic work that follows. */
+const restoreMs = testSize({ sample: 100_000, full: 300_000 });
 
 async function started(seed = 1) {
   const options = { seed, hosts: 4, parts: clusterParts, embedded };
@@ -102,7 +106,7 @@ async function changedSinceBackup() {
 Deno.test("after a restore, the hosts add their changes since the backup and touch no service", async () => {
   const { backup, before, clock, deploy, facts, lose, handlers } = await changedSinceBackup();
   for (const mount of await lose(backup)) mount();
-  await clock.advance(300_000);
+  await clock.advance(restoreMs);
   deepEqual(await facts(), before);
   const events = await clock.run(handlers().events({ limit: 1_000 }));
   const restored = events.filter(({ type }) => type === "state-restored");
@@ -134,7 +138,7 @@ Deno.test("services that change together share a sequence number of the mirror, 
   const before = await facts();
   equal(before.services.length, names.length);
   for (const mount of await lose(backup)) mount();
-  await clock.advance(300_000);
+  await clock.advance(restoreMs);
   deepEqual(await facts(), before);
 });
 
@@ -159,7 +163,7 @@ Deno.test("a restore keeps a change of a namespace's confinement that is newer t
   ok(await clock.run(handlers().confinement.isConfined("default")));
   await settle(handlers().confinement.unconfine("default"));
   for (const mount of await lose(backup)) mount();
-  await clock.advance(300_000);
+  await clock.advance(restoreMs);
   equal(await clock.run(handlers().confinement.isConfined("default")), false);
 });
 
@@ -167,13 +171,13 @@ Deno.test("a restore waits for a live host that has not mounted the new share, a
   const { backup, before, clock, facts, lose, handlers } = await changedSinceBackup();
   const mounts = await lose(backup);
   for (const mount of mounts.slice(0, -1)) mount();
-  await clock.advance(300_000);
+  await clock.advance(restoreMs);
   await rejects(clock.run(handlers().services.list()), ({ problem }) => {
     match(`${problem.code} ${problem.why}`, /^AGENT_ISOLATED Host "h4" has not added/);
     return true;
   });
   mounts.at(-1)!();
-  await clock.advance(300_000);
+  await clock.advance(restoreMs);
   deepEqual(await facts(), before);
 });
 
@@ -181,7 +185,7 @@ Deno.test("the hosts detect a snapshot that was rolled back without `cluster res
   const { backup, before, clock, facts, lose } = await changedSinceBackup();
   for (let round = 0; round < 2; round++) {
     for (const mount of await lose(backup, { isMarked: false })) mount();
-    await clock.advance(300_000);
+    await clock.advance(restoreMs);
     deepEqual(await facts(), before);
   }
 });
@@ -203,7 +207,7 @@ Deno.test("a host that returns after the restore adds its services, but does not
   await clock.advance(120_000);
   await deploy("changed", "v5", 1);
   late.start();
-  await clock.advance(300_000);
+  await clock.advance(restoreMs);
   const { processes, findings } = await facts();
   const versions = processes.map((each) =>
     /\.(\w+)\.web-\d\S* (v\d)/.exec(each)!.slice(1).join(" ")
@@ -213,7 +217,7 @@ Deno.test("a host that returns after the restore adds its services, but does not
 });
 
 Deno.test("random changes survive a restore during which agents crash", async () => {
-  const seeds = Number(Deno.env.get("KHUTULUN_RESTORE_SEEDS") ?? 4);
+  const seeds = testSize({ sample: 1, full: 4 });
   for (let seed = 1; seed <= seeds; seed++) {
     const random = new SeededRandom(seed);
     const { cluster, clock, deploy, facts, hosts, lose, remove } = await started(seed);
@@ -244,7 +248,7 @@ Deno.test("random changes survive a restore during which agents crash", async ()
     }
     await clock.advance(30_000);
     for (const host of hosts) host.cancelCrashes();
-    await clock.advance(300_000);
+    await clock.advance(restoreMs);
     deepEqual(await facts(), before, `seed ${seed}`);
   }
 });

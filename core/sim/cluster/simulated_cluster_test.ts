@@ -2,13 +2,16 @@ import assert from "node:assert/strict";
 import { clusterParts, embedded } from "../../../tests/support/cluster/cluster_service.ts";
 import { runClusterSimulation } from "../../../tests/support/cluster/cluster_simulation.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
+import { testSize } from "../../../tests/support/test_size.ts";
 
 Deno.test("a simulated cluster converges to the desired state after faults of every kind", async () => {
-  for (const seed of ["1", "2", "3"]) await runClusterSimulation({ seed, hosts: 5, minutes: 4 });
+  for (const seed of testSize({ sample: ["1"], full: ["1", "2", "3"] })) {
+    await runClusterSimulation({ seed, hosts: 5, minutes: 4 });
+  }
 });
 
 Deno.test("a cluster simulation is deterministic for a given seed", async () => {
-  const story = { seed: "7", hosts: 5, minutes: 3 };
+  const story = { seed: "7", hosts: 5, minutes: testSize({ sample: 1, full: 3 }) };
   assert.deepEqual(await runClusterSimulation(story), await runClusterSimulation(story));
 });
 

@@ -4,11 +4,12 @@ import { SeededRandom } from "../../../core/sim/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/system/real_agent.ts";
 import { killIfRunning } from "../../support/system/sandbox.ts";
+import { testSize } from "../../support/test_size.ts";
 
 const template = new URL("../../../examples/hello-world", import.meta.url).pathname;
 const deploy = ["service", "deploy", "hello", template];
 const remove = ["service", "delete", "hello"];
-const rounds = 3;
+const rounds = testSize({ sample: 1, full: 3 });
 
 Deno.test("kill -9 of the agent leaves workloads running, and the restarted agent does not restart or change them", () =>
   RealAgent.withRunning(async (agent) => {

@@ -4,6 +4,7 @@ import type { BackupView, ClusterStatus, DataView } from "../../../core/api/mod.
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 import { RealCluster } from "../../support/system/real_cluster.ts";
+import { testSize } from "../../support/test_size.ts";
 
 const templateOf = (policy: object) =>
   `tosca_definitions_version: tosca_2_0
@@ -58,7 +59,10 @@ const withDatabase = (
   work: (database: Awaited<ReturnType<typeof databaseOn>>) => Promise<void>,
 ) => RealCluster.with(hosts, async (it) => work(await databaseOn(it, hosts.slice(1), policy)));
 
-for (const tool of ["tar", "restic", "borg"] as const) {
+// backup_repositories_test.ts covers each tool in the merge check.
+const tools: readonly ("tar" | "restic" | "borg")[] = ["tar", "restic", "borg"];
+
+for (const tool of testSize({ sample: tools.slice(0, 1), full: tools })) {
   const policy = () => ({
     keep: 1,
     check: ["cat", "%s/starts"],

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { listStrictly, withCopy } from "../../support/system/copied_directory.ts";
 import { testWith } from "../../support/needs.ts";
+import { testSize } from "../../support/test_size.ts";
 
 const signal = new AbortController().signal;
 const programPath = new URL("random_writer.py", import.meta.url).pathname;
@@ -16,7 +17,7 @@ async function startWriter(directory: string, seed: number): Promise<Deno.ChildP
   return writer;
 }
 
-for (const seed of [1, 2, 3]) {
+for (const seed of testSize({ sample: [1], full: [1, 2, 3] })) {
   testWith(
     ["python3"],
     `IncomingCopy matches a source that changes randomly during the copy (seed ${seed})`,

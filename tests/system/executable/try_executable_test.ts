@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { ensureBuilt } from "../../../scripts/build/build.ts";
 import { compileVariant } from "../../../scripts/release/compile.ts";
 import { smokeTestError } from "../../../scripts/release/executable/try_executable.ts";
+import { testSize } from "../../support/test_size.ts";
 
 Deno.test("the smoke test accepts the self-extracting executable, and names the check that a broken one fails", async () => {
   const folder = await Deno.makeTempDir();
@@ -14,13 +15,12 @@ Deno.test("the smoke test accepts the self-extracting executable, and names the 
 
     // Each removal breaks an earlier check than the previous removal.
     const [{ name }] = [...Deno.readDirSync(cache)];
-    for (
-      const [part, check] of [
-        ["examples/hello-world", /^demo: /],
-        ["core/platform/jinja/render_worker.js", /^rendered file: /],
-        ["build/dashboard", /^dashboard: /],
-      ] as const
-    ) {
+    const parts: [string, RegExp][] = [
+      ["examples/hello-world", /^demo: /],
+      ["core/platform/jinja/render_worker.js", /^rendered file: /],
+      ["build/dashboard", /^dashboard: /],
+    ];
+    for (const [part, check] of testSize({ sample: parts.slice(-1), full: parts })) {
       await Deno.remove(`${cache}/${name}/${part}`, { recursive: true });
       assert.match(await test() ?? "", check);
     }

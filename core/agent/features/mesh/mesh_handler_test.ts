@@ -13,6 +13,7 @@ import { ProblemError } from "../../../base/mod.ts";
 import type { Proposal } from "../../../mesh/mod.ts";
 import { ProposalRefused } from "../../engine/deploy/proposal_refused.ts";
 import { client, greet, request } from "../../../../tests/support/fixtures/self_modifying_hello.ts";
+import { testSize } from "../../../../tests/support/test_size.ts";
 
 async function deployed(): Promise<{ host: SimulatedHost; life: AgentProcess }> {
   const host = await SimulatedHost.seeded();
@@ -344,7 +345,7 @@ Deno.test("an acknowledged proposal survives an agent crash at any point", async
   const { host, life } = await deployed();
   await life.stop();
   let value = "hello";
-  for (let effect = 1, isOver = false; !isOver; effect += 3) {
+  for (let effect = 1, isOver = false; !isOver; effect += testSize({ sample: 7, full: 3 })) {
     const next = `greeting ${effect}`;
     let answered: number | undefined;
     const { faults } = await host.die({ effect, moment: "after" }, async ({ mesh }) => {

@@ -11,6 +11,10 @@ import type { Problem } from "../../../../base/mod.ts";
 import type { MemoryDisk } from "../../../../sim/mod.ts";
 import type { DataView } from "../../../mod.ts";
 import { copySourceId } from "./moved_data.ts";
+import { testSize } from "../../../../../tests/support/test_size.ts";
+
+/** The time for the cluster to react. The full size also covers the periodic work that follows. */
+const settleMs = testSize({ sample: 20_000, full: 60_000 });
 
 const site = "/own/data/khutulun.hello.site-0";
 
@@ -41,7 +45,7 @@ async function withoutDisk(path?: string, isNews = false) {
     if (isNews && change === "unmount") forgetMade(machine.disk);
     machine.dataDisk![change]();
     await cluster.boot(home);
-    await clock.advance(60_000);
+    await clock.advance(settleMs);
   };
   const { handlers } = cluster.agent(helper);
   const data = async () => (await clock.run(handlers.data.list({}))).map(formatData);
@@ -52,11 +56,11 @@ async function withoutDisk(path?: string, isNews = false) {
   const deployHere = async () => {
     const options = { isAlone: true, content: "data", policies: onHost(home) } as const;
     await clock.run(handlers.services.deploy(helloRequest(options)));
-    await clock.advance(60_000);
+    await clock.advance(settleMs);
   };
   const remove = async (purge?: true) => {
     await clock.run(handlers.services.delete(helloRef, { purge }));
-    await clock.advance(60_000);
+    await clock.advance(settleMs);
     deepEqual(await clock.run(handlers.services.list()), [], "the deletion ends");
   };
   await boot("unmount");
@@ -184,16 +188,16 @@ Deno.test("a service starts with an empty directory on a new disk only on reques
   disk.append(`${path}/page`, new TextEncoder().encode("old"), 0o644, true);
   disk.syncAll();
   await clock.run(cluster.agent(home).handlers.services.restart(helloRef, []));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   await cluster.powerOff(home);
   dataDisk!.unmount();
   dataDisk!.replace();
   await cluster.boot(home);
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), []);
   const { data } = cluster.agent(home).handlers;
   await clock.run(data.restore(helloRef, { directory: "site-0", empty: true }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), [home]);
   await cluster.close();
 });
@@ -204,7 +208,7 @@ Deno.test("a deletion reports an unreadable disk, and finishes when the disk is 
   const { host, life } = cluster.of(home);
   const lift = life!.faults.add({ subject: /\/own\/data/, fault: { fail: "EIO" } });
   await clock.run(handlers.services.delete(helloRef, {}));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   const { lines } = await clock.run(handlers.why("hello", "default"));
   match(lines.join(), /site-0 is not removed from host .* EIO: /);
   lift();
@@ -237,7 +241,7 @@ Deno.test("a move and a drain report an unmounted disk", async () => {
   deepEqual(drained.services.flatMap(({ problems }) => problems.map((each) => each.what)), [what]);
   await clock.run(handlers.hosts.change(home, { cordoned: false }));
   await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), [to]);
   match((await refused(home)).why!, /"\/own\/data", which is not mounted/);
   await cluster.close();
@@ -248,7 +252,7 @@ Deno.test("an instance that started empty does not switch to its old data when t
   const { disk } = cluster.of(home).host.machine;
   const { inode } = disk.find("/.disk/content/khutulun.hello.site-0")!;
   await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), [home]);
   write("new");
   // Two disks can use the same inode number.
@@ -260,7 +264,7 @@ Deno.test("an instance that started empty does not switch to its old data when t
   const { lines } = await clock.run(handlers.why("hello", "default"));
   match(lines.join(), /is hidden: another file system is mounted on "\/own\/data" now/);
   await clock.run(handlers.data.restore(helloRef, {}));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual([cluster.running("web"), pages()], [[home], ["in place: old"]]);
   deepEqual(await data(), [`site-0 ${home} used web-0`]);
   await cluster.close();
@@ -270,7 +274,7 @@ Deno.test("a program does not start without the disk that its data was copied to
   const { cluster, clock, home, handlers, boot, pages, write } = await withoutDisk();
   const { disk } = cluster.of(home).host.machine;
   await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   write("new");
   await clock.advance(20_000);
   const copy = "/.disk/content/khutulun.hello.site-0";
@@ -288,7 +292,7 @@ Deno.test("a program does not start without the disk that its data was copied to
 Deno.test("data that an administrator moved to a new disk is set aside on the new disk", async () => {
   const { clock, cluster, home, handlers, boot, pages, remove, write } = await withoutDisk();
   await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   write("new");
   await clock.advance(20_000);
   await boot("replace");
@@ -303,7 +307,7 @@ Deno.test("data that an administrator moved to a new disk is set aside on the ne
 Deno.test("set-aside data that was moved to another disk stays listed while that disk is unmounted", async () => {
   const { clock, cluster, home, handlers, boot, data, pages, remove, write } = await withoutDisk();
   await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   write("new");
   await remove();
   await boot("replace");
@@ -332,17 +336,17 @@ Deno.test("the copy of a cancelled move is not used as data when its disk return
   await cluster.powerOff(to);
   dataDisk!.unmount();
   await cluster.boot(to);
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), [], "the new host first reports its own missing disk");
   await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), [to], `not on ${home}`);
   await cluster.powerOff(to);
   dataDisk!.mount();
   await cluster.boot(to);
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), []);
   await cluster.close();
 });
@@ -367,7 +371,7 @@ Deno.test("a scratch directory is never reported as missing", async () => {
   deepEqual(cluster.running("web"), []);
   const scratch = helloRequest({ isAlone: true, content: "scratch", policies: onHost(home) });
   await clock.run(handlers.services.deploy(scratch));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), [home]);
   await cluster.close();
 });
@@ -386,11 +390,11 @@ Deno.test("a directory on a missing disk stays in place if another service uses 
   const options = { isAlone: true, content: "data", path: site, policies: onHost(home) } as const;
   const ref = { ...helloRef, service: "other" };
   await clock.run(handlers.services.deploy({ ...helloRequest(options), ref }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), [home, home]);
   await boot("unmount");
   await clock.run(handlers.services.delete(helloRef, {}));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   await boot("mount");
   deepEqual([cluster.running("web"), pages()], [[home], ["in place: old"]]);
   await cluster.close();
@@ -410,12 +414,12 @@ Deno.test("no data is copied from below the mount point of a missing disk", asyn
 Deno.test("superseded data is set aside even if its host first returns without the disk", async () => {
   const { cluster, clock, home, to, handlers, boot, data } = await withoutDisk();
   await cluster.powerOff(home);
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(cluster.running("web"), [to]);
   await cluster.boot(home);
-  await clock.advance(60_000);
+  await clock.advance(settleMs);
   deepEqual(await data(), [`site-0 ${to} used web-0`, `site-0 ${home} left not mounted`]);
   await boot("mount");
   deepEqual(await data(), [`site-0 ${to} used web-0`, `site-0 ${home} aside`]);

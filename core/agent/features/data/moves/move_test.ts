@@ -8,6 +8,7 @@ import {
 } from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { ProblemError } from "../../../../base/mod.ts";
 import { copySourceId } from "../directories/moved_data.ts";
+import { testSize } from "../../../../../tests/support/test_size.ts";
 
 const names = ["alpha", "bravo", "charlie"];
 
@@ -131,7 +132,7 @@ Deno.test("a move is atomic, whichever agent is killed at any moment", async () 
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
   const { handlers } = cluster.agent(helper);
   const other = (name: string) => name === home ? to : home;
-  for (let killMs = 0; killMs < 1_500; killMs += 100) {
+  for (let killMs = 0; killMs < 1_500; killMs += testSize({ sample: 200, full: 100 })) {
     const [from] = cluster.running("web");
     const target = other(from);
     write();

@@ -1,6 +1,7 @@
 /** Tests of the alerts that a simulated cluster sends to receivers. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { testSize } from "../support/test_size.ts";
 
 const minuteMs = 60_000;
 
@@ -27,7 +28,7 @@ async function started(receiver = {}) {
 
 const names = ["alpha", "bravo", "charlie"];
 
-for (const name of names) {
+for (const name of testSize({ sample: ["alpha"], full: names })) {
   Deno.test(`an alert is sent when ${name} goes down, while it stays down, and when it returns`, async () => {
     const { cluster, clock, mails, subjects } = await started();
     await cluster.powerOff(name);

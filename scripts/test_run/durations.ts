@@ -1,0 +1,45 @@
+/** Estimated durations of test files, for scheduling. An outdated estimate costs only time. */
+
+/** Seconds on one core. Add a file if it appears among the slowest files of its tier. */
+export const slowFiles: Readonly<Record<string, number>> = {
+  "core/agent/features/data/directories/data_test.ts": 10,
+  "core/agent/features/data/directories/missing_disk_test.ts": 8,
+  "core/agent/features/data/moves/move_test.ts": 5,
+  "core/agent/features/mesh/child_services_test.ts": 5,
+  "core/api/server/read_logs_test.ts": 6,
+  "core/cli/client/watch_test.ts": 16,
+  "tests/platform/isolated_files_test.ts": 13,
+  "tests/plugin/hostile_test.ts": 11,
+  "tests/plugin/pdk_test.ts": 5,
+  "tests/plugin/runtime_test.ts": 8,
+  "tests/sim/alerts_test.ts": 7,
+  "tests/sim/cluster_regression_test.ts": 14,
+  "tests/sim/container_sweep_test.ts": 6,
+  "tests/sim/data_fault_sweep_test.ts": 8,
+  "tests/sim/dropped_directory_sweep_test.ts": 5,
+  "tests/sim/fault_sweep_test.ts": 26,
+  "tests/sim/image_store_test.ts": 6,
+  "tests/sim/jobs_test.ts": 9,
+  "tests/sim/rolling_update_test.ts": 7,
+  "tests/sim/rollout_test.ts": 21,
+  "tests/sim/site_draining_test.ts": 6,
+  "tests/sim/state_restore_test.ts": 21,
+  "tests/sim/workflow_runs_test.ts": 5,
+  "tests/system/agent/operations_test.ts": 38,
+  "tests/system/cluster/backup_repositories_test.ts": 37,
+  "tests/system/cluster/backups_test.ts": 110,
+  "tests/system/cluster/loopback_test.ts": 38,
+  "tests/system/dashboard/change_test.ts": 43,
+  "tests/system/dashboard/live_test.ts": 47,
+  "tests/system/dashboard/pages_test.ts": 63,
+  "tests/system/executable/try_executable_test.ts": 50,
+  "tests/system/scripts/site_test.ts": 35,
+  "tests/system/security/certificates_test.ts": 110,
+  "tests/tosca/bounds_test.ts": 8,
+};
+
+const defaultSeconds = 0.5;
+
+export function estimatedSeconds(path: string): number {
+  return slowFiles[path] ?? defaultSeconds;
+}
