@@ -33,8 +33,6 @@ export const slowFiles: Readonly<Record<string, number>> = {
   "tests/system/dashboard/live_test.ts": 47,
   "tests/system/dashboard/pages_test.ts": 63,
   "tests/system/executable/try_executable_test.ts": 50,
-  "tests/system/scripts/site_test.ts": 35,
-  "tests/system/security/certificates_test.ts": 110,
   "tests/tosca/bounds_test.ts": 8,
 };
 

@@ -1,7 +1,7 @@
 /**
  * The core list: the scenarios that `deno task lab --core` plays before every merge.
  *
- * The budget is 12 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
+ * The budget is 10 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
  * `packages:` line costs one package layer, so add such pairs sparingly. No entry may need micromamba or the cloud image.
  */
 import { allScenarios, idOf, type Scenario, type ScenarioKey } from "./scenarios.ts";
@@ -32,8 +32,6 @@ const coreList: readonly ScenarioKey[] = [
   // Clusters
   { name: "cluster_join", mode: "system", debian: "12" },
   { name: "cluster_loss", mode: "system", debian: "13" },
-  { name: "cluster_fence", mode: "system", debian: "12" },
-  { name: "source_to_site", mode: "system", debian: "13" },
 ];
 
 /** Throws if an entry names no existing scenario. */

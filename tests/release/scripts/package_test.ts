@@ -13,7 +13,7 @@ async function withProgram(
   const folder = await Deno.makeTempDir({ prefix: "khutulun-package-" });
   const executable = `${folder}/program`;
   await Deno.writeTextFile(executable, "#!/bin/sh\necho it runs\n", { mode: 0o755 });
-  const about = { machine: "aarch64", version: "1.2.3", revision: "7", epoch: 1_700_000_000 };
+  const about = { machine: "aarch64", version: "1.2.3-dev", revision: "7", epoch: 1_700_000_000 };
   try {
     await check(folder, { executable, licences: "To be kept\n", ...about });
   } finally {
@@ -27,7 +27,7 @@ testWith(
   async () => {
     await withProgram(async (folder, options) => {
       const path = await makeDeb(options, folder);
-      assert.equal(path, `${folder}/khutulun_1.2.3-7_arm64.deb`);
+      assert.equal(path, `${folder}/khutulun_1.2.3~dev-7_arm64.deb`);
       const first = await Deno.readFile(path);
       assert.deepEqual(await Deno.readFile(await makeDeb(options, folder)), first);
       const root = `${folder}/root`;
@@ -113,7 +113,7 @@ async function privateApt(folder: string, sources: string): Promise<string[]> {
 testWith(["rpm"], "makeRpm() builds a package for the requested architecture", async () => {
   await withProgram(async (folder, options) => {
     const path = await makeRpm(options, folder);
-    assert.equal(path, `${folder}/khutulun-1.2.3-7.aarch64.rpm`);
+    assert.equal(path, `${folder}/khutulun-1.2.3~dev-7.aarch64.rpm`);
     const files = await must(["rpm", "--query", "--package", "--list", "--nosignature", path]);
     for (
       const each of [

@@ -15,6 +15,7 @@ import { odd } from "./support/odd.ts";
 import { office } from "./support/office.ts";
 import type { Scene } from "./support/scene.ts";
 import { serveScene } from "./support/served_scene.ts";
+import { testSize } from "../../support/test_size.ts";
 
 const pictures = new URL("../../../build/pictures/", import.meta.url).pathname;
 const small = factory({ services: 40 });
@@ -33,7 +34,9 @@ const pages: Readonly<Record<string, readonly [Scene, string]>> = {
 testInBrowser(
   "every page is accessible and fits the screen, on a desktop in light mode and on a phone in dark mode",
   Object.fromEntries(
-    Object.entries(pages).map(([name, [scene, path]]) => [name, async (browser) => {
+    Object.entries(pages).slice(0, testSize({ sample: 4, full: Infinity })).map((
+      [name, [scene, path]],
+    ) => [name, async (browser) => {
       await using served = await serveScene(scene);
       await using desk = await openPage(browser, served.address + path, { colorScheme: "light" });
       await using phone = await openPage(browser, served.address + path, {

@@ -4,7 +4,11 @@ import { cp } from "node:fs/promises";
 import { buildSite } from "../../../scripts/docs/site/build.ts";
 import { serveSite } from "../../../scripts/docs/site/serve.ts";
 import { testWith } from "../../support/needs.ts";
-import { horizontalOverflowPx, openPage, withBrowser } from "../dashboard/support/browser.ts";
+import {
+  horizontalOverflowPx,
+  openPage,
+  withBrowser,
+} from "../../system/dashboard/support/browser.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
 const literalText = "Run {{ name }} on <HOST> :tada: {a: 1}";
