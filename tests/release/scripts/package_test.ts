@@ -77,7 +77,10 @@ testWith(["apt"], "addToRepository() creates a signed repository that APT accept
     const sources = await add("8");
     const apt = await privateApt(folder, sources);
     await must([...apt, "update", "-qq"]);
-    assert.match(await must([...apt, "download", "--print-uris", "khutulun"]), /_1\.2\.3-8_arm64/);
+    assert.match(
+      await must([...apt, "download", "--print-uris", "khutulun"]),
+      /_1\.2\.3~dev-8_arm64/,
+    );
     // APT detects a package list that was changed after signing.
     const list = await Deno.readTextFile(`${repository}/InRelease`);
     await Deno.writeTextFile(`${repository}/InRelease`, list.replace("stable", "broken"));
