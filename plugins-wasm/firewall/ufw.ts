@@ -1,6 +1,7 @@
 import { exec, readFile, Request, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { AddedRules, PendingWork } from "./added_rules";
 import { Port } from "./port";
+import { without } from "./words";
 
 /**
  * Serialises changes, also between services. ufw reads its rules before it takes its own lock, so concurrent commands
@@ -16,6 +17,8 @@ export class Ufw {
   isEnabled: bool = false;
   /** The rules in the format of `ufw show added`, such as `allow 80/tcp`. */
   private readonly rules: AddedRules = new AddedRules("rule:ufw:");
+  /** The rules that must not be added, because ufw would replace an existing rule for the same packets. */
+  private readonly taken: string[] = [];
 
   constructor(request: Request, ports: Port[]) {
     this.observe(request, ports);
@@ -34,13 +37,14 @@ export class Ufw {
       if (lines[i].startsWith("ufw ")) rules.push(lines[i].substring(4).trim());
     }
     this.rules.setCurrent(rules);
+    for (let i = 0; i < rules.length; i++) this.taken.push(asPlainAllow(rules[i]));
   }
 
   /** Appends the steps that add missing rules and remove obsolete rules. */
   change(port: Port): void {
     const id = port.item.id;
     const wanted = desiredRules(port);
-    const missing = this.isEnabled ? this.rules.missing(wanted) : [];
+    const missing = this.isEnabled ? without(wanted, this.taken) : [];
     for (let i = 0; i < missing.length; i++) {
       new Step(`ufw ${missing[i]}`, id, `allow a client of ${id} in ufw`)
         .owning(this.rules.mark + missing[i])
@@ -67,6 +71,12 @@ export class Ufw {
   ownedBy(port: Port): string[] {
     return this.rules.ownedBy(port);
   }
+}
+
+/** Returns the `allow` rule for the same packets: `deny log 80/tcp comment 'x'` becomes `allow 80/tcp`. */
+function asPlainAllow(rule: string): string {
+  const words = rule.split(" comment ")[0].split(" ").slice(1);
+  return `allow ${without(words, ["log", "log-all"]).join(" ")}`;
 }
 
 function desiredRules(port: Port): string[] {

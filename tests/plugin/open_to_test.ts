@@ -310,6 +310,26 @@ Deno.test("a port is opened in ufw if ufw is enabled", async () => {
   }, { commands: ufwCommands(ufw) });
 });
 
+Deno.test("an administrator's ufw rule for the same packets is neither replaced nor removed", async () => {
+  for (
+    const rule of ["allow 5432/tcp comment 'my rule'", "deny 5432/tcp", "limit log-all 5432/tcp"]
+  ) {
+    await new FirewallHost().with(async (host) => {
+      host.machine.disk.makeDirectory("/etc/ufw", 0o755, true);
+      host.machine.disk.writeNew(
+        "/etc/ufw/ufw.conf",
+        new TextEncoder().encode("ENABLED=yes\n"),
+        0o644,
+      );
+      const opened = await host.apply("tcp", "reconcile", [port(["all"])]);
+      const closed = await host.apply("tcp", "remove", [
+        port([], { want: "absent", properties: {} }),
+      ]);
+      assert.deepEqual([opened.steps, closed.steps], [[], []], rule);
+    }, { commands: ufwCommands(() => ({ stdout: `ufw ${rule}\n` })) });
+  }
+});
+
 Deno.test("client addresses are normalized to ufw's format, so that existing rules are recognized", async () => {
   // Each pair has an address from a template and the form in which ufw 0.36 lists it.
   const listed = [
