@@ -86,7 +86,8 @@ async function examineVersions(context: EngineContext): Promise<DoctorFinding[]>
   if (others === undefined) {
     return [ok("versions", `All hosts run the same version: ${context.options.version}`)];
   }
-  const fix = "Run khutulun install on each host with an older version; " +
+  const fix =
+    'On each outdated host, upgrade the package or run the new executable with "install"; ' +
     "if a host will not return: khutulun host lost HOST --confirm";
   return [warning("versions", others, fix)];
 }
