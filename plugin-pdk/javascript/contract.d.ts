@@ -170,6 +170,7 @@ export interface Item {
 /** An artifact that is stored in the state directory. */
 export interface ItemArtifact {
   types: string[];
+  /** For a Folder, a local directory that exists only while a step's command that contains this path runs, so a plugin cannot read it while planning. A `write` step with a Folder as its source creates a directory. */
   path: string;
   digest: string;
   /** The artifact's file name, without a directory. */
@@ -196,6 +197,7 @@ export interface ItemOperation {
 }
 
 export interface ItemOperationFiles {
+  /** For a Folder, a local directory that exists only while a step's command that contains this path runs, so a plugin cannot read it while planning. A `write` step with a Folder as its source creates a directory. */
   path: string;
   digest: string;
   /** The artifact's file name, without a directory. */
@@ -352,7 +354,7 @@ export interface Request {
   items: Item[];
   /** The number of this call, from 0. It increases each time the plugin answers `again`. */
   round: number;
-  /** Options of the verb. For `interact`: `argv` is the command, `check` marks a recurring health check, and `terminal` (since contract 2) requests a terminal. The command always has a standard input, which may be empty. For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service manager's messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line since then instead of the last `lines`. `times` requests timestamps in the format that `command.lines` names. A plugin may ignore these options. For `doctor`: `programs` maps each installed program that the manifest lists to its path. `instances` has the `name` and `types` of each instance of the plugin's node types that should run on the host. For `checkDrift`: `resources` lists the owned resources to check, and `output` is the probe's standard output. For `findContainer`: `name` is the argument of `khutulun adopt`. For a call from another plugin: any options that the caller passes. */
+  /** Options of the verb. For `interact`: `argv` is the command, `check` marks a recurring health check, and `terminal` (since contract 2) requests a terminal. The command always has a standard input, which may be empty. For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service manager's messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line since then instead of the last `lines`. `times` requests timestamps in the format that `command.lines` names. A plugin may ignore these options. For `observe` of a built-in node type with an image: `exportImageTo` asks for the command that exports the item's image to this directory of the cluster's image store. A plugin may ignore this option. For `doctor`: `programs` maps each installed program that the manifest lists to its path. `instances` has the `name` and `types` of each instance of the plugin's node types that should run on the host. For `checkDrift`: `resources` lists the owned resources to check, and `output` is the probe's standard output. For `findContainer`: `name` is the argument of `khutulun adopt`. For a call from another plugin: any options that the caller passes. */
   options?: Record<string, any>;
 }
 

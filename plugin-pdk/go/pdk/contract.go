@@ -192,9 +192,11 @@ type Item struct {
 
 // ItemArtifact: An artifact that is stored in the state directory.
 type ItemArtifact struct {
-	Types  []string `json:"types"`
-	Path   string   `json:"path"`
-	Digest string   `json:"digest"`
+	Types []string `json:"types"`
+	// For a Folder, a local directory that exists only while a step's command that contains this path runs, so a
+	// plugin cannot read it while planning. A `write` step with a Folder as its source creates a directory.
+	Path   string `json:"path"`
+	Digest string `json:"digest"`
 	// The artifact's file name, without a directory.
 	FileName string `json:"fileName"`
 	// The path to which the plugin copies the artifact: `<paths.data>/<item.name>/<fileName>`. For an archive, the
@@ -220,6 +222,8 @@ type ItemOperation struct {
 }
 
 type ItemOperationFiles struct {
+	// For a Folder, a local directory that exists only while a step's command that contains this path runs, so a
+	// plugin cannot read it while planning. A `write` step with a Folder as its source creates a directory.
 	Path   string `json:"path"`
 	Digest string `json:"digest"`
 	// The artifact's file name, without a directory.
@@ -393,11 +397,13 @@ type Request struct {
 	// empty. For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service
 	// manager's messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line
 	// since then instead of the last `lines`. `times` requests timestamps in the format that `command.lines` names.
-	// A plugin may ignore these options. For `doctor`: `programs` maps each installed program that the manifest
-	// lists to its path. `instances` has the `name` and `types` of each instance of the plugin's node types that
-	// should run on the host. For `checkDrift`: `resources` lists the owned resources to check, and `output` is the
-	// probe's standard output. For `findContainer`: `name` is the argument of `khutulun adopt`. For a call from
-	// another plugin: any options that the caller passes.
+	// A plugin may ignore these options. For `observe` of a built-in node type with an image: `exportImageTo` asks
+	// for the command that exports the item's image to this directory of the cluster's image store. A plugin may
+	// ignore this option. For `doctor`: `programs` maps each installed program that the manifest lists to its path.
+	// `instances` has the `name` and `types` of each instance of the plugin's node types that should run on the
+	// host. For `checkDrift`: `resources` lists the owned resources to check, and `output` is the probe's standard
+	// output. For `findContainer`: `name` is the argument of `khutulun adopt`. For a call from another plugin: any
+	// options that the caller passes.
 	Options Object `json:"options,omitzero"`
 }
 

@@ -213,6 +213,8 @@ messages! {
     /// An artifact that is stored in the state directory.
     ItemArtifact {
         "types" types: Vec<String>,
+        /// For a Folder, a local directory that exists only while a step's command that contains this path runs, so a
+        /// plugin cannot read it while planning. A `write` step with a Folder as its source creates a directory.
         "path" path: String,
         "digest" digest: String,
         /// The artifact's file name, without a directory.
@@ -246,6 +248,8 @@ messages! {
 
 messages! {
     ItemOperationFiles {
+        /// For a Folder, a local directory that exists only while a step's command that contains this path runs, so a
+        /// plugin cannot read it while planning. A `write` step with a Folder as its source creates a directory.
         "path" path: String,
         "digest" digest: String,
         /// The artifact's file name, without a directory.
@@ -450,11 +454,13 @@ messages! {
         /// empty. For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service
         /// manager's messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line
         /// since then instead of the last `lines`. `times` requests timestamps in the format that `command.lines` names.
-        /// A plugin may ignore these options. For `doctor`: `programs` maps each installed program that the manifest
-        /// lists to its path. `instances` has the `name` and `types` of each instance of the plugin's node types that
-        /// should run on the host. For `checkDrift`: `resources` lists the owned resources to check, and `output` is the
-        /// probe's standard output. For `findContainer`: `name` is the argument of `khutulun adopt`. For a call from
-        /// another plugin: any options that the caller passes.
+        /// A plugin may ignore these options. For `observe` of a built-in node type with an image: `exportImageTo` asks
+        /// for the command that exports the item's image to this directory of the cluster's image store. A plugin may
+        /// ignore this option. For `doctor`: `programs` maps each installed program that the manifest lists to its path.
+        /// `instances` has the `name` and `types` of each instance of the plugin's node types that should run on the
+        /// host. For `checkDrift`: `resources` lists the owned resources to check, and `output` is the probe's standard
+        /// output. For `findContainer`: `name` is the argument of `khutulun adopt`. For a call from another plugin: any
+        /// options that the caller passes.
         "options" options: Option<Object>,
     }
 }

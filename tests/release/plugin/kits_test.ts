@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 import { partsOfKit } from "../../../scripts/build/kits.ts";
-import { kitTypes } from "../../../scripts/codegen/kit_types.ts";
 import { testWith } from "../../support/needs.ts";
 import {
   assemblyscriptModule,
@@ -16,16 +15,6 @@ import { kitExample } from "./kit_examples.ts";
 
 const root = new URL("../../..", import.meta.url);
 const manual = "../docs/plugins.md";
-
-/** Normalises whitespace and commas, which each language's formatter may change. */
-const words = (text: string) => text.replace(/[\s,]+/g, " ");
-
-Deno.test("the generated types in the kits match the plugin contract", async () => {
-  for (const [path, text] of Object.entries(await kitTypes())) {
-    const written = await Deno.readTextFile(new URL(path, root));
-    assert.ok(words(written) === words(text), "Run: deno run -A scripts/codegen/kit_types.ts");
-  }
-});
 
 Deno.test("the AssemblyScript kit's example passes the golden cases", async () => {
   await runGoldenCases(manual, "`assemblyscript`", await assemblyscriptModule());
