@@ -36,17 +36,17 @@ interface Scene {
 }
 
 /**
- * Runs `happens` against a program with data, and returns the checkers' findings. `bend` injects the bug, and can
+ * Runs `happens` against a program with data, and returns the checkers' findings. `mutate` injects the bug, and can
  * access every host's disk.
  */
 async function findingsAfter(
   happens: (scene: Scene) => Promise<void>,
-  bend?: (disk: (host: string) => MemoryDisk) => Mutation,
+  mutate?: (disk: (host: string) => MemoryDisk) => Mutation,
 ): Promise<string> {
   let cluster: SimulatedCluster | undefined = undefined;
   const diskOf = (host: string): MemoryDisk =>
     cluster!.hosts.find(({ name }) => name === host)!.machine.disk;
-  const parts = { ...clusterParts, bend: bend?.(diskOf) };
+  const parts: ClusterParts = { ...clusterParts, wrapPorts: mutate?.(diskOf) };
   cluster = await SimulatedCluster.formed({ seed: 1, hosts: 3, parts, embedded });
   const witness = new StateWitness(cluster.shared, () => cluster!.clock.monotonicMs());
   const client = new DataClient(cluster);

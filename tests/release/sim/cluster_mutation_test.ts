@@ -29,9 +29,9 @@ import { directoriesOf, directoryByCommands } from "../../support/plugins/model_
 
 type Mutation = NonNullable<typeof clusterParts.wrapPorts>;
 
-const mutateFiles = (bend: (files: Files) => Partial<Files>): Mutation => (ports) => ({
+const mutateFiles = (mutate: (files: Files) => Partial<Files>): Mutation => (ports) => ({
   ...ports,
-  stateFiles: overridden(ports.stateFiles, bend(ports.stateFiles)),
+  stateFiles: overridden(ports.stateFiles, mutate(ports.stateFiles)),
 });
 
 const numbered = /\/(clout|service)\.\d+$/;
@@ -186,10 +186,10 @@ function limited(
 
 async function clusterOf(
   hosts: number,
-  bend: (cluster: () => SimulatedCluster) => Mutation | undefined,
+  mutate: (cluster: () => SimulatedCluster) => Mutation | undefined,
 ): Promise<SimulatedCluster> {
   let cluster: SimulatedCluster | undefined = undefined;
-  const parts = { ...clusterParts, bend: bend(() => cluster!) };
+  const parts: ClusterParts = { ...clusterParts, wrapPorts: mutate(() => cluster!) };
   cluster = await SimulatedCluster.formed({ seed: 3, hosts, parts, embedded });
   await cluster.start();
   await cluster.clock.advance(10_000);
@@ -230,8 +230,8 @@ Deno.test("mutation: without refutation, a resumed host is never considered aliv
  * Returns the number of new generations, which indicate moves, during a two-minute network partition with shared
  * storage reachable.
  */
-async function movesWhileCut(bend?: Mutation): Promise<number> {
-  const cluster = await clusterOf(5, () => bend);
+async function movesWhileCut(mutate?: Mutation): Promise<number> {
+  const cluster = await clusterOf(5, () => mutate);
   const { handlers } = cluster.hosts[0].agentProcess!.agent!;
   const request = fullDeployRequest("alpha", { version: "v1", count: 4 });
   await cluster.clock.run(handlers.services.deploy(request));
@@ -269,8 +269,8 @@ Deno.test("mutation: judging heartbeats by their timestamps causes needless move
 });
 
 /** Cuts the host of an exclusive instance off from its peers and from shared storage, and returns the findings. */
-async function exclusiveFindings(bend?: Mutation): Promise<readonly string[]> {
-  const cluster = await clusterOf(4, () => bend);
+async function exclusiveFindings(mutate?: Mutation): Promise<readonly string[]> {
+  const cluster = await clusterOf(4, () => mutate);
   const watch = new ProcessChecker(cluster);
   const { handlers } = cluster.hosts[0].agentProcess!.agent!;
   await cluster.clock.run(
