@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { ProblemError } from "../../core/base/mod.ts";
 import { LocalLocks, systemClock, SystemProcesses } from "../../core/platform/mod.ts";
 import type { ProcessIdentity } from "../../core/ports/mod.ts";
+import { readEnvironment, startedWith } from "../../core/platform/processes/_proc.ts";
 
 const processes = new SystemProcesses(systemClock);
 const awkward = [
@@ -176,7 +177,7 @@ for (const isRecorded of [false, true]) {
       try {
         const proc = `/proc/${identity.pid}`;
         await until("it is sleep", () => lines(`${proc}/comm`)[0] === "sleep");
-        const read = environmentOf(Deno.readTextFileSync(`${proc}/environ`));
+        const read = environmentOf(readEnvironment(identity.pid));
         const { PATH, LANG, KHUTULUN_BOOT, KHUTULUN_PROCESS, ...rest } = read;
         assert.ok(PATH && LANG && KHUTULUN_BOOT && KHUTULUN_PROCESS);
         assert.deepEqual(rest, env);
@@ -403,3 +404,19 @@ Deno.test("run() uses / as the default working directory", async () => {
   const { stdout } = await processes.run({ argv: ["pwd"], timeoutMs: 30_000 });
   assert.equal(stdout, "/\n");
 });
+
+Deno.test("startedWith() finds a variable while the process is in exec(2)", () =>
+  withDirectory(async (directory) => {
+    const script = 'echo; [ "$1" = 0 ] && exec sleep 600; exec sh -c "$0" "$0" $(($1 - 1))';
+    const identity = await processes.spawnDetached({
+      argv: ["sh", "-c", script, script, "500"],
+      env: { MARK: "1" },
+      logPath: `${directory}/log`,
+    });
+    try {
+      await until("it has started", () => Deno.statSync(`${directory}/log`).size > 0);
+      for (let read = 0; read < 5_000; read++) assert.ok(startedWith(identity.pid, "MARK=1"));
+    } finally {
+      await processes.end(identity, 2_000);
+    }
+  }));

@@ -69,10 +69,49 @@ export function descendantsOf(pid: number, processes: readonly ProcessStat[]): P
   return found;
 }
 
+/** How long to wait for a process to finish exec(2). The wait blocks the thread, and normally takes a millisecond. */
+const execWaitMaxMs = 1_000;
+const sleepCell = new Int32Array(new SharedArrayBuffer(4));
+
+/**
+ * Reads `/proc/PID/environ`. While a process is in exec(2), the file is empty, so this function waits for the new program.
+ * Throws if the process has exited or belongs to another user.
+ */
+export function readEnvironment(pid: number): string {
+  for (let waitedMs = 0; waitedMs < execWaitMaxMs; waitedMs++) {
+    const text = readAtOnce(`/proc/${pid}/environ`);
+    if (text !== "" || hasNoEnvironment(pid)) return text;
+    Atomics.wait(sleepCell, 0, 0, 1);
+  }
+  return "";
+}
+
+/** Uses a single read, because an exec(2) between two reads would truncate the text. */
+function readAtOnce(path: string): string {
+  for (let bytes = 16_384;; bytes *= 8) {
+    const file = Deno.openSync(path);
+    try {
+      const buffer = new Uint8Array(bytes);
+      const length = file.readSync(buffer) ?? 0;
+      if (length < bytes) return statDecoder.decode(buffer.subarray(0, length));
+    } finally {
+      file.close();
+    }
+  }
+}
+
+function hasNoEnvironment(pid: number): boolean {
+  const stat = readAtOnce(`/proc/${pid}/stat`);
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  // Numbered as in proc_pid_stat(5). The kernel sets the code address after the environment.
+  const [memoryBytes, codeStart, start, end] = [23, 26, 50, 51].map((number) => fields[number - 3]);
+  return memoryBytes === "0" || (codeStart !== "0" && start === end);
+}
+
 /** Whether a process was started with this `NAME=value` in its environment. */
 export function startedWith(pid: number, assignment: string): boolean {
   try {
-    return Deno.readTextFileSync(`/proc/${pid}/environ`).split("\0").includes(assignment);
+    return readEnvironment(pid).split("\0").includes(assignment);
   } catch {
     return false;
   }

@@ -7,6 +7,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { eventually } from "../eventually.ts";
+import { readEnvironment, readProcessStat } from "../../../core/platform/processes/_proc.ts";
 
 export interface SandboxProcess {
   readonly pid: number;
@@ -72,36 +73,18 @@ function processesOf(directory: string): SandboxProcess[] {
   for (const { name } of Deno.readDirSync("/proc")) {
     if (!/^\d+$/.test(name)) continue;
     try {
-      const environ = readEnviron(name);
+      const environ = readEnvironment(Number(name));
       if (!environ.includes(`${directory}/bin:`)) continue;
       const pairs = environ.split("\0").map((pair) => pair.split(/=(.*)/s, 2));
       found.push({
         pid: Number(name),
         command: Deno.readTextFileSync(`/proc/${name}/cmdline`).replaceAll("\0", " ").trim(),
         environment: Object.fromEntries(pairs),
-        isSessionLeader: readStat(name).session === name,
+        isSessionLeader: readProcessStat(Number(name))?.session === Number(name),
       });
     } catch { /* The process has exited, or belongs to another user. */ }
   }
   return found.sort((a, b) => a.pid - b.pid);
-}
-
-/** The environment reads as empty while a process is in exec(2). Retries in that case, so that no process is missed. */
-function readEnviron(pid: string): string {
-  for (let attempt = 0; attempt < 10_000; attempt++) {
-    const environ = Deno.readTextFileSync(`/proc/${pid}/environ`);
-    if (environ !== "" || readStat(pid).hasNoEnvironment) return environ;
-  }
-  return "";
-}
-
-function readStat(pid: string): { session: string; hasNoEnvironment: boolean } {
-  const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  // Numbered as in proc_pid_stat(5). The kernel sets the code address after the environment.
-  const [session, memoryBytes, codeStart, start, end] = [6, 23, 26, 50, 51]
-    .map((number) => fields[number - 3]);
-  return { session, hasNoEnvironment: memoryBytes === "0" || (codeStart !== "0" && start === end) };
 }
 
 /**
