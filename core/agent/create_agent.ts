@@ -31,6 +31,7 @@ import { builtInController } from "./services/packages/built_in.ts";
 import { pruneController } from "./services/packages/package_pruner.ts";
 import type { Language } from "./services/packages/language.ts";
 import { createServicesContext } from "./services/services_context.ts";
+import { sitesFeature } from "./features/sites/mod.ts";
 
 /** The agent's options, with the host's trust material and the server for mesh sockets. A simulation has neither. */
 type TrustedOptions = AgentOptions & {
@@ -86,6 +87,8 @@ async function assemble(
   const reporting = [recovery, mesh, tasks, data, security, hosts, imagesFeature(kernel)] as const;
   const sources = reporting.flatMap((each: Feature) => each.status ?? []);
   const features = [
+    // A refused site must end a deploy before the deploy has changed a secret.
+    sitesFeature(kernel),
     ...reporting,
     confinementFeature(kernel, security.status.doctor),
     statusFeature(kernel, { data, security, sources, loop: queue }),
@@ -142,7 +145,6 @@ async function runAgent(
       bus.requestReconcile("all", "peer-addresses");
     }),
     kernel.summaries.controller(),
-    kernel.siteWatcher.controller(),
     builtInController(kernel),
     pruneController(kernel),
     listenersController(kernel),

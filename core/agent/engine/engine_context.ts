@@ -8,6 +8,7 @@ import type { ReconcileHooks } from "./hooks.ts";
 import type { HostPlanner } from "./host_plan/host_planner.ts";
 import type { PluginResponseCache } from "./host_plan/response_cache.ts";
 import type { RolloutSummaries } from "./reconcile/rolling_update/rollout_summaries.ts";
+import type { DeployHooks } from "./deploy_hooks.ts";
 
 /** The context of the services layer, with the planners and the hooks of the features. */
 export interface EngineContext extends ServicesContext {
@@ -22,4 +23,5 @@ export interface EngineContext extends ServicesContext {
   readonly folders: HostFolders;
   readonly rollouts: RolloutSummaries;
   readonly hooks: HookChain<ReconcileHooks>;
+  readonly deployHooks: HookChain<DeployHooks>;
 }

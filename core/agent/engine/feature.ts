@@ -5,12 +5,14 @@ import type { UpkeepAnswer, UpkeepRequest } from "../runtime/members/maintenance
 import type { DoctorFinding } from "../services/overview/views.ts";
 import type { ServiceState } from "../services/state/service_state.ts";
 import type { ReconcileHooks } from "./hooks.ts";
+import type { DeployHooks } from "./deploy_hooks.ts";
 
 /** A part of the agent that plugs into the kernel. Each `features/X/mod.ts` exports one factory that returns a `Feature`. */
 export interface Feature {
   /** The controllers that run the feature's background work. */
   readonly controllers?: readonly AnyController[];
   readonly hooks?: ReconcileHooks;
+  readonly deployHooks?: DeployHooks;
   /** The handlers of the feature's API operations. */
   readonly handlers?: object;
   /** The feature's part of `PeerHandlers`. */

@@ -1,5 +1,5 @@
 /**
- * The extension points of the engine. The engine calls features only through these hooks, in the order of the list in
+ * The extension points of the reconciler, which calls features only through these hooks, in the order of the list in
  * `create_agent.ts`. Hooks return values, and only the reconciler writes these values to an `ItemRecord`.
  */
 
@@ -7,7 +7,7 @@ import type { JsonObject, Problem, ServiceRef } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { keepData, RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
 import type { Item, Phase } from "../../plugin/mod.ts";
-import type { HeldDirectorySpec, SecretRef } from "../../store/mod.ts";
+import type { HeldDirectorySpec } from "../../store/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../services/items/built_item.ts";
 import type { CheckPorts } from "../services/items/health.ts";
 import type { ServiceState } from "../services/state/service_state.ts";
@@ -102,12 +102,6 @@ export interface ReconcileHooks extends PlanHooks {
   /** Gives an item's user access to the item's data. Called before the item starts, and after a file was written for it. */
   grantAccess?(item: string, items: readonly Item[]): Promise<void>;
   openSecret?(source: SecretSource): Promise<Uint8Array>;
-  /** Encrypts and stores a secret that came with a deploy request of `service`. */
-  storeSecret?(
-    ref: SecretRef,
-    secret: { readonly base64: string; readonly service: string },
-    by: string,
-  ): Promise<unknown>;
   /** Renames a directory instead of deleting it. Returns false if the directory was empty. */
   setAside?(
     ref: ServiceRef,

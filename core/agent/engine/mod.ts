@@ -1,6 +1,6 @@
 /**
  * The engine turns requests into graphs (`deploy/`), and makes this host match the graphs (`reconcile/`). It asks plugins for steps
- * (`host_plan/`) and runs them (`execute/`). It imports no feature: features extend it through `Feature` and `ReconcileHooks`.
+ * (`host_plan/`) and runs them (`execute/`). It imports no feature: features extend it through `Feature` and its hooks.
  */
 
 import type { HostFacts } from "../../plugin/mod.ts";
@@ -66,6 +66,7 @@ export function createKernel(
     ...services,
     folders,
     hooks,
+    deployHooks: new HookChain(),
     rollouts: new RolloutSummaries(services),
     hostChecks: new HostCheckPlugins(services, ports.pluginRuntime),
     requirementChecker: new RequirementChecker(services),
@@ -85,5 +86,6 @@ export function createKernel(
 /** Installs the hooks of the features. Hooks run in the order of `features`. */
 export function installHooks(context: EngineContext, features: readonly Feature[]): void {
   context.hooks.all.push(...features.flatMap(({ hooks }) => hooks ?? []));
+  context.deployHooks.all.push(...features.flatMap(({ deployHooks }) => deployHooks ?? []));
   context.freshPlanner.hooks.all.push(...features.flatMap(({ hooks }) => hooks?.onEmptyHost ?? []));
 }

@@ -9,7 +9,6 @@ import {
 import { externalNodesIn, planService } from "../../../plan/mod.ts";
 import { skipDamaged, type Store } from "../../../store/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
-import { trySettleSites } from "../../services/sites/site_claims.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -51,7 +50,6 @@ export async function deleteOnce(
     const unchanged = unchangedAnswer(state, deletion);
     if (dryRun) return unchanged;
     await store.removeService(ref, state.graph);
-    await trySettleSites(context, ref);
     return { generation, changed: true, problems: [] };
   }
   if (!confirm && !state.asked.spec.deleting) await refuseIfUsedByOthers(state, store);
@@ -105,7 +103,6 @@ export async function deleteOnce(
     instances: instances as unknown as JsonObject[],
   };
   const written = await store.graph(ref).write(graph, generation, { read: state.graph });
-  await trySettleSites(context, ref);
   const { changes } = plan.service;
   const cause = { action: "delete", ...(why !== undefined && { why }) } as const;
   await announceGeneration(context, state, { generation: written.generation, cause, changes, by });

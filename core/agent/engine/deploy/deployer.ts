@@ -35,9 +35,13 @@ import {
 } from "./child_services.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
 import { type Draft, type DraftBasis, Drafter, type ServiceChange, settingsOf } from "./draft.ts";
-import { unlessConfirmed } from "./emptied_data.ts";
-import { checkSavedPlan, toPlanView, unchangedAnswer, withProblems } from "./plan_view.ts";
-import { purgeSecrets } from "./request_secrets.ts";
+import {
+  checkSavedPlan,
+  toPlanView,
+  unchangedAnswer,
+  unlessConfirmed,
+  withProblems,
+} from "./plan_view.ts";
 import type {
   Confirmation,
   DeployAnswer,
@@ -203,7 +207,7 @@ export class Deployer {
   /** Deletes a service and its children. If deleting a child fails, the service's hosts retry (`ParentWatch`). */
   async delete(ref: ServiceRef, options: Deletion): Promise<DeployAnswer> {
     let before: ServiceState | undefined;
-    const answer = await this.#transact(ref, async () => {
+    let answer = await this.#transact(ref, async () => {
       before = await this.#newest(ref);
       return await deleteOnce(this.#context, this.#drafter, before, options);
     });
@@ -212,7 +216,12 @@ export class Deployer {
       const children = mayHaveChildren(before) ? await childrenOf(this.#context, ref) : [];
       return withProblems(answer, childDeletionWarnings(children));
     }
-    if (options.purge) await purgeSecrets(this.#context, ref);
+    const purge = options.purge ? answer.plan?.hosts ?? [] : undefined;
+    const result = { outcome: "deleted", state: before, purge } as const;
+    answer = withProblems(
+      answer,
+      (await this.#context.deployHooks.run("afterCommit", result)).flat(),
+    );
     try {
       const children = await this.deleteChildren(before, options.forget);
       return { ...answer, problems: [...answer.problems, ...childDeletionWarnings(children)] };
@@ -280,10 +289,10 @@ export class Deployer {
     origin: RequestOrigin,
   ): Promise<DeployAnswer> {
     const { changes } = plan.service;
-    const generation = await writeDraft(this.#context, draft, changes, origin);
+    const { generation, warnings } = await writeDraft(this.#context, draft, changes, origin);
     const by = origin.isProposed ? undefined : origin.by; // the cause names the proposing instance
     await announceGeneration(this.#context, draft.state, { generation, cause, changes, by });
-    return { generation, changed: true, plan, problems: plan.problems };
+    return { generation, changed: true, plan, problems: [...plan.problems, ...warnings] };
   }
 
   /** Writes a new generation of a service with the result of `change`, unless the result is `undefined`. */

@@ -21,21 +21,14 @@ import {
 import { packageDigest, type PackageRef, type ServiceSpec } from "../../../store/mod.ts";
 import { requestHostPlan } from "../../runtime/members/peer_requests.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
-import { earlierDataWarnings } from "../../services/data/set_aside.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
-import { missingFrontWarnings } from "../../services/sites/fronts.ts";
-import { hasOtherSiteClaims, siteConflicts } from "../../services/sites/site_claims.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
-import { missingSecrets } from "../../services/state/secrets_read.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { changedSources } from "./changed_sources.ts";
 import { childServiceWarnings } from "./child_services.ts";
 import { type Compiled, compileRequest } from "./compile_request.ts";
-import { confinedRequestProblems } from "./confined_request.ts";
-import { emptiedData } from "./emptied_data.ts";
 import {
   findTemplate,
   inlineUploadedFiles,
@@ -45,7 +38,6 @@ import {
 import { planOnSuitableHosts } from "./host_requirements.ts";
 import { takeInventory } from "./inventory.ts";
 import { withLocalClients } from "./local_clients.ts";
-import { folderProblems } from "./packed_folders.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placement.ts";
 import { planLocalHost } from "./local_plan.ts";
@@ -179,7 +171,9 @@ export class Drafter {
       ...await this.#graph(parts, clout, templateArtifacts, change),
       updateAction,
     } as const;
-    return await this.#unlessRefused({ parts: { ...parts, secrets }, problems, graph });
+    return await this.#unlessRefused({ parts: { ...parts, secrets }, problems, graph }, {
+      isRequested: true,
+    });
   }
 
   /** Plans a change to a deployed service. Compiles only if the change has a different template, inputs or plugins. */
@@ -216,11 +210,25 @@ export class Drafter {
     return await this.#unlessRefused({ parts, problems, graph: supposed });
   }
 
-  /** Drops a graph that its confined namespace refuses, so that no plugin or host receives the graph. */
-  async #unlessRefused(draft: Required<PreparedDraft>): Promise<PreparedDraft> {
-    const refusals = await confinedRequestProblems(this.#context.store, draft.graph);
-    if (refusals.length === 0) return draft;
-    return { parts: draft.parts, problems: [...draft.problems, ...refusals] };
+  /** Drops a graph that a feature refuses, so that no plugin or host receives the graph. */
+  async #unlessRefused(
+    draft: Required<PreparedDraft>,
+    purpose: DraftPurpose = {},
+  ): Promise<PreparedDraft> {
+    const found = await this.#validate(draft, purpose);
+    const problems = [...draft.problems, ...found];
+    return hasErrors(found) ? { parts: draft.parts, problems } : { ...draft, problems };
+  }
+
+  async #validate(
+    { parts, graph }: Required<PreparedDraft>,
+    { isRequested = false }: DraftPurpose,
+    instances?: readonly Instance[],
+  ): Promise<Problem[]> {
+    const { isAsBefore = false } = graph.change;
+    const secrets = parts.secrets?.changes ?? [];
+    const draft = { ...graph, instances, secrets, isAsBefore, isRequested };
+    return (await this.#context.deployHooks.run("validate", draft)).flat();
   }
 
   async #graph(
@@ -255,33 +263,18 @@ export class Drafter {
     return { ...parts, ...placed, clout: graph.clout, redactor };
   }
 
-  async #placeAndAsk(
-    { parts, problems: before, graph }: Required<PreparedDraft>,
-    { isFailover, isRequested }: DraftPurpose,
-  ): Promise<PlacedDraft> {
-    const { clock, membership, snapshots, store } = this.#context;
-    const { state, secrets } = parts;
-    const { clout } = graph;
+  async #placeAndAsk(draft: Required<PreparedDraft>, purpose: DraftPurpose): Promise<PlacedDraft> {
+    const { clock, snapshots } = this.#context;
+    const { parts, graph, graph: { clout } } = draft;
     const service = await this.place(graph);
-    const provided = secrets?.changes.map(({ name }) => name);
-    const missing = await missingSecrets(state.ref, clout, store, provided);
-    const earlier = state.graph === undefined ? await earlierDataWarnings(state.ref, store) : [];
-    const remote = await snapshots.elsewhere({ ref: state.ref, clout });
-    const sources = changedSources(state, clout, service.instances);
-    // A failover or a restart must not depend on the claims.
-    const checksSites = isRequested || await hasOtherSiteClaims(store, state, clout);
-    const sites = !checksSites ? [] : [
-      ...await siteConflicts(store, state, clout),
-      ...await missingFrontWarnings(state.ref, clout, { store, presence: membership }),
-    ];
+    const remote = await snapshots.elsewhere({ ref: parts.state.ref, clout });
     const problems = [
-      ...[...before, ...missing, ...secrets?.problems ?? [], ...remote.problems],
-      ...[...earlier, ...sources, ...service.problems, ...sites],
-      ...await folderProblems(store, graph, service.instances),
-      ...emptiedData(state, clout, service.instances),
+      ...[...draft.problems, ...parts.secrets?.problems ?? [], ...remote.problems],
+      ...service.problems,
+      ...await this.#validate(draft, purpose, service.instances),
       ...clockChangeProblems(clout, clock.nowMs(), hostZone),
     ];
-    const asked = isFailover ? destinationsOf(service) : undefined;
+    const asked = purpose.isFailover ? destinationsOf(service) : undefined;
     const hosts = hasErrors(problems)
       ? []
       : await this.askHosts(parts, graph, service.instances, asked);

@@ -11,7 +11,6 @@ import {
   type ServicePlanInput,
 } from "../../../plan/mod.ts";
 import { hasTrait, type HostRequirement } from "../../../plugin/mod.ts";
-import { readConfinement } from "../../services/confinement/read_confinement.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { buildItems } from "../../services/items/items.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
@@ -79,7 +78,7 @@ export async function preparePlacement(
     request,
   );
   const isConfined = [...clout.vertexes.values()].some(isElastic) &&
-    await readConfinement(context.store, ref.namespace) !== undefined;
+    await context.confinements.of(ref.namespace, clout) !== undefined;
   const placing: PlacementInput = {
     ref,
     baseGeneration: graph?.generation ?? 0,

@@ -112,3 +112,13 @@ export function failStale(saved: SavedPlan, generation: number): never {
     fix: "Create a new plan, review it, and apply the new plan",
   });
 }
+
+/** Turns the warnings about lost data and replaced secrets into errors, unless the change is confirmed. */
+export function unlessConfirmed(problems: readonly Problem[], confirm = false): readonly Problem[] {
+  if (confirm) return problems;
+  return problems.map((each) =>
+    each.code === "PLAN_DATA_EMPTY" || each.code === "PLAN_SECRET_REPLACED"
+      ? { ...each, severity: "error" }
+      : each
+  );
+}

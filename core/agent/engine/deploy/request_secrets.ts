@@ -9,15 +9,10 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
 import type { SecretSpec } from "../../../store/mod.ts";
 import { outdatedIn, reads } from "../../services/state/outdated_secrets.ts";
-import { usersOfSecret } from "../../services/state/secrets_read.ts";
+import { otherUsersOfSecret } from "../../services/state/secrets_read.ts";
 import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
-
-export interface SecretChange {
-  readonly name: string;
-  readonly change: "create" | "update";
-  readonly base64: string;
-}
+import type { SecretChange } from "../deploy_hooks.ts";
 
 export interface PlannedSecrets {
   readonly changes: readonly SecretChange[];
@@ -64,7 +59,7 @@ async function replacementWarnings(
   name: string,
   { service, by, at }: SecretSpec,
 ): Promise<Problem[]> {
-  const others = await otherUsers(store, ref, name);
+  const others = await otherUsersOfSecret(store, ref, name);
   if (service === ref.service && others.length === 0) return [];
   return [problem("PLAN_SECRET_REPLACED", {
     severity: "warning",
@@ -77,31 +72,4 @@ async function replacementWarnings(
     fix: "To keep the stored value, use the same value in your files. " +
       "To replace it, repeat the command with --confirm",
   })];
-}
-
-async function otherUsers(
-  store: SecretsContext["store"],
-  { namespace, service }: ServiceRef,
-  name: string,
-): Promise<ServiceRef[]> {
-  return (await usersOfSecret({ namespace, name }, store)).filter((it) => it.service !== service);
-}
-
-export async function storeSecrets(
-  { hooks }: SecretsContext,
-  { namespace, service }: ServiceRef,
-  { changes }: PlannedSecrets,
-  by: string,
-): Promise<void> {
-  for (const { name, base64 } of changes) {
-    await hooks.first("storeSecret", { namespace, name }, { base64, service }, by);
-  }
-}
-
-/** Removes the secrets that deploys of a service have set, unless another service reads them. */
-export async function purgeSecrets({ store }: SecretsContext, ref: ServiceRef): Promise<void> {
-  for (const secret of await store.secrets(ref.namespace)) {
-    if ((await store.secret(secret).newest())?.spec.service !== ref.service) continue;
-    if ((await otherUsers(store, ref, secret.name)).length === 0) await store.removeSecret(secret);
-  }
 }

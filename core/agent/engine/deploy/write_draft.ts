@@ -2,6 +2,7 @@ import {
   fail,
   formatServiceRef,
   type JsonObject,
+  type Problem,
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
@@ -12,24 +13,20 @@ import type { GenerationCause } from "../../runtime/context/events.ts";
 import { knownRequester, type RequestedBy } from "../../runtime/context/progress.ts";
 import { freeTakenClaims } from "../../services/claims/free_claims.ts";
 import { takeClaims } from "../../services/claims/take_claims.ts";
-import { heldData } from "../../services/data/held_data.ts";
-import { recordRelocation } from "../../services/data/relocation_guard.ts";
 import { nodesWithChangedCheck } from "../../services/items/health.ts";
 import { folderIndexOf, requireFolders } from "../../services/packages/folder_index.ts";
-import { hasOtherSiteClaims, takeSites, trySettleSites } from "../../services/sites/site_claims.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { rollbackTargetOf } from "../../services/state/rolled_back.ts";
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
-import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
 import type { Draft } from "./draft.ts";
 import { inputChangesOf, withNewChanges } from "./proposed_inputs.ts";
-import { storeSecrets } from "./request_secrets.ts";
 import { isSameRequest } from "./same_request.ts";
 
 /**
- * Writes the package, the request, the claims, the secrets and finally the graph. Returns the graph's generation. Releases the new
+ * Writes the package, the request, the claims, the features' reservations and finally the graph. Returns the graph's generation. Releases the new
  * claims on failure.
  */
 export async function writeDraft(
@@ -37,8 +34,8 @@ export async function writeDraft(
   draft: Draft,
   changes: readonly InstanceChange[],
   origin: RequestOrigin,
-): Promise<number> {
-  const { store } = context;
+): Promise<{ readonly generation: number; readonly warnings: readonly Problem[] }> {
+  const { deployHooks, store } = context;
   const { state, service } = draft;
   if (draft.upload) {
     const { namespace, kind, name, entry } = draft.template;
@@ -60,13 +57,11 @@ export async function writeDraft(
     ? state.asked!
     : await writeRequest(context, state, spec);
   const { instances } = service;
-  const changesSites = await hasOtherSiteClaims(store, state, draft.clout!);
+  const planned = { state, clout: draft.clout!, instances, secrets: draft.secrets?.changes ?? [] };
   const taken = await takeClaims(context, state.ref, { instances, before: state.instances });
+  let generation: number;
   try {
-    if (changesSites) await takeSites(store, state, draft.clout!);
-    await recordRelocation(store, state, instances);
-    if (state.graph) await checkNoNewData(context, state);
-    if (draft.secrets) await storeSecrets(context, state.ref, draft.secrets, spec.asked.by);
+    await deployHooks.run("reserve", planned, spec.asked.by);
     const written = await store.graph(state.ref).write(
       {
         serviceGeneration: asked.generation,
@@ -84,13 +79,14 @@ export async function writeDraft(
       { isPart: true, read: state.graph },
     );
     if (service.baseGeneration === 0) await checkRequestIsCurrent(context, state.ref, asked);
-    if (changesSites) await trySettleSites(context, state.ref);
-    return written.generation;
+    generation = written.generation;
   } catch (error) {
-    if (changesSites) await trySettleSites(context, state.ref, { hasFailed: true });
+    await deployHooks.run("afterCommit", { ...planned, outcome: "failed" });
     await freeTakenClaims(context, state.ref, taken);
     throw error;
   }
+  const warnings = await deployHooks.run("afterCommit", { ...planned, outcome: "written" });
+  return { generation, warnings: warnings.flat() };
 }
 
 /** Writes the next request of a service. Fails with `STATE_CONFLICT` if another request was written since `state` was read. */
@@ -116,29 +112,6 @@ async function checkRequestIsCurrent(
   if (sameJson(now?.writer, asked.writer) && sameJson(now?.spec, asked.spec)) return;
   fail("STATE_CONFLICT", {
     what: `Cannot deploy service "${formatServiceRef(ref)}": it was deleted meanwhile`,
-    fix: "Deploy it again",
-  });
-}
-
-/**
- * Fails if a host has recorded a new data directory since the state was read, because placement must keep the instance
- * with its data.
- */
-async function checkNoNewData(
-  { membership, store }: EngineContext,
-  before: ServiceState,
-): Promise<void> {
-  const { ref } = before;
-  const after = await readServiceState(store, ref, membership, "newest");
-  if (after.graph === undefined) return; // the next write detects the removal
-  const placesOf = (state: ServiceState) =>
-    heldData(state).map(({ directory, host }) => `${directory.id} ${host}`);
-  const known = new Set(placesOf(before));
-  if (placesOf(after).every((each) => known.has(each))) return;
-  fail("STATE_CONFLICT", {
-    what: `Cannot deploy service "${
-      formatServiceRef(ref)
-    }": an instance began to write data during the deploy`,
     fix: "Deploy it again",
   });
 }

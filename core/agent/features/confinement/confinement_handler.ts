@@ -19,7 +19,7 @@ import type { ConfinementGrants, ConfinementSpec } from "../../../store/mod.ts";
 import { askedNow } from "../../engine/deploy/write_draft.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
-import { unenforcingHosts } from "../../services/confinement/unenforcing_hosts.ts";
+import { unenforcingHosts } from "./unenforcing_hosts.ts";
 import { confinementProblems } from "../../services/confinement/violations.ts";
 import type { DoctorFinding } from "../../services/overview/views.ts";
 import { readServiceState, serviceProgress } from "../../services/state/service_state.ts";

@@ -24,6 +24,7 @@ import { DataExports } from "./moves/data_exports.ts";
 import { IncomingMoves } from "./moves/incoming_moves.ts";
 import { MoveHandler } from "./moves/move_handler.ts";
 import { dataHandlers } from "./operations.ts";
+import { dataDeployHooks } from "./deploy/deploy_hooks.ts";
 
 export type DataFeature = Awaited<ReturnType<typeof dataFeature>>;
 
@@ -68,6 +69,7 @@ export async function dataFeature(
         for (const each of [incoming, exports, backups]) each.onServiceChanged(state);
       },
     },
+    deployHooks: dataDeployHooks(context),
     handlers: dataHandlers(context, { data, moves, exports, backups: backupHandler }),
     peerHandlers,
     peerRequests: { backup: async ({ task }) => ({ backups: await backups.runTask(task) }) },

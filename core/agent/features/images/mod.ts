@@ -16,6 +16,7 @@ import { BuildElection } from "./build_election.ts";
 import { divergedInstances } from "./diverged_images.ts";
 import { ImageOffers } from "./image_offers.ts";
 import { ImagePublisher } from "./image_publisher.ts";
+import { folderProblems } from "./folder_problems.ts";
 
 const consequence = "Until it is published, each host pulls or builds the image by itself";
 const divergence = "runs its host's own build, which differs from the image in shared storage";
@@ -44,6 +45,7 @@ export function imagesFeature(kernel: Kernel) {
         else if (step.gate === "start") offers.onStarted(ref, step);
       },
     },
+    deployHooks: { validate: (draft) => folderProblems(kernel.store, draft) },
     status: {
       why: (state) => describeFailures(kernel, state),
       doctor: async () => [

@@ -27,6 +27,7 @@ import { SecretFiles } from "./trust/secret_files.ts";
 import { trustController, type TrustTasks } from "./trust/trust_controller.ts";
 import { followRing, TrustHandler } from "./trust/trust_handler.ts";
 import { TrustedFiles } from "./trust/trusted_files.ts";
+import { secretDeployHooks } from "./deploy_hooks.ts";
 
 export type SecurityFeature = Awaited<ReturnType<typeof securityFeature>>;
 
@@ -67,6 +68,7 @@ export async function securityFeature(
       ...hostTrust ? [trustController(kernel, maintain), ...nfsGuard.controllers(kernel)] : [],
     ],
     hooks: await securityHooks(kernel, trust, certificates),
+    deployHooks: secretDeployHooks(kernel.store, trust),
     handlers: securityHandlers(kernel, { trust, certificates, keys }),
     peerHandlers: { ring: () => trust.ring(), offerRing: (ring) => trust.ring(ring) },
     peerRequests: {
@@ -128,6 +130,5 @@ async function securityHooks(
     },
     grantAccess: (item, items) => dataAccess.grant(item, items),
     openSecret: ({ namespace, name }) => trust.openSecret({ namespace, name }),
-    storeSecret: (ref, secret, by) => trust.setSecret(ref, secret, by),
   };
 }

@@ -142,3 +142,12 @@ export function secretsNamedIn(clout: Clout): Map<string, string> {
   }
   return wanted;
 }
+
+/** Returns the other services in a service's namespace that read a secret. */
+export async function otherUsersOfSecret(
+  store: Store,
+  { namespace, service }: ServiceRef,
+  name: string,
+): Promise<ServiceRef[]> {
+  return (await usersOfSecret({ namespace, name }, store)).filter((it) => it.service !== service);
+}

@@ -1,10 +1,10 @@
 /** Finds changes that would leave a program without the data it has written, such as a renamed `Directory`. They need confirmation. */
-import { formatServiceRef, type Problem, problem, sameJson } from "../../../base/mod.ts";
-import { type Clout, hasType } from "../../../clout/mod.ts";
-import { type Instance, isDirectoryNode, mayHoldData, mountedType } from "../../../plan/mod.ts";
-import { heldData, usersOf } from "../../services/data/held_data.ts";
-import type { ServiceState } from "../../services/state/service_state.ts";
-import { instanceKey, wire } from "../../services/state/wiring.ts";
+import { formatServiceRef, type Problem, problem, sameJson } from "../../../../base/mod.ts";
+import { type Clout, hasType } from "../../../../clout/mod.ts";
+import { type Instance, isDirectoryNode, mayHoldData, mountedType } from "../../../../plan/mod.ts";
+import { heldData, usersOf } from "../../../services/data/held_data.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import { instanceKey, wire } from "../../../services/state/wiring.ts";
 
 const processType = "org.khutulun:1.0::Process";
 
@@ -85,16 +85,6 @@ export function emptiedData(
     const next = fresh.find(({ instance }) => instance.index === old.instance.index) ?? fresh[0];
     return isRenamed && next ? [emptied(state, old, next.users, next)] : [];
   });
-}
-
-/** Turns `PLAN_DATA_EMPTY` warnings into errors, unless the change is confirmed. */
-export function unlessConfirmed(problems: readonly Problem[], confirm = false): readonly Problem[] {
-  if (confirm) return problems;
-  return problems.map((each) =>
-    each.code === "PLAN_DATA_EMPTY" || each.code === "PLAN_SECRET_REPLACED"
-      ? { ...each, severity: "error" }
-      : each
-  );
 }
 
 function directoriesOf(clout: Clout, instances: readonly Instance[]): Directory[] {

@@ -1,10 +1,10 @@
 import { deepEqual, equal } from "node:assert/strict";
-import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
 import {
   deployHello,
   helloRef,
   helloRequest,
-} from "../../../../tests/support/simulation/simulated_service.ts";
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 
 const options = { isAlone: true, content: "data" } as const;
 

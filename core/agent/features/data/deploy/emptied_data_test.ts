@@ -1,14 +1,17 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { helloGraph, type HelloOptions } from "../../../../tests/support/fixtures/hello_graph.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
-import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
+import {
+  helloGraph,
+  type HelloOptions,
+} from "../../../../../tests/support/fixtures/hello_graph.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { SimulatedHost, uploadOf } from "../../../../../tests/support/simulation/simulated_host.ts";
 import {
   deployAndFollow,
   deployHello,
   follow,
   helloRef as ref,
-} from "../../../../tests/support/simulation/simulated_service.ts";
-import type { Problem } from "../../../base/mod.ts";
+} from "../../../../../tests/support/simulation/simulated_service.ts";
+import type { Problem } from "../../../../base/mod.ts";
 import type { DeployRequest } from "./requests.ts";
 
 const alone = { isAlone: true, content: "data" } as const;

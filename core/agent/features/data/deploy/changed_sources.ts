@@ -1,9 +1,14 @@
-import { formatServiceRef, isMemoryFileSystem, type Problem, problem } from "../../../base/mod.ts";
-import type { Clout, Vertex } from "../../../clout/mod.ts";
-import { contentKind, type Instance, mountedType } from "../../../plan/mod.ts";
-import { usersOf } from "../../services/data/held_data.ts";
-import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
-import { wire } from "../../services/state/wiring.ts";
+import {
+  formatServiceRef,
+  isMemoryFileSystem,
+  type Problem,
+  problem,
+} from "../../../../base/mod.ts";
+import type { Clout, Vertex } from "../../../../clout/mod.ts";
+import { contentKind, type Instance, mountedType } from "../../../../plan/mod.ts";
+import { usersOf } from "../../../services/data/held_data.ts";
+import { observedHere, type ServiceState } from "../../../services/state/service_state.ts";
+import { wire } from "../../../services/state/wiring.ts";
 
 /**
  * Rejects a change of the mount source of a directory that running programs write to, because they would lose their

@@ -1,0 +1,53 @@
+/** The extension points of a deploy. They run for every new generation, including failovers and rollbacks. */
+import type { Problem } from "../../base/mod.ts";
+import type { Clout } from "../../clout/mod.ts";
+import type { HostPlan, Instance } from "../../plan/mod.ts";
+import type { SecretRef } from "../../store/mod.ts";
+import type { ArtifactIndex } from "../services/items/snapshots.ts";
+import type { PluginResolver } from "../services/packages/plugin_resolver.ts";
+import type { ServiceState } from "../services/state/service_state.ts";
+
+export interface SecretChange extends Pick<SecretRef, "name"> {
+  readonly change: "create" | "update";
+  readonly base64: string;
+}
+
+/** A planned generation of a service. `state` is the service before the change. */
+export interface PlannedGeneration {
+  readonly state: ServiceState;
+  readonly clout: Clout;
+  readonly instances: readonly Instance[];
+  readonly secrets: readonly SecretChange[];
+}
+
+export interface ValidatedDraft extends Omit<PlannedGeneration, "instances"> {
+  /** Absent before placement. */
+  readonly instances?: readonly Instance[];
+  readonly resolver: PluginResolver;
+  readonly artifacts: ArtifactIndex;
+  /** The template, the inputs and the plugins are unchanged. */
+  readonly isAsBefore: boolean;
+  /** The draft comes from a deploy request, and not from a change such as a failover. */
+  readonly isRequested: boolean;
+}
+
+export type CommitResult =
+  | { readonly outcome: "written" | "failed" } & PlannedGeneration
+  | {
+    readonly outcome: "deleted";
+    readonly state: ServiceState;
+    /** Set if the deletion purges data: the steps of the hosts. */
+    readonly purge?: readonly HostPlan[];
+  };
+
+export interface DeployHooks {
+  /**
+   * Returns the problems of a draft, and writes nothing. Called before placement, where an error keeps the graph from all plugins
+   * and hosts, and again after each placement.
+   */
+  validate?(draft: ValidatedDraft): Promise<readonly Problem[]>;
+  /** Stores what the graph needs, just before the graph is written. An exception ends the deploy. */
+  reserve?(draft: PlannedGeneration, by: string): Promise<void>;
+  /** Called after a graph or a deletion was written, and after a failure that may have left reservations. Returns warnings. */
+  afterCommit?(result: CommitResult): Promise<readonly Problem[]>;
+}
