@@ -47,7 +47,9 @@ const published = {
     legacy: (host) => host.surges,
   },
   "jobs": { without: "does not support jobs", legacy: (host) => supportsContract(host, 2) },
+  "kept-data": { without: "neither records nor deletes the volumes of deleted services" },
   "mirror": { without: "takes no part in a restore of the state", legacy: (host) => host.mirrors },
+  "pinned-images": { without: "starts a container with the image that has its tag on the host" },
   "runs": { without: "cannot run operations or workflows", legacy: (host) => host.runs },
   "start-first": { without: "has no start-first or held updates", legacy: (host) => host.surges },
 } satisfies Record<string, Row>;

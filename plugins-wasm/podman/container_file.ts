@@ -36,6 +36,13 @@ export class ContainerFile {
     return this.text.includes(`${start}\n`) || this.text.includes(`${start}, `);
   }
 
+  /** The revision for which the existing file was written, or 0. */
+  get revision(): i64 {
+    const start = ", revision ";
+    const at = this.text.indexOf(start);
+    return at < 0 ? 0 : I64.parseInt(this.text.substr(at + start.length, 12));
+  }
+
   /** Returns the unit's location, which the process plugin needs with every verb. */
   unit(): Json {
     const unit = Json.object().setText("path", this.path)

@@ -1,13 +1,10 @@
 import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { fnvHash } from "../_shared/inline_files";
 import { BuildCache, buildCacheOf } from "./build_cache";
-import { runningMarker } from "./container";
 import { ContainerFile } from "./container_file";
 import { ImageCache, ImageFacts } from "./image_facts";
 import {
   buildDigest,
   buildOptions,
-  digestLength,
   isFolder,
   isReference,
   localName,
@@ -16,6 +13,7 @@ import {
 import { loadCommand, StoredImage, storedImageOf, storeStepKey } from "./image_store";
 import { ArchiveNames, restoreName, withImageLock } from "./archive_names";
 import { imagePrefix, PulledImages } from "./pulled_images";
+import { chooseImage, nameInUnit } from "./image_choice";
 
 /** Loads an archive and tags the image with a unique name, before another archive can take over the original name. */
 const loading = 'podman load --input "$1" && podman tag "$2" "$3"';
@@ -25,12 +23,14 @@ const loading = 'podman load --input "$1" && podman tag "$2" "$3"';
  * Containerfile, or loaded from the cluster's image store.
  */
 export class Image {
-  /** The image name that the container's unit uses. */
+  /** The name under which the host has or gets the image. */
   name: string;
+  /** See `ImageChoice`. */
+  pin: string = "";
   /** Whether the template names the image, instead of bringing it or its sources. */
   readonly isNamed: bool;
   readonly isBuilt: bool;
-  private readonly given: string;
+  readonly given: string;
   /** The archive or folder that holds the image. */
   private readonly shipped: Json | null;
   private readonly context: Json | null;
@@ -72,43 +72,31 @@ export class Image {
 
   /** Returns the name under which the existing unit runs the image. */
   nameIn(form: ContainerFile): string {
-    const prefix = imagePrefix + this.storedPrefix();
-    for (let i = 0; this.isNamed && i < this.item.owned.length; i++) {
-      const name = this.item.owned[i].substring(imagePrefix.length);
-      if (this.item.owned[i].startsWith(prefix) && form.runs(name)) return name;
-    }
-    return this.name;
+    return this.isNamed ? nameInUnit(this.item, this.given, form) : this.name;
   }
 
-  /**
-   * Chooses between the host's image and the stored image. A stored copy of a named image gets a name of this node, so
-   * that it neither moves a tag of the host nor becomes visible to other services.
-   */
+  /** Chooses between the instance's current image, the host's image and the stored image. */
   choose(form: ContainerFile, images: ImageCache, pulled: PulledImages): void {
-    const item = this.item;
-    const stored = storedImageOf(item);
-    if (this.isBuilt) this.stored = stored;
+    if (this.isBuilt) this.stored = storedImageOf(this.item);
     if (!this.isNamed) return;
-    const current = this.nameIn(form);
-    const isThere = form.runs(current) &&
-      (item.owns(runningMarker) || images.get(current) !== null);
-    if (isThere && (current == this.given || form.hasRevision(item.revision))) {
-      this.name = current;
-      return;
-    }
-    const isAlways = this.isAlwaysPulled;
-    const local = images.get(this.given);
-    const isLoadedByHand = local !== null && !pulled.has(this.given) &&
-      !item.owns(imagePrefix + this.given);
-    // With `pull: always`, only an instance that moves to this host keeps its image.
-    const isUsable = stored !== null &&
-      (isAlways ? stored.isExact && form.text.length == 0 : stored.isExact || !isLoadedByHand);
-    if (isUsable) {
-      this.stored = stored;
-      if (local === null || local.id != stored!.id) {
-        this.name = this.storedPrefix() + stored!.id.substring(0, digestLength);
-      }
-    } else if (isThere && !isAlways && local === null) this.name = current;
+    const choice = chooseImage(this.item, this.given, form, images, pulled);
+    this.name = choice.name;
+    this.pin = choice.pin;
+    this.stored = choice.stored;
+  }
+
+  /** The image name that the container's unit uses. */
+  get unitName(): string {
+    return this.pin.length > 0 ? this.pin : this.name;
+  }
+
+  /** Appends the step that tags the image for this instance, and returns its key. */
+  addPin(needs: string[], owns: string[]): string {
+    const key = `tag ${this.pin}`;
+    const step = new Step(key, this.item.id, `pin the image of ${this.item.id}`).needingAll(needs);
+    for (let i = 0; i < owns.length; i++) step.owning(owns[i]);
+    step.exec(["podman", "tag", this.name, this.pin]);
+    return key;
   }
 
   /** Whether the host's image differs from the stored image, because another host published its build first. */
@@ -129,18 +117,14 @@ export class Image {
     return last !== null ? localName(this.item, last.id) : "";
   }
 
-  private storedPrefix(): string {
-    return `${localName(this.item, fnvHash(this.given))}-`;
-  }
-
-  /** Whether the unit uses the name from the template, so that a missing image is pulled from its registry. */
+  /** Whether the image has the name from the template, so that a missing image is pulled from its registry. */
   get isPulled(): bool {
     return this.name == this.given;
   }
 
   /** Whether the container needs the image with this name. */
   uses(name: string): bool {
-    return name == this.name || name == this.given;
+    return name == this.name || name == this.pin || name == this.given;
   }
 
   /** Whether the image is pulled even if it is already present (`pull: always`). */

@@ -18,17 +18,24 @@ export class ImageCache {
 
   /** Returns `null` if the image is not on the host. */
   get(name: string): ImageFacts | null {
-    if (!this.known.has(name)) this.known.set(name, inspect(name));
+    if (!this.known.has(name)) this.inspect([name]);
+    if (!this.known.has(name)) this.known.set(name, null);
     return this.known.get(name);
   }
-}
 
-function inspect(name: string): ImageFacts | null {
-  const format = "{{.Id}} {{json .Config.Volumes}}";
-  const result = exec(["podman", "image", "inspect", "--format", format, name]);
-  const blank = result.stdout.indexOf(" ");
-  if (!result.isOk || blank < 0) return null;
-  const declared = parseJson(result.stdout.substring(blank + 1).trim());
-  const volumes: string[] = declared.isNull ? [] : declared.keys();
-  return new ImageFacts(result.stdout.substring(0, blank), volumes);
+  /** Inspects images with one command. If any image is missing, nothing is cached. */
+  inspect(names: string[]): void {
+    if (names.length == 0) return;
+    const format = "{{.Id}} {{json .Config.Volumes}}";
+    const result = exec(["podman", "image", "inspect", "--format", format].concat(names));
+    const lines = result.stdout.trim().split("\n");
+    if (!result.isOk || lines.length != names.length) return;
+    for (let i = 0; i < lines.length; i++) {
+      const blank = lines[i].indexOf(" ");
+      if (blank < 0) continue;
+      const declared = parseJson(lines[i].substring(blank + 1));
+      const volumes: string[] = declared.isNull ? [] : declared.keys();
+      this.known.set(names[i], new ImageFacts(lines[i].substring(0, blank), volumes));
+    }
+  }
 }

@@ -27,12 +27,15 @@ export class StoredImage {
   readonly format: string;
   /** Whether this instance has run the image in its current revision, on any host. */
   readonly isExact: bool;
+  /** Whether another replica runs the image. */
+  readonly isOfReplica: bool;
 
   constructor(json: Json) {
     this.id = json.at("id").asText();
     this.path = json.at("path").asText();
     this.format = json.at("format").asText();
     this.isExact = json.booleanOr("isExact", false);
+    this.isOfReplica = json.booleanOr("isOfReplica", false);
   }
 }
 

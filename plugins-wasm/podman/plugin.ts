@@ -38,6 +38,7 @@ import { imageOf, isPodmanResource, removeAll, volume } from "./resources";
 import { relabelOption, selinuxNotices } from "./selinux";
 import { quadletText, serviceText, withRunningPodman } from "./unit_texts";
 import { keepsUserLine, userNotices } from "./user";
+import { nameInUnit } from "./image_choice";
 
 /** Helper processes that listen on host ports on behalf of containers. */
 const fronts = ["conmon", "pasta", "pasta.avx2", "rootlessport"];
@@ -176,13 +177,16 @@ class Podman extends Plugin {
     const found = callProcess(request, "observe", files);
     const runs: ContainerRun[] = [];
     const checked: string[] = [];
+    const started: string[] = [];
     for (let i = 0; i < request.items.length; i++) {
       runs.push(new ContainerRun(request.items[i], found[i]));
+      if (runs[i].isNew) started.push(new Image(request.items[i]).nameIn(files[i]));
       if (runs[i].mayHaveCheck) checked.push(podmanName(request.items[i].name));
     }
     const statuses = readHealth(checked);
     const answers: Answer[] = [];
     const images = new ImageCache();
+    images.inspect(started);
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       const answer = answerOf(item, files[i], found[i]);
@@ -265,7 +269,7 @@ function observeContainer(
 ): DesiredContainer {
   const image = new Image(item);
   image.choose(form, found.images, found.pulled);
-  const isAsWritten = form.runs(image.name) &&
+  const isAsWritten = image.pin.length == 0 && form.runs(image.name) &&
     (!image.isAlwaysPulled || form.hasRevision(item.revision));
   const isKnown = item.owns(imagePrefix + image.name) || !image.isPulled ||
     found.pulled.has(image.name);
@@ -283,7 +287,11 @@ function observeContainer(
   }
   const needsFetch = facts === null || image.isSuperseded(facts) ||
     (image.isAlwaysPulled && !isAsWritten);
-  const before = needsFetch ? image.observeName(found.names, isKnown ? facts : null) : "";
+  // A pin keeps the previous image already.
+  const isPinned = image.pin.length > 0 && image.nameIn(form) != image.name;
+  const before = needsFetch && !isPinned
+    ? image.observeName(found.names, isKnown ? facts : null)
+    : "";
   let borrowed: string[] = [];
   if (!needsFetch) borrowed = borrowedBy(item);
   const volumes: string[] = facts === null ? [] : facts.volumes;
@@ -318,12 +326,24 @@ function planUnit(
   for (let i = 0; i < desired.borrowed.length; i++) {
     fetchKeys.push(restoreName(item, desired.borrowed[i], [], pulled.lock));
   }
-  const owns = desired.isOwned ? [imagePrefix + name] : [];
-  if (desired.isOwned && desired.image.isPulled) {
-    owns.push(pullRecordPrefix + name);
+  const pin = desired.image.pin;
+  const owns = desired.isOwned && (pin.length == 0 || desired.image.isPulled)
+    ? [imagePrefix + name]
+    : [];
+  const given = desired.image.given;
+  if (
+    desired.image.isPulled
+      ? desired.isOwned
+      : desired.image.isNamed && item.owns(imagePrefix + given)
+  ) {
+    owns.push(pullRecordPrefix + given);
     // Record a pull that finished after an agent crash or after its reconcile pass ended. This does not restart the
     // container.
-    if (!desired.isMissing && !pulled.has(name)) pulled.record(item, name, []);
+    if (!desired.isMissing && !pulled.has(given)) pulled.record(item, given, []);
+  }
+  if (pin.length > 0) {
+    owns.push(imagePrefix + pin);
+    fetchKeys.push(desired.image.addPin(fetchKeys, owns));
   }
   const needs = desired.replaced.stop(item, unit, fetchKeys);
   for (let i = 0; i < desired.container.volumes.length; i++) {
@@ -335,9 +355,9 @@ function planUnit(
     if (!desired.container.artifacts.includes(artifacts[i])) others.push(artifacts[i]);
   }
   const textOf = form.isQuadlet ? quadletText : serviceText;
-  const text = textOf(item, desired.container, desired.image.name, host);
+  const text = textOf(item, desired.container, desired.image.unitName, host);
   desired.container.options.form = "inline";
-  unit.setText("inlineText", textOf(item, desired.container, desired.image.name, host));
+  unit.setText("inlineText", textOf(item, desired.container, desired.image.unitName, host));
   desired.container.variables.describe(unit);
   unit.setText("text", text).set("needs", Json.texts(needs)).set("owns", Json.texts(owns))
     .set("image", Json.texts(fetchKeys)).set("artifacts", Json.texts(others))
@@ -370,7 +390,8 @@ function removeUnused(
   for (let i = 0; i < item.owned.length; i++) {
     const each = item.owned[i];
     const image = imageOf(each);
-    const isImage = image.length > 0 && !form.runs(image) && !desired.image.uses(image);
+    const isImage = image.length > 0 && !form.runs(nameInUnit(item, image, form)) &&
+      !desired.image.uses(image);
     if (
       isImage || (each.startsWith(cachePrefix) && !desired.image.isBuilt) ||
       (each.startsWith(volume) && !desired.container.hasVolume(each.substring(volume.length)))

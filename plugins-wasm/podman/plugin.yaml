@@ -8,7 +8,7 @@ commands:
   - observe: [podman, --version]
   - observe: [podman, info, --format, "*"]
   - observe: [podman, image, exists, "/[^-].*/"]
-  - observe: [podman, image, inspect, --format, "*", "/[^-].*/"]
+  - observe: [podman, image, inspect, --format, "*", "/[^-].*/", "**"]
   - change: [podman, pull, "/[^-].*/"]
   - change: [podman, pull, "/--authfile=.+/", "/[^-].*/"]
   - change: [

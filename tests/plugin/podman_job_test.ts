@@ -32,7 +32,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=oneshot
 Delegate=yes
-ExecStart=/bin/sh -c "left=1; until \\"$$@\\"; do code=$$?; [ $$left -gt 0 ] || exit $$code; left=$$((left - 1)); sleep 0.500; done" job /usr/bin/podman run --name khutulun.shop.migrate-0 --replace --rm --pull=never --log-driver=none --cgroups=split registry.example.org/shop:7 migrate
+ExecStart=/bin/sh -c "left=1; until \\"$$@\\"; do code=$$?; [ $$left -gt 0 ] || exit $$code; left=$$((left - 1)); sleep 0.500; done" job /usr/bin/podman run --name khutulun.shop.migrate-0 --replace --rm --pull=never --log-driver=none --cgroups=split localhost/khutulun.shop.migrate:shop-7-a95eb0ee-0.1 migrate
 ExecStopPost=-/usr/bin/podman rm --force --volumes --ignore khutulun.shop.migrate-0
 SyslogIdentifier=khutulun.shop.migrate-0
 RemainAfterExit=yes

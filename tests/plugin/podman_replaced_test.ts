@@ -21,8 +21,9 @@ for (const version of ["5.4.2", "4.3.1"]) {
       const lines = steps.flatMap(({ do: effect }) =>
         "exec" in effect ? [effect.exec.argv.join(" ")] : []
       );
-      assert.deepEqual(lines.slice(0, 3), [
+      assert.deepEqual(lines.slice(0, 4), [
         `podman pull ${image}`,
+        `podman tag ${image} localhost/khutulun.shop.web:web-1-0196aa80-0.1`,
         "podman stop web",
         "podman rename web web.before",
       ]);

@@ -81,10 +81,11 @@ for (const [version, path, golden] of forms) {
       assert.deepEqual(keys(steps), [
         `pull ${image}`,
         note(image),
+        `tag ${pin}`,
         "write /etc/systemd/system/khutulun.shop.db-0.podman.env",
         `write ${unit}`,
         ...enable,
-        `daemon-reload after pull ${image}`,
+        `daemon-reload after tag ${pin}`,
         `start ${unit}`,
       ]);
       const text = host.machine.disk.texts()[path];
@@ -94,9 +95,10 @@ for (const [version, path, golden] of forms) {
       assert.match(String(attributes!.image_id), /^[0-9a-f]{64}$/);
       assert.deepEqual(owned!.filter((each) => /^other:(image|volume)/.test(each)), [
         `other:image:${image}`,
+        `other:image:${pin}`,
         "other:volume:khutulun.shop.data-0",
       ]);
-      assert.deepEqual([...podman.images], [image]);
+      assert.deepEqual([...podman.images], [image, pin]);
     });
   });
 
@@ -117,8 +119,10 @@ for (const [version, path, golden] of forms) {
       podman.volumes.add("khutulun.shop.data-0");
       const gone = item({ id: "db-0", want: "absent" });
       const { steps, items } = await host.apply("podman", "remove", [gone]);
-      assert.deepEqual(keys(steps).slice(-2).sort(), [
+      assert.deepEqual(keys(steps).slice(-4).sort(), [
         `remove ${note(image).slice("write ".length)}`,
+        `remove image ${pin}`,
+        `remove image ${image}`,
         "remove volume khutulun.shop.data-0",
       ]);
       assert.deepEqual([items[0].phase, items[0].owned], ["absent", []]);
@@ -157,14 +161,16 @@ Deno.test("an image change restarts only that container, and keeps the previous 
     assert.deepEqual(keys(steps), [
       "pull localhost/db:2",
       note("localhost/db:2"),
+      "tag localhost/khutulun.shop.db:db-2-2f69cbd5-0.1",
       `write ${unit}`,
-      "daemon-reload after pull localhost/db:2",
+      "daemon-reload after tag localhost/khutulun.shop.db:db-2-2f69cbd5-0.1",
       `restart ${unit}`,
     ]);
-    assert.deepEqual([...podman.images], ["localhost/db:1", "localhost/cache:1", "localhost/db:2"]);
+    const images = () => [...new Set(podman.contents.values())];
+    assert.deepEqual(images(), ["localhost/db:1", "localhost/cache:1", "localhost/db:2"]);
     const next = await host.apply("podman", "reconcile", [version(3), other]);
     assert.ok(keys(next.steps).includes("remove image localhost/db:1"));
-    assert.deepEqual([...podman.images], ["localhost/cache:1", "localhost/db:2", "localhost/db:3"]);
+    assert.deepEqual(images(), ["localhost/cache:1", "localhost/db:2", "localhost/db:3"]);
   });
 });
 
@@ -239,14 +245,16 @@ Deno.test("with pull: always, the image is pulled again for each revision", asyn
     await host.apply("podman", "reconcile", [always(1)]);
     const { steps } = await host.apply("podman", "reconcile", [always(2)]);
     assert.deepEqual(keys(steps), [
-      "tag localhost/khutulun.shop.db:002f004237ee",
       `pull ${image}`,
+      `tag ${pin.replace(/1$/, "2")}`,
       `write ${unit}`,
-      `daemon-reload after pull ${image}`,
+      `daemon-reload after tag ${pin.replace(/1$/, "2")}`,
       `restart ${unit}`,
     ]);
   });
 });
+
+const pin = "localhost/khutulun.shop.db:postgres-17-955f2ec7-0.1";
 
 /** Returns an artifact of the template. */
 function artifact(path: string, digest: string): Item["artifacts"][string] {
@@ -333,7 +341,9 @@ Deno.test("empty and semicolon arguments are escaped so that the quadlet generat
 Deno.test("an image name ending in .image or .build is escaped so that the generator does not treat it as a quadlet", async () => {
   await withPodman({}, async (host) => {
     for (const name of ["localhost/shop.image", "localhost/shop:1.build"]) {
-      await host.apply("podman", "reconcile", [db({ image: name })]);
+      // With this label, the unit names the tag itself.
+      const labels = { "io.containers.autoupdate": "registry" };
+      await host.apply("podman", "reconcile", [db({ image: name, labels })]);
       const text = host.machine.disk.texts()[forms[0][1]];
       assert(text.includes(`\nImage=${name}%i\n`), "systemd expands %i to an empty string");
     }
@@ -411,7 +421,7 @@ Deno.test("podman reconcile quotes any value so that systemd parses it unchanged
           "write" in step.do ? [step.do.write.text!] : []
         );
         const words = splitCommand(written.match(/^ExecStart=(.*)$/m)![1]);
-        assert.deepEqual(words.slice(words.indexOf(image) + 1), command);
+        assert.deepEqual(words.slice(words.indexOf(pin) + 1), command);
         if (value.includes("\n")) {
           assert.deepEqual(parseEnvironmentFile(variables), [`VALUE=${value}`]);
         } else assert.equal(variables, `VALUE=${value}\n`);
@@ -543,5 +553,23 @@ Deno.test("limits are reported as ineffective for a rootless container without a
   assert.equal(await idle("5.4.2"), undefined);
   assert.deepEqual(await idle("4.3.1"), {
     memory_limit: "podman before 4.6 runs the containers of users outside of their units",
+  });
+});
+
+Deno.test("a unit of version 0.1.0 is not restarted for a pin, and its next revision pins the image that it ran", async () => {
+  await withPodman({}, async (host, podman) => {
+    const { items: [{ attributes }] } = await host.apply("podman", "reconcile", [
+      db({ labels: { "io.containers.autoupdate": "registry" } }),
+    ]);
+    const running = podman.contents.get(image);
+    podman.unnamed.add(running!);
+    podman.contents.set(image, "of another service");
+    await host.apply("podman", "reconcile", [db()]);
+    assert(host.machine.disk.texts()[forms[0][1]].includes(`\nImage=${image}\n`));
+    assert.deepEqual((await host.call("podman", "reconcile", [db()])).steps, []);
+    await host.apply("podman", "reconcile", [
+      db({ image_revision: 1 }, { revision: 2, attributes }),
+    ]);
+    assert.equal(podman.contents.get(pin), running);
   });
 });

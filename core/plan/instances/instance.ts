@@ -17,6 +17,8 @@ export interface Instance {
   readonly want: Want;
   /** Incremented to restart the instance. */
   readonly revision: number;
+  /** The revision of the last explicit restart, which chose the container's image. Absent if it equals `revision`. */
+  readonly imageRevision?: number;
   /** The name of the plugin that implements the instance, and the plugin digest that the service is pinned to. */
   readonly plugin: string;
   readonly pluginDigest: string;
@@ -30,6 +32,8 @@ export interface Instance {
   readonly handsOver?: true;
   /** On a tombstone: the instance's data is deleted instead of set aside. */
   readonly purges?: true;
+  /** With `purges`: a directory with `keep: true` is deleted too. */
+  readonly purgesKept?: true;
   /** On a tombstone: the host stops managing the instance and leaves it running. */
   readonly ejected?: true;
   /** On the tombstone of a directory: the data stays in place, because the instance that used it may return. */

@@ -81,6 +81,10 @@ export class InstancePlanner {
     const stopped = isProgram(vertex) ? this.#stopOf(id) : undefined;
     const isStarted = before?.want === "stopped" && stopped === undefined;
     const isOnHold = this.#input.onHold?.has(id) ?? before?.onHold;
+    const revision = this.#input.revisions?.get(id) ??
+      (before?.revision ?? 1) + (isRestarted || usesRestored || isStarted ? 1 : 0);
+    const imageRevision = before?.imageRevision ?? before?.revision ?? revision;
+    const keepsImage = vertex.properties.has("image") && !this.#input.restart?.has(id);
     return {
       id,
       vertex: vertex.id,
@@ -88,8 +92,8 @@ export class InstancePlanner {
       host,
       epoch: before && !movedFrom ? before.epoch : this.#current.nextEpochOf(id),
       want: stopped ? "stopped" : "running",
-      revision: this.#input.revisions?.get(id) ??
-        (before?.revision ?? 1) + (isRestarted || usesRestored || isStarted ? 1 : 0),
+      revision,
+      ...(keepsImage && imageRevision < revision && { imageRevision }),
       plugin,
       pluginDigest: digest,
       claims,

@@ -8,17 +8,21 @@ import type { CliEnvironment } from "../../../core/cli/mod.ts";
 // Loaded ahead, because virtual time would pass while the CLI loads the module.
 import "../../../core/import/mod.ts";
 import { readEmbedded } from "../../../core/platform/embedded/mod.ts";
-import type { VirtualClock } from "../../../core/sim/mod.ts";
+import type { Program, VirtualClock } from "../../../core/sim/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
 import { serveInMemory } from "../fake_agent.ts";
 import { ContainerLifecycle } from "../simulation/container_lifecycle.ts";
 import { IncludedPluginsHost } from "../simulation/included_plugins_host.ts";
 import type { SimulatedHost } from "../simulation/simulated_host.ts";
 import { type CliRun, type FakeCliOptions, runInMemory } from "./fake_environment.ts";
+import { ContainerCluster } from "../simulation/container_cluster.ts";
 
 type RunOptions = FakeCliOptions & { readonly caller?: Caller };
 
 /** Containers run until they are stopped, except that a container named `migrate` exits with 0. */
+const defaultProgram: Program = (argv) =>
+  argv.join(" ").includes("migrate") ? { exitsAfterMs: 1_000 } : {};
+
 export class ComposeHost {
   /** The user's files, by path. */
   readonly files: Record<string, string> = {};
@@ -29,11 +33,32 @@ export class ComposeHost {
 
   private constructor(readonly host: SimulatedHost, readonly agent: Agent) {}
 
-  static async with(test: (host: ComposeHost) => Promise<void>): Promise<void> {
+  /** Runs `test` on the first of three hosts. The hosts have no keys, so they cannot store secrets. */
+  static async inCluster(
+    test: (first: ComposeHost, hosts: ContainerCluster) => Promise<void>,
+    program: Program = defaultProgram,
+  ): Promise<void> {
+    await IncludedPluginsHost.withCluster(async (cluster) => {
+      cluster.language = toscaLanguage();
+      cluster.profiles = (await readEmbedded(new URL("../../../", import.meta.url))).profiles;
+      const hosts = new ContainerCluster(cluster);
+      for (let count = 0; count < 3; count++) await hosts.add("x86_64");
+      await hosts.pass(3_000);
+      const restoreCrypto = holdDuringCrypto(cluster.clock);
+      try {
+        await test(new ComposeHost(cluster.of("alpha").host, cluster.agent("alpha")), hosts);
+      } finally {
+        restoreCrypto();
+      }
+    }, program);
+  }
+
+  static async with(
+    test: (host: ComposeHost) => Promise<void>,
+    program: Program = defaultProgram,
+  ): Promise<void> {
     await IncludedPluginsHost.with(async (seeded) => {
-      const host = await seeded((argv) =>
-        argv.join(" ").includes("migrate") ? { exitsAfterMs: 1_000 } : {}
-      );
+      const host = await seeded(program);
       new ContainerLifecycle(host, "pull").podman.imageFetchMs = 0;
       const embedded = await readEmbedded(new URL("../../../", import.meta.url));
       host.language = toscaLanguage();

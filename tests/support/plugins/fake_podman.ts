@@ -132,7 +132,9 @@ export class FakePodman {
         }
         const volumes = Object.fromEntries(this.declared.map((path) => [path, {}]));
         const text = this.declared.length > 0 ? JSON.stringify(volumes) : "null";
-        return { ...there(this.images), stdout: `${idOf(this.#contentOf(name))} ${text}\n` };
+        const found = argv.slice(5).flatMap((each) => this.#find(each) ?? []);
+        const stdout = found.map((content) => `${idOf(content)} ${text}\n`).join("");
+        return { exit: found.length === argv.length - 5 ? 0 : 1, stdout };
       }
       case "image rm":
         this.stages = this.stages.filter((each) => each !== name);

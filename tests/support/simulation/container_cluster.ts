@@ -31,7 +31,7 @@ export class ContainerCluster {
   freeBytes = 2 ** 40;
   readonly #podmans = new Map<string, FakePodman>();
 
-  private constructor(readonly cluster: SimulatedCluster) {}
+  constructor(readonly cluster: SimulatedCluster) {}
 
   /** Runs `work` on a cluster that has one host for each of the architectures. */
   static with(

@@ -65,15 +65,18 @@ export class IncludedPluginsHost extends SimulatedHost {
   }
 
   /** Runs `work` with a cluster that has no hosts yet. The hosts that are added have the built-in plugins. */
-  static async withCluster(work: (cluster: SimulatedCluster) => Promise<void>): Promise<void> {
+  static async withCluster(
+    work: (cluster: SimulatedCluster) => Promise<void>,
+    program?: Program,
+  ): Promise<void> {
     const plugins = await (packages ??= builtPackages());
     const cluster = new SimulatedCluster();
     const builtIn = {
       digest: "sha256:0",
-      read: () => Promise.resolve({ profiles: new Map(), plugins }),
+      read: () => Promise.resolve({ profiles: cluster.profiles, plugins }),
     };
     cluster.createHost = (_options, _models, place) => {
-      const host = new IncludedPluginsHost(plugins, { place });
+      const host = new IncludedPluginsHost(plugins, { place, program });
       host.options = { ...host.options, builtIn };
       return host;
     };
@@ -84,9 +87,9 @@ export class IncludedPluginsHost extends SimulatedHost {
     }
   }
 
-  override async seed(): Promise<void> {
+  override async seed(profiles: Embedded["profiles"] = new Map()): Promise<void> {
     const seed = { name: "test", address: this.options.listen.api.host };
-    const embedded = { profiles: new Map(), plugins: this.#plugins };
+    const embedded = { profiles, plugins: this.#plugins };
     await this.clock.run(seedCluster(this.ports().ports, this.options, seed, embedded));
   }
 

@@ -5,7 +5,7 @@ import {
   ProblemError,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import type { Step } from "../../../plan/mod.ts";
+import { type Instance, partsOfInstanceId, type Step } from "../../../plan/mod.ts";
 import type { ImageIndexSpec } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { type ImageNeed, imageNeedOf } from "../../services/images/image_need.ts";
@@ -44,12 +44,30 @@ export class ImageOffers {
       this.#needsOf(planner.items(snapshot)).map((each) => [each.item.id, each]),
     );
     if (needs.size === 0) return items;
+    const replicas = Map.groupBy(
+      snapshot.instances.filter(({ want }) => want !== "absent"),
+      ({ id }) => partsOfInstanceId(id).node,
+    );
     try {
       const index = await store.images(ref).read();
       return await Promise.all(items.map(async (built) => {
         const need = needs.get(built.item.id);
         if (need === undefined) return built;
-        const offer = await this.#offerFor(ref, index, need);
+        const others = replicas.get(need.key.node)!.filter(({ id }) => id !== need.item.id);
+        const local = others.filter(({ id, host }) =>
+          host === this.kernel.host && snapshot.owned.get(id)?.length
+        );
+        const isNew = !need.isBuilt && built.item.attributes.image_id === undefined;
+        const offer = {
+          ...await this.#offerFor(ref, index, need, isNew ? others : []),
+          ...(isNew && local.length > 0 &&
+            {
+              replica: {
+                index: local[0].index,
+                revision: local[0].imageRevision ?? local[0].revision,
+              },
+            }),
+        };
         const properties = { ...built.item.properties, image_store: offer };
         return { ...built, item: { ...built.item, properties } };
       }));
@@ -109,7 +127,13 @@ export class ImageOffers {
     return step?.directory === undefined ? step?.need.key.node : undefined;
   }
 
-  async #offerFor(ref: ServiceRef, index: ImageIndexSpec, need: ImageNeed): Promise<JsonObject> {
+  /** @param replicas The replicas whose image the instance must get, if it has no image of its own. */
+  async #offerFor(
+    ref: ServiceRef,
+    index: ImageIndexSpec,
+    need: ImageNeed,
+    replicas: readonly Instance[],
+  ): Promise<JsonObject> {
     const files = this.kernel.store.images(ref);
     const image = findImage(index, need);
     const node = nodeId(ref, need.item.id);
@@ -118,9 +142,18 @@ export class ImageOffers {
       const { directory, format, id } = image;
       const loadStep = `load ${directory}`;
       this.#steps.set(loadStep, { need, directory });
+      const isOfReplica = replicas.some((each) =>
+        image.instances?.[each.id] === (each.imageRevision ?? each.revision)
+      );
       return {
         loadStep,
-        image: { id, format, path: files.path(directory), isExact: isExact(image, need) },
+        image: {
+          id,
+          format,
+          path: files.path(directory),
+          isExact: isExact(image, need),
+          isOfReplica,
+        },
       };
     }
     if (!need.isBuilt) return {};

@@ -1,4 +1,11 @@
-import { fail, parseEndpoint, problem, ProblemError, refuseOlderAgent } from "../../../base/mod.ts";
+import {
+  fail,
+  hasCapability,
+  parseEndpoint,
+  problem,
+  ProblemError,
+  refuseOlderAgent,
+} from "../../../base/mod.ts";
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { MembersContext } from "./members_context.ts";
 import type { HostPlanRequest } from "./peers.ts";
@@ -33,8 +40,12 @@ export async function requestHostPlan(
   }
   const liveness = membership.liveness(host);
   if (isAway(liveness)) return unknown(liveness === "dead" ? "It is down" : "It has left");
+  // Older agents reject unknown fields.
+  const instances = hasCapability(spec!, "pinned-images")
+    ? request.instances
+    : request.instances.map(({ imageRevision: _, ...each }) => each);
   try {
-    return await peers.of({ id: host, api }).hostPlan(request);
+    return await peers.of({ id: host, api }).hostPlan({ ...request, instances });
   } catch (error) {
     if (!(error instanceof ProblemError)) throw error;
     const { what, why } = error.problem;

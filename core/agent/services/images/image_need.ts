@@ -7,6 +7,7 @@ import { type ImageKey, sha256 } from "../../../store/mod.ts";
 export interface ImageNeed {
   readonly key: ImageKey;
   readonly isBuilt: boolean;
+  /** `revision` is the revision that chose the image. */
   readonly item: Pick<Item, "id" | "revision">;
 }
 
@@ -30,7 +31,8 @@ export function imageKindOf(
 
 /** `item` must not have rendered files, because their digests differ between replicas. */
 export function imageNeedOf(item: Item, architecture: string): ImageNeed | undefined {
-  const { artifacts, id, kind: itemKind, properties, revision, want } = item;
+  const { artifacts, id, kind: itemKind, properties, want } = item;
+  const revision = Number(properties.image_revision ?? item.revision);
   const kind = imageKindOf(item, (name) => artifacts[name]);
   if (kind === undefined || itemKind !== "instance" || want !== "running") return undefined;
   const source = kind === "built" ? buildDigest(item) : properties[imageTraitOf(item)!.property];

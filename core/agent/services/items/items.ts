@@ -12,6 +12,7 @@ import {
 import {
   hasTrait,
   type HostFacts,
+  imageTraitOf,
   type Item,
   type Manifest,
   type SeenInstance,
@@ -106,6 +107,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
       ...(snapshot.unwell?.has(instance.id) && { unwell: true }),
       ...overlayProperties(known, instance),
       ...jobOf(known, instance),
+      ...(instance.imageRevision && imageTraitOf(of) && { image_revision: instance.imageRevision }),
       ...previewOf({ types: of.types, artifacts }, snapshot.unstored),
     },
     attributes: known.attributes(instance, plugin),

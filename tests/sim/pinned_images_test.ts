@@ -1,0 +1,45 @@
+/** Tests that an instance keeps its image if another service moves the host's tag. */
+import { deepEqual } from "node:assert/strict";
+import { ComposeHost } from "../support/cli/compose_host.ts";
+
+const image = "example.org/db:latest";
+const project = (pull: string) =>
+  `services:
+  db: { image: "${image}", pull_policy: ${pull}, restart: always, network_mode: none, environment: { V: "\${V:-1}" },
+    deploy: { replicas: 2, placement: { constraints: [node.hostname == alpha] } } }
+`;
+
+Deno.test("only a restart of its own service gives an instance the image that another service has pulled", async () => {
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    // Without the image store, as on a single host.
+    hosts.freeBytes = 0;
+    const podman = hosts.podman("alpha");
+    /** The images that systemd would start after a crash or a reboot. */
+    const imagesOf = (service: string) =>
+      Object.entries(cli.host.machine.disk.texts("/etc/containers/systemd"))
+        .filter(([path]) => path.includes(`.${service}.`))
+        .map(([, text]) => podman.contents.get(/^Image=(.*)$/m.exec(text)![1]));
+    cli.files["store/compose.yaml"] = project("missing");
+    cli.files["trial/compose.yaml"] = project("always");
+    podman.registry.set(image, "old");
+    await cli.succeed("service deploy store store");
+    podman.registry.set(image, "new");
+    await cli.succeed("service deploy trial trial");
+    deepEqual([imagesOf("store"), imagesOf("trial")], [["old", "old"], ["new", "new"]]);
+
+    await cli.succeed("service stop store");
+    await cli.succeed("service start store");
+    await cli.succeed("service deploy store store -i V=2");
+    await cli.succeed("service scale store db=3");
+    deepEqual(imagesOf("store"), ["old", "old", "old"]);
+
+    await cli.succeed("service restart store");
+    podman.registry.set(image, "newer");
+    await cli.succeed("service restart trial");
+    deepEqual([imagesOf("store"), imagesOf("trial")], [["new", "new", "new"], ["newer", "newer"]]);
+
+    await cli.succeed("service delete store");
+    await cli.succeed("service delete trial");
+    deepEqual([...podman.images, ...podman.unnamed], []);
+  });
+});
