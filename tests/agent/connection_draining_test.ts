@@ -129,7 +129,7 @@ Deno.test("a replica that is scaled away stops only after its client on another 
   await cluster.close();
 });
 
-Deno.test("a draining replica keeps serving if it is scaled back up, and no failure is reported", async () => {
+Deno.test("a draining replica keeps serving if it is scaled back up, and the first deploy is only superseded", async () => {
   const cluster = await threeHosts();
   await settle(cluster, "alpha", 2);
   const [at] = cluster.running("client");
@@ -144,7 +144,7 @@ Deno.test("a draining replica keeps serving if it is scaled back up, and no fail
   assert.equal(cluster.running("web").length, 2);
   await settle(cluster, "alpha", 2);
   const codes = (await cluster.clock.run(told)).flatMap(({ problem }) => problem?.code ?? []);
-  assert.deepEqual(codes.filter((code) => code !== "AGENT_STEP_SKIPPED"), []);
+  assert.deepEqual(codes.filter((code) => code !== "AGENT_STEP_SKIPPED"), ["AGENT_SUPERSEDED"]);
   assert.equal(cluster.running("web").length, 2);
   await cluster.close();
 });

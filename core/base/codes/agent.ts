@@ -13,6 +13,8 @@ export const agentCodes = {
   AGENT_NOT_READY: "An instance is not ready",
   AGENT_UNHEALTHY: "The health check of an instance fails",
   AGENT_ROLLED_BACK: "An update failed and was rolled back",
+  AGENT_SUPERSEDED:
+    "A newer deploy, a rollback or a deletion replaced a deploy before it was complete",
   AGENT_NEVER_DONE: "A plugin never finishes updating or removing an instance",
   AGENT_SERVICE_USER: "A program cannot run as the system user of its service",
   AGENT_HOST_UNSUITABLE: "An update needs a program or a kernel module that the host lacks",
@@ -67,6 +69,7 @@ export const agentCodes = {
   AGENT_BACKUP_UNKNOWN: "The backup, or a policy for it, does not exist",
   AGENT_BACKUP_FAILED: "A backup cannot be made or read",
   AGENT_DATA_ASIDE: "An earlier service with this name left data that is not being used",
+  AGENT_DATA_KEPT: "A kept directory cannot be deleted",
   AGENT_DATA_UNKEPT: "A container writes data to a path that has no Directory node",
   AGENT_NOTICE: "An instance runs with settings that differ from its template",
   AGENT_FILTER_NOT_TRUE: "A node filter rejects its target because of a run-time value",

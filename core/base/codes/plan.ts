@@ -4,6 +4,9 @@ export const planCodes = {
   PLAN_DATA_EMPTY: "A change would leave an instance without the data that it has written",
   PLAN_SECRET_REPLACED:
     "A deploy would replace a secret that was set by hand, or that another service reads",
+  PLAN_SECRET_KEPT: "A rollback or a purge leaves a secret unchanged",
+  PLAN_PATH_SHARED: "Two services write to one path on a host",
+  PLAN_DATA_KEPT: "A deploy would not return to the data that a deleted service or node has left",
   PLAN_DATA_LEFT: "An instance leaves its host, and its data stays there",
   PLAN_DATA_MOVES: "An instance moves, and its data is copied to its new host first",
   PLAN_DATA_STAYS: "An instance is bound to the host that has its data",

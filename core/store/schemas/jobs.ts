@@ -20,6 +20,8 @@ export interface JobSpec {
   readonly zone: string;
   /** The version of the job that last completed successfully. */
   readonly done?: string;
+  /** The number of the last run before `version` was deployed. If a version returns, its earlier failures do not count. */
+  readonly deployedAfter?: number;
   /** The run that is being started, until the run is observed. */
   readonly begins?: BeginningRun;
   /** Oldest first. */

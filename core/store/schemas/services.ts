@@ -25,6 +25,10 @@ export interface ServiceSpec {
      * were left running.
      */
     readonly isRestart?: true;
+    /** The secrets that the rollback has restored. */
+    readonly secrets?: readonly string[];
+    /** The secrets whose earlier value the host of the rollback could not read. */
+    readonly keptSecrets?: readonly string[];
   };
   /** Set once deletion is requested. The service is removed after every host has acknowledged. */
   readonly deleting?: true;
@@ -52,6 +56,10 @@ export interface AskedSpec {
   readonly hadChildren?: true;
   /** The inputs that this request or an earlier request has marked as secret. */
   readonly secretInputs?: readonly string[];
+  /** The generation of each secret that deploys of the service have set, by name. */
+  readonly secrets?: Readonly<Record<string, number>>;
+  /** The earlier generation of each secret whose value this request replaces. */
+  readonly replacedSecrets?: Readonly<Record<string, number>>;
   /** The recent changes of each input that instances may change, oldest first. */
   readonly inputs?: Readonly<Record<string, readonly InputChange[]>>;
 }
@@ -118,6 +126,8 @@ export interface GraphSpec<Instances = readonly JsonObject[]> {
   readonly previous?: number;
   /** The `service` generation whose update was still in progress when a program made a newer request. */
   readonly trial?: number;
+  /** The generation that last changed each program, by instance id. A later graph omits the changes that hosts have applied. */
+  readonly changedIn?: Readonly<Record<string, number>>;
   /**
    * Marks the final generation of a removed service. Only the store sees this marker, and then deletes the remaining
    * files.

@@ -5,11 +5,14 @@ import type { GraphSpec } from "../schemas/services.ts";
 
 export const graphCodec: SpecCodec<GraphSpec> = {
   kind: "clout",
-  encode: ({ serviceGeneration, profiles, previous, trial, instances, clout, isRemoved }) => ({
+  encode: (
+    { serviceGeneration, profiles, previous, trial, changedIn, instances, clout, isRemoved },
+  ) => ({
     serviceGeneration,
     ...(profiles && { profiles }),
     ...(previous !== undefined && { previous }),
     ...(trial !== undefined && { trial }),
+    ...(changedIn && { changedIn }),
     ...(isRemoved && { isRemoved }),
     instances,
     clout: cloutToJson(clout),
@@ -19,6 +22,7 @@ export const graphCodec: SpecCodec<GraphSpec> = {
     ...(json.profiles !== undefined && { profiles: json.profiles as GraphSpec["profiles"] }),
     ...(json.previous !== undefined && { previous: json.previous as number }),
     ...(json.trial !== undefined && { trial: json.trial as number }),
+    ...(json.changedIn !== undefined && { changedIn: json.changedIn as GraphSpec["changedIn"] }),
     instances: json.instances as readonly JsonObject[],
     clout: jsonToClout(json.clout as Json),
     ...(json.isRemoved === true && { isRemoved: true as const }),

@@ -7,49 +7,75 @@
  * If the deploy is interrupted between the two writes, the next deploy finds the instances that still have the earlier value.
  */
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
-import type { SecretSpec } from "../../../store/mod.ts";
+import type { AskedSpec, SecretSpec } from "../../../store/mod.ts";
 import { outdatedIn, reads } from "../../services/state/outdated_secrets.ts";
-import { otherUsersOfSecret } from "../../services/state/secrets_read.ts";
+import { otherUsersOfSecret, secretsNamedIn } from "../../services/state/secrets_read.ts";
 import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { SecretChange } from "../deploy_hooks.ts";
+import type { Clout } from "../../../clout/mod.ts";
 
 export interface PlannedSecrets {
   readonly changes: readonly SecretChange[];
   /** The instances to restart, each with the reason. */
   readonly restarts: ReadonlyMap<string, string>;
   readonly problems: readonly Problem[];
+  /** The generation that each secret has after the deploy. */
+  readonly generations: Readonly<Record<string, number>>;
 }
 
-type SecretsContext = Pick<EngineContext, "hooks" | "store">;
+export type SecretsContext = Pick<EngineContext, "hooks" | "store">;
 
-/** Compares a request's secrets with the stored secrets. Changes nothing. */
+/** Compares a request's secrets with the stored secrets. Changes nothing. For `unaffectedBy`, see `SecretChange`. */
 export async function planSecrets(
   context: SecretsContext,
   state: ServiceState,
   secrets: Readonly<Record<string, string>>,
+  unaffectedBy: ReadonlyMap<string, readonly string[]> = new Map(),
 ): Promise<PlannedSecrets> {
   const { namespace } = state.ref;
   const changes: SecretChange[] = [];
   const restarts = new Map<string, string>();
   const problems: Problem[] = [];
+  const generations: Record<string, number> = {};
   for (const [name, base64] of Object.entries(secrets)) {
-    const stored = (await context.store.secret({ namespace, name }).newest())?.spec;
+    const { spec: stored, generation = 0 } =
+      await context.store.secret({ namespace, name }).newest() ?? {};
     const value = stored && await context.hooks.first("openSecret", { namespace, name });
     const isChanged = value?.toBase64() !== base64;
-    if (isChanged) changes.push({ name, change: stored ? "update" : "create", base64 });
+    const unaffected = unaffectedBy.get(name);
+    generations[name] = generation + Number(isChanged);
+    if (isChanged) changes.push({ name, change: stored ? "update" : "create", base64, unaffected });
     if (stored === undefined) continue;
     if (isChanged) problems.push(...await replacementWarnings(context, state.ref, name, stored));
     const outdated = outdatedIn(state, name, stored.readers ?? {});
     for (const instance of state.instances) {
       if (instance.want !== "running" || !reads(state, instance, name)) continue;
+      if (unaffected?.includes(instance.id)) continue;
       const isRestarting = observedHere(state, instance)?.revision !== instance.revision;
       if (isChanged || outdated.includes(instance.id) && !isRestarting) {
         restarts.set(instance.id, `secret "${name}" has a new value`);
       }
     }
   }
-  return { changes, restarts, problems };
+  return { changes, restarts, problems, generations };
+}
+
+/** Returns the generations that a request records, from which a rollback restores the values. */
+export function recordedSecrets(
+  before: AskedSpec | undefined,
+  { clout, secrets: planned }: { readonly clout?: Clout; readonly secrets?: PlannedSecrets },
+): Pick<AskedSpec, "secrets" | "replacedSecrets"> {
+  const used = clout && secretsNamedIn(clout);
+  const inherited = Object.entries(before?.secrets ?? {}).filter(([name]) => used?.has(name));
+  const secrets = { ...Object.fromEntries(inherited), ...planned?.generations };
+  const replaced = planned?.changes.filter(({ change }) => change === "update").map((
+    { name },
+  ) => [name, secrets[name] - 1]) ?? [];
+  return {
+    ...(Object.keys(secrets).length > 0 && { secrets }),
+    ...(replaced.length > 0 && { replacedSecrets: Object.fromEntries(replaced) }),
+  };
 }
 
 /** Warns if a secret does not belong to this service alone. The deploy then needs confirmation. */

@@ -24,6 +24,8 @@ import { mayHaveChildren } from "./child_services.ts";
 import type { Draft } from "./draft.ts";
 import { inputChangesOf, withNewChanges } from "./proposed_inputs.ts";
 import { isSameRequest } from "./same_request.ts";
+import { changedInOf } from "../../services/state/pending_changes.ts";
+import { recordedSecrets } from "./request_secrets.ts";
 
 /**
  * Writes the package, the request, the claims, the features' reservations and finally the graph. Returns the graph's generation. Releases the new
@@ -53,11 +55,13 @@ export async function writeDraft(
     ...draft.settings,
     asked: await buildRequestMetadata(context, draft, origin),
   };
-  const asked = isSameRequest(state.asked?.spec, spec)
+  const asked = isSameRequest(state.asked?.spec, spec) && !spec.asked.replacedSecrets
     ? state.asked!
     : await writeRequest(context, state, spec);
   const { instances } = service;
   const planned = { state, clout: draft.clout!, instances, secrets: draft.secrets?.changes ?? [] };
+  const hasNewTemplate = state.asked?.spec.template.digest !== spec.template.digest ||
+    state.asked.generation !== state.graph?.spec.serviceGeneration;
   const taken = await takeClaims(context, state.ref, { instances, before: state.instances });
   let generation: number;
   try {
@@ -68,6 +72,7 @@ export async function writeDraft(
         clout: draft.clout!,
         instances: instances as unknown as JsonObject[],
         ...(draft.profiles && { profiles: draft.profiles }),
+        ...changedInOf(state, { ...planned, changes, hosts: draft.hosts, hasNewTemplate }),
         ...(!draft.settings.rolledBack &&
           rollbackTargetOf(state, asked.generation, {
             changes,
@@ -130,7 +135,7 @@ export interface RequestOrigin extends RequestedBy {
 /** Builds the metadata of a request: author, time, parent and input change history. */
 async function buildRequestMetadata(
   context: EngineContext,
-  { state, clout }: Draft,
+  { state, clout, secrets }: Draft,
   { by, why, isProposed, isRolledBack, rollbackTo, parent: given }: RequestOrigin,
 ): Promise<AskedSpec> {
   const now = askedNow(context, by);
@@ -150,6 +155,7 @@ async function buildRequestMetadata(
   const secretInputs = secretInputsOf(state, clout);
   return {
     ...now,
+    ...recordedSecrets(state.asked?.spec.asked, { clout, secrets }),
     ...(secretInputs.length > 0 && { secretInputs }),
     ...(why !== undefined && { why }),
     ...(isProposed && { isProposed }),

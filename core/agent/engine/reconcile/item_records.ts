@@ -9,6 +9,8 @@ export function reasonOf({ code, what }: Problem): WaitReason {
 
 /** A pass's findings and decisions for one item. */
 export interface ItemRecord {
+  /** The item is held until a dependency has its new version. Its downloads and builds run meanwhile. */
+  awaitsDependency?: true;
   /** The most recent observation of the item. */
   observation?: Observation;
   /** The most recent response of the item's plugin. */

@@ -16,6 +16,7 @@ import type { PassResult } from "./pass_types.ts";
 import { markBusy, releaseRemoved, runPlan, settlePlan } from "./plan_run.ts";
 import { delayRestart, markUnhealthy, recordFailure } from "./restarts/restarts.ts";
 import { postponeBlockedStarts } from "./blocked_starts.ts";
+import { holdForDependencies } from "./release_order.ts";
 
 /** The delay before repeating a pass during which the service changed. */
 const changedRetryMs = 1_000;
@@ -45,6 +46,7 @@ export async function runPass(pass: PassState): Promise<PassResult> {
     return phase !== undefined && phase !== "pending" && phase !== "absent";
   });
   await provideFiles(pass);
+  holdForDependencies(pass);
   markUnhealthy(pass);
   let round = await runRound(pass, interimStatus);
   for (let count = 1; count < roundsMax && !round.isDone; count++) {

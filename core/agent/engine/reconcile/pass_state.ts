@@ -134,8 +134,11 @@ export class PassState {
     for (const id of ids) {
       const observation = observations.get(id);
       if (observation === undefined) continue;
-      this.records.of(id).observation = observation;
-      if (observation.busy !== undefined) this.records.of(id).busy = observation.busy;
+      const record = this.records.of(id);
+      if (observation.busy || record.busy === record.observation?.busy) {
+        record.busy = observation.busy;
+      }
+      record.observation = observation;
       this.attributes.set(id, { ...this.attributes.get(id), ...observation.attributes });
     }
   }

@@ -84,6 +84,8 @@ function isRequestedChange(pass: PassState, id: string): boolean {
   if (item?.kind !== "instance" || item.want !== "running") return false;
   const previous = pass.previous(id);
   if (previous === undefined || previous.epoch < item.epoch) return true;
+  // A new instance that has waited for a dependency.
+  if (previous.phase === "pending" && previous.busy !== undefined) return true;
   // Use only the last status, because the agent may have stopped the instance and then crashed.
   if (pass.subject.previousStatus?.acted !== pass.generation) {
     return isServing(servingPhase(previous));

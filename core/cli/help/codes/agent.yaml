@@ -105,6 +105,12 @@ AGENT_UNHEALTHY:
     the program's output. Fix the program or the check. The instance becomes ready when the check
     passes. See deploy/health-checks.md in the manual.
 
+AGENT_SUPERSEDED:
+  cause: >-
+    Before a deploy was complete, someone deployed another version, rolled the service back or deleted it. The newer request takes effect, so the version of this deploy may never run.
+  fix: >-
+    See who made the newer request with `khutulun service history SERVICE`. Deploy again only if your version should replace it.
+
 AGENT_ROLLED_BACK:
   cause: >-
     An instance failed during a rolling update, so Khutulun returned the service to its previous
@@ -564,6 +570,12 @@ AGENT_BACKUP_FAILED:
     Fix the cause that the message names, then repeat the command. For a scheduled backup of service
     data, test the fix with `khutulun data backup SERVICE`. If a backup is damaged, restore an
     earlier backup. See operate/backup.md in the manual.
+
+AGENT_DATA_KEPT:
+  cause: >-
+    Khutulun deletes a kept directory only if it has a record that it created the directory, no other service uses the directory, and no file system is mounted in it.
+  fix: >-
+    If nothing needs the files, delete them on their host, and repeat the command.
 
 AGENT_DATA_ASIDE:
   cause: >-

@@ -29,6 +29,24 @@ PLAN_SECRET_REPLACED:
     To keep the stored value, put the same value in the project, or use `--secret VARIABLE=SECRET`.
     To replace the value, repeat the command with `--confirm`. See deploy/compose.md in the manual.
 
+PLAN_DATA_KEPT:
+  cause: >-
+    A deleted service or a removed node has left data on a host, and this deploy would start with an empty directory instead. The placement excludes that host, or a name or the path has changed.
+  fix: >-
+    Find the data with `khutulun data list SERVICE`, and allow its host. You can move the data after the deploy. To start without the data, add `--confirm`.
+
+PLAN_PATH_SHARED:
+  cause: >-
+    Another service on the same host writes to this path or keeps data there, or one path contains the other. This is a warning.
+  fix: >-
+    Give each service its own path, or use a named volume. If one service only reads the files, mount the directory read-only.
+
+PLAN_SECRET_KEPT:
+  cause: >-
+    A manual rollback keeps the current secrets, because a database may already have the new password. A purge keeps the secrets while data of the service stays.
+  fix: >-
+    Add `--restore-secrets` to the rollback. To delete kept data and its secrets, run `khutulun data purge SERVICE --volumes --confirm`.
+
 PLAN_DATA_LEFT:
   cause: >-
     The plan takes an instance off its host without copying its data. This is a warning: a moved

@@ -22,6 +22,7 @@ import { describeHold } from "../../../services/state/held_update.ts";
 import { statusDelayMs } from "../../../services/state/local_state.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { remoteFingerprints, remoteProgress } from "./remote_progress.ts";
+import { supersededProblem } from "./superseded.ts";
 
 /** Progress on other hosts is polled from shared storage. Local progress arrives immediately through the bus. */
 const pollIntervalMs = 2_000;
@@ -32,7 +33,7 @@ interface Reconciler {
 
 /**
  * Yields the progress of a generation until it settles or fails. If a newer generation replaces it, follows that
- * generation.
+ * generation, unless it is another release.
  */
 export async function* follow(
   context: EngineContext,
@@ -41,6 +42,11 @@ export async function* follow(
   signal: AbortSignal,
 ): AsyncIterable<Progress> {
   for await (const progress of untilSettled(context, loop, ref, generation, signal)) {
+    const isEnd = progress.kind === "settled" || progress.kind === "failed";
+    const superseded = isEnd && await supersededProblem(context.store, ref, generation);
+    if (superseded) {
+      return yield { ...progress, kind: "failed", message: superseded.what, problem: superseded };
+    }
     if (progress.kind === "settled") {
       // Warn of image volumes that are not persisted. An image's volumes are known only after the pull.
       const state = await readServiceState(context.store, ref, context.membership);
@@ -82,6 +88,8 @@ async function* untilSettled(
   // The causes of a wait are reported after a whole poll interval without other progress, and again only if they change.
   let shownWaits: readonly string[] = [];
   let quietMs = 0;
+  /** The newest generation that is known not to supersede the followed generation. */
+  let checked = generation;
   try {
     let next = local.next();
     let nextTick: ReturnType<typeof tick> | undefined;
@@ -89,6 +97,13 @@ async function* untilSettled(
       const state = await readServiceState(context.store, ref, context.membership);
       const at = formatRfc3339(context.clock.nowMs());
       const { done, total } = serviceProgress(state);
+      if (state.graph && state.graph.generation > checked) {
+        checked = state.graph.generation;
+        const problem = await supersededProblem(context.store, ref, generation);
+        if (problem) {
+          return yield { at, kind: "failed", message: problem.what, problem, done, total };
+        }
+      }
       delayMs = statusDelayMs(new Set(state.instances.map(({ host }) => host)).size);
       for (const update of seen ? remoteProgress(seen, state, context.host) : []) {
         quietMs = 0;
@@ -217,7 +232,9 @@ function describeWaits(state: ServiceState): WaitProgress[] {
     const seen = observedHere(state, instance);
     return seen ? [{ instance, seen, phase: phaseOf(state, instance) }] : [];
   });
-  const held = reported.find(({ seen, phase }) => seen.outdated !== undefined && phase === "ready");
+  const held = reported.find(({ seen, phase }) =>
+    seen.outdated !== undefined && seen.outdated !== seen.busy && phase === "ready"
+  );
   const unready = ["starting", "degraded", "pending"].flatMap((wanted) =>
     reported.filter(({ instance, seen, phase }) =>
       instance.want === "running" && phase === wanted && seen.why !== undefined &&

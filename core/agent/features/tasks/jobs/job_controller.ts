@@ -25,6 +25,7 @@ import {
   type RecordingFacts,
   recordRuns,
   runsOf,
+  starters,
 } from "./run_records.ts";
 import { type ObservedRun, readJournal, readObservedRun, runsCommand } from "./observed_runs.ts";
 
@@ -168,10 +169,11 @@ export class JobController {
       runs: before?.runs ?? [],
       ...(isHere && before.begins && { begins: before.begins }),
       ...(newest?.done && { done: newest.done }),
+      ...(newest?.deployedAfter && { deployedAfter: newest.deployedAfter }),
       at: isHere ? before.at : at,
       epoch,
       schedule: isHere ? before.schedule : schedule,
-      version: isHere ? before.version : version,
+      version: newest?.version ?? version,
       zone: hostZone(),
       ...(since !== undefined && { since }),
     };
@@ -183,12 +185,27 @@ export class JobController {
    * dropped.
    */
   #applySchedule(
-    { item: { want }, schedule, version }: LocalJob,
-    { since, ...job }: JobSpec,
+    { item: { id, want }, schedule, version }: LocalJob,
+    { begins, since, ...job }: JobSpec,
   ): JobSpec {
     const at = formatRfc3339(this.#context.clock.nowMs());
     const known = job.schedule === schedule ? since ?? at : at;
-    return { ...job, schedule, version, ...(want === "running" && { since: known }) };
+    const ended = [...this.#remoteRuns.get(id) ?? [], ...job.runs].filter(({ result }) =>
+      result !== "running"
+    );
+    const deployed = job.version !== version && ended.some((run) => run.version === version) &&
+      { deployedAfter: Math.max(...ended.map(({ number }) => number)) };
+    // A rollback must not inherit the run that the failed release has yet to start.
+    const isObsolete = job.version !== version && begins?.by === starters.deploy &&
+      !this.#started.has(id);
+    return {
+      ...job,
+      ...(begins && !isObsolete && { begins }),
+      ...deployed,
+      schedule,
+      version,
+      ...(want === "running" && { since: known }),
+    };
   }
 
   /** Returns the runs from the journal and from the plugin's observation, oldest first. */

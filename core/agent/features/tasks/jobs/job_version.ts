@@ -57,7 +57,11 @@ export async function plannedJobs(
   return new Map(once.map(({ id, vertex }): [string, JsonObject] => {
     const version = jobVersion(clout.vertexes.get(vertex)!, (file) => artifact(file)?.digest);
     const isDone = [...known.values()].some((jobs) => jobs[id]?.done === version);
-    const isDue = !isDone && firstRun({ version }, runsOf(known, id)) !== undefined;
+    const [newest] = [...known.values()].flatMap((jobs) => jobs[id] ?? []).sort((a, b) =>
+      b.epoch - a.epoch
+    );
+    const deployedAfter = newest?.version === version ? newest.deployedAfter : Infinity;
+    const isDue = !isDone && firstRun({ deployedAfter, version }, runsOf(known, id)) !== undefined;
     return [id, isDue ? { run: true } : {}];
   }));
 }

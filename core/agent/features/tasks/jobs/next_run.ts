@@ -71,13 +71,20 @@ function isDone(
     runs.some((run) => run.version === version && run.result === "succeeded");
 }
 
-/** Returns the first run of a `once` job, or `undefined` if this version has already run. */
+/** Returns the first run of a `once` job, or `undefined` if this version has succeeded, or has run since it was deployed. */
 export function firstRun(
-  { done, version }: Pick<JobSpec, "done" | "version">,
+  job: Pick<JobSpec, "deployedAfter" | "done" | "version">,
   runs: readonly JobRunSpec[],
 ): BeginningRun | undefined {
-  const hasRun = runs.some((run) => run.version === version && run.by === starters.deploy);
-  return done === version || hasRun ? undefined : { by: starters.deploy };
+  const hasRun = runsSinceDeploy(job, runs).some(({ by }) => by === starters.deploy);
+  return hasRun || isDone(job, runs) ? undefined : { by: starters.deploy };
+}
+
+function runsSinceDeploy(
+  { deployedAfter = 0, version }: Pick<JobSpec, "deployedAfter" | "version">,
+  runs: readonly JobRunSpec[],
+): JobRunSpec[] {
+  return runs.filter((run) => run.version === version && run.number > deployedAfter);
 }
 
 function dueRun(job: JobSpec, nowMs: number): BeginningRun | undefined {
@@ -116,18 +123,21 @@ export function jobStatus(
   if (schedule === "once" && isDone(job, runs)) return { phase: "ready" };
   const uncanceled = runs.filter((run) => run.version === version && run.result !== "canceled");
   const last = lastOf(
-    schedule === "once" ? runs.filter((run) => run.version === version) : uncanceled,
+    schedule === "once" ? runsSinceDeploy(job, runs) : uncanceled,
   );
   const hasFailed = last?.result === "failed";
   if (schedule !== "once" && !hasFailed) return { phase: "ready" };
   const isUnderWay = last === undefined || last.result === "running" || job.begins !== undefined;
+  const target = `${formatServiceRef(ref)} ${id}`;
   if (isUnderWay && schedule === "once") {
-    const busy = last?.result === "running" && job.begins === undefined
+    const earlier = job.runs.find((run) => run.result === "running" && run.version !== version);
+    const busy = earlier
+      ? `Run ${earlier.number} of an earlier version must end first. To cancel that run: khutulun job cancel ${target}`
+      : last?.result === "running" && job.begins === undefined
       ? `Run ${last.number} of the job is in progress`
       : "The job is about to run";
     return { phase: "starting", why: busy, busy };
   }
-  const target = `${formatServiceRef(ref)} ${id}`;
   return {
     phase: schedule === "once" ? "failed" : "degraded",
     why: formatRunResult(last!),

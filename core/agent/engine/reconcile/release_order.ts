@@ -1,0 +1,90 @@
+/**
+ * The order of a release. A changed or new program is held until its dependencies have their new version, and above all until
+ * its migrations have succeeded. A start gate is not enough: the unit would be written first, and a crash would start it.
+ * The pass does not wait, because the other host may be waiting for this host's status.
+ */
+import { lowerFirst, problem } from "../../../base/mod.ts";
+import { type Instance, isProgram, targetsAllReplicas } from "../../../plan/mod.ts";
+import {
+  hasPendingChange,
+  isOnceJob,
+  statusOfChange,
+} from "../../services/state/pending_changes.ts";
+import { instanceKey, isOrdering, wire } from "../../services/state/wiring.ts";
+import { reasonOf } from "./item_records.ts";
+import type { PassState } from "./pass_state.ts";
+import { markBusy } from "./plan_run.ts";
+
+/** The poll interval for another host's first status, in case its notification is lost or the read is stale. */
+const statusPollMs = 2_000;
+
+export function holdForDependencies(pass: PassState): void {
+  const { context: { host }, records, subject: { state } } = pass;
+  const { changedIn, clout } = state.graph!.spec;
+  if (changedIn === undefined) return;
+  const isUnstarted = (id: string): boolean =>
+    ["pending", "absent", undefined].includes(records.of(id).observation?.phase);
+  const waits = new Map<string, string>();
+  for (const each of state.instances) {
+    if (each.host !== host || each.want !== "running" || each.onHold) continue;
+    if (!isProgram(clout.vertexes.get(each.vertex)) || !pass.item(each.id)) continue;
+    const why = (hasPendingChange(state, each) || isUnstarted(each.id)) && findWait(pass, each);
+    if (why) waits.set(each.id, why);
+  }
+  // The start gate of a local dependent would block the pass.
+  for (const [id, why] of waits) {
+    for (const { item, needs } of isUnstarted(id) ? pass.items : []) {
+      if (item.want === "running" && needs.includes(id) && !pass.serves(item.id)) {
+        waits.getOrInsert(item.id, why);
+      }
+    }
+  }
+  for (const [id, what] of waits) {
+    if (records.has(id, "held")) continue;
+    const cause = problem("AGENT_STEP_LASTS", { what });
+    pass.hold(new Map([[id, reasonOf(cause)]]), pass.items);
+    records.of(id).awaitsDependency = true;
+    markBusy(pass, id, cause);
+  }
+}
+
+/** Describes the direct or indirect dependency for which an instance must wait. The most distant one is the cause. */
+function findWait(pass: PassState, instance: Instance): string | undefined {
+  const { graph, instances } = pass.subject.state;
+  const { outgoing } = wire(graph!.spec.clout, instances);
+  // A replica may wait for its load balancer to drain it, so a load balancer must not wait for the turns of replicas.
+  const isClient = graph!.spec.clout.vertexes.get(instance.vertex)!.edges.some(targetsAllReplicas);
+  const needed = new Set([instance]);
+  for (const each of needed) {
+    for (const link of outgoing.get(instanceKey(each)) ?? []) {
+      if (isOrdering(link)) needed.add(link.target);
+    }
+  }
+  for (const each of [...needed].slice(1).reverse()) {
+    const why = whyUnfinished(pass, each, isClient);
+    if (why !== undefined) return `It waits for ${each.id}: ${lowerFirst(why.split("\n")[0])}`;
+  }
+}
+
+function whyUnfinished(
+  pass: PassState,
+  dependency: Instance,
+  isClient: boolean,
+): string | undefined {
+  const { context: { host }, records, subject: { state } } = pass;
+  if (dependency.onHold || !hasPendingChange(state, dependency)) return undefined;
+  const isJob = isOnceJob(state.graph!.spec.clout, dependency);
+  if (dependency.host === host) {
+    // The plan orders the steps of other local programs.
+    const { phase, why = "The job has not run yet" } = records.of(dependency.id).observation ?? {};
+    return isJob && phase !== "ready" ? why : undefined;
+  }
+  if (state.away.has(dependency.host)) return isJob ? "Its host is down" : undefined;
+  const status = statusOfChange(state, dependency);
+  if (status === undefined) {
+    pass.requeueAfter(statusPollMs);
+    return "Its host has not reported the new version yet";
+  }
+  if (isJob) return status.busy ?? status.why ?? "The job has not run yet";
+  return isClient ? undefined : status.busy ?? status.outdated;
+}
