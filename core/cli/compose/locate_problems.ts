@@ -22,7 +22,11 @@ export function locateInSources(
     "-",
   ]);
   return function locate(original, file): Problem {
-    const fix = composeFixes[original.code] ?? original.fix;
+    const fix = composeFixes[original.code] ??
+      original.fix?.replace(
+        /"order: ([\w-]+)" in an Update policy/,
+        '"deploy.update_config.order: $1"',
+      );
     const problem = { ...original, ...(fix !== undefined && { fix }) };
     const cause = problem.cause && { cause: locate(problem.cause, file) };
     const { position, path: _, ...where } = problem.where ?? {};

@@ -11,6 +11,7 @@ import type { PlacementPolicies } from "../policies/placement_policies.ts";
 import { scheduleOf } from "../schedules/schedule.ts";
 import { mayHoldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
+import { isSingleCopy } from "./single_copy.ts";
 
 /** Container arguments that reserve a name, an address or a port without a claim. */
 const uniqueArguments = /^(--name|--ip6?|--mac-address|--publish|-p)(=|$)/;
@@ -26,7 +27,11 @@ export function withNested(clout: Clout, node: string): Vertex[] {
 }
 
 /** Whether a node uses a directory with data on its host. */
-export function hasLocalData({ vertexes }: Clout, vertex: Vertex): boolean {
+export function hasLocalData(clout: Clout, vertex: Vertex): boolean {
+  return dataDirectoriesOf(clout, vertex).length > 0;
+}
+
+function dataDirectoriesOf({ vertexes }: Clout, vertex: Vertex): Vertex[] {
   const used = new Set([vertex]);
   for (const { edges } of used) {
     for (const { target } of edges) {
@@ -34,7 +39,7 @@ export function hasLocalData({ vertexes }: Clout, vertex: Vertex): boolean {
       if (node !== undefined && followsOf(node) !== undefined) used.add(node);
     }
   }
-  return [...used].some(mayHoldData);
+  return [...used].filter(mayHoldData);
 }
 
 /** Returns the reason why a node cannot have a surge replica on any host, or `undefined` if it can have one. */
@@ -56,9 +61,13 @@ function obstacleOf(clout: Clout, vertex: Vertex): string | undefined {
   if (!isWorkload(vertex)) return "is not a workload";
   if (properties.get("exclusive") === true) return "is exclusive";
   if (scheduleOf(vertex) !== undefined) return "is a job";
-  if (hasLocalData(clout, vertex)) {
-    return 'uses a directory with data (its "content" is neither scratch nor shared)';
-  }
+  const isReadOnly = ({ id, properties }: Vertex): boolean =>
+    properties.has("path") &&
+    vertex.edges.every((edge) => edge.target !== id || edge.properties.get("read_only") === true);
+  const own = dataDirectoriesOf(clout, vertex).find((each) =>
+    !isSingleCopy(each) && !isReadOnly(each)
+  );
+  if (own) return `uses a directory with data that a second replica would not share: "${own.name}"`;
   if (count > 1) return 'has a fixed "count" instead of a Redundancy policy';
   if (hasArgument(vertex, uniqueArguments)) {
     return "has a fixed name, address or port in its arguments";

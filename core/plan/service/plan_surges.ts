@@ -4,7 +4,7 @@ import { CloutIndex } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 import { instantiate, type WantedInstance } from "../instances/instantiate.ts";
 import { partsOfInstanceId } from "../instances/names.ts";
-import { stopFirstWarning, surgeNodesOf, whyNoSurge } from "../instances/surges.ts";
+import { hasLocalData, stopFirstWarning, surgeNodesOf, whyNoSurge } from "../instances/surges.ts";
 import { placementFailure } from "../placement/placement_problems.ts";
 import type { CurrentService } from "./current_service.ts";
 import { type PlacedInstance, placeInstances, type WantedService } from "./place_instances.ts";
@@ -67,7 +67,7 @@ function surgeIndex(node: string, service: WantedService, current: CurrentServic
 
 /**
  * Tries the surge replica's current host, then the host of the replica `model`, then any host. The host of `model` already
- * has the node's image, networks and open ports, and is the only choice if a policy ties the node to other nodes.
+ * has the node's image, networks and open ports, and is the only choice if the node has data or a policy ties it to other nodes.
  */
 function placeSurge(
   service: WantedService,
@@ -82,9 +82,10 @@ function placeSurge(
   const [{ id }] = parts;
   const existing = parts.flatMap((each) => current.instances.get(each.id) ?? []);
   const places = new Map([...others, ...existing].map((each) => [each.id, each]));
-  const isTied = service.policies.colocation.some(({ strictness, templates }) =>
-    strictness === "strict" && templates.includes(nodeOf(model))
-  );
+  const isTied = parts.some(({ vertex }) => hasLocalData(service.clout, vertex)) ||
+    service.policies.colocation.some(({ strictness, templates }) =>
+      strictness === "strict" && templates.includes(nodeOf(model))
+    );
   const hosts = new Set([
     existing[0]?.host ?? model.host,
     model.host,
