@@ -92,13 +92,12 @@ export class ReplacedDocument<Spec> implements SingleWriterDocument<Spec> {
   remove(): Promise<void> {
     return guarded(this.#context, `remove "${this.#path}"`, async () => {
       const { files } = this.#context;
-      try {
-        await files.remove(this.#path);
-        // Otherwise a power loss can restore the document.
-        await files.syncDirectory(parentOf(this.#path));
-      } catch (error) {
+      const ignoreMissing = (error: unknown): void => {
         if (!isFileError(error, "ENOENT")) throw error;
-      }
+      };
+      await files.remove(this.#path).catch(ignoreMissing);
+      // Otherwise a power loss can restore the document, even if an earlier process has removed it.
+      await files.syncDirectory(parentOf(this.#path)).catch(ignoreMissing);
     });
   }
 
