@@ -81,7 +81,10 @@ async function assemble(
   const hosts = await hostsFeature(kernel, { data, security, heartbeatBefore });
   const recovery = await recoveryFeature(
     kernel,
-    () => publishHost().then(() => data.context.setAsideStore.publish()),
+    () =>
+      publishHost().then(() => data.context.setAsideStore.publish()).then(() =>
+        data.context.keptStore.refresh()
+      ),
   );
   // Hooks run in this order, and status lines appear in this order.
   const reporting = [recovery, mesh, tasks, data, security, hosts, imagesFeature(kernel)] as const;

@@ -81,6 +81,10 @@ export const operations = {
   changeFolder: post("/v1/folder/{name}", "Record which services belong to a folder"),
 
   data: get("/v1/data", "List the data of services, including data set aside"),
+  dataFolder: get(
+    `${service}/data-folder`,
+    "Get the name of the host folder for the paths that a compose project generates",
+  ),
   purgeData: post("/v1/data/purge", "Delete data that was set aside, permanently"),
 
   backups: get("/v1/backup", "List the backups of directories"),

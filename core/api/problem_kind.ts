@@ -68,6 +68,7 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   AGENT_SERVICE_USED: "conflict",
   AGENT_SERVICE_USER: "conflict",
   PLAN_DATA_EMPTY: "conflict",
+  PLAN_DATA_KEPT: "conflict",
   PLAN_SECRET_REPLACED: "conflict",
   CLI_PRUNE_MANY: "conflict",
   AGENT_CONFINEMENT: "conflict",

@@ -88,6 +88,7 @@ export {
   compareInstanceIds,
   escapeName,
   instanceId,
+  parseItemName,
   partsOfInstanceId,
   resourceName,
 } from "./instances/names.ts";

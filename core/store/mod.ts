@@ -21,6 +21,7 @@ export type {
   DiskSpec,
   HeldDirectorySpec,
   HostDataSpec,
+  KeptDirectorySpec,
   StaleFolderSpec,
 } from "./schemas/data.ts";
 export { type StateDocument, stateFormat } from "./schemas/documents.ts";

@@ -6,6 +6,7 @@ import type {
   DataDirectorySpec,
   DiskSpec,
   HostDataSpec,
+  KeptDataSpec,
   StaleFolderSpec,
 } from "./schemas/data.ts";
 import type { StateDocument } from "./schemas/documents.ts";
@@ -126,6 +127,7 @@ export interface Store {
   readonly audit: AuditLog;
   /** The list of set-aside directories that a host publishes. */
   data(host: string): SingleWriterDocument<HostDataSpec>;
+  keptData(host: string): SingleWriterDocument<KeptDataSpec>;
 }
 
 /** Stores the runs of operations and workflows. Runs are removed with their service. */
@@ -307,6 +309,7 @@ export interface LocalStore {
   readonly mirror: LocalMirror;
   /** The disks that this host has used for data. */
   readonly disks: SingleWriterDocument<{ readonly disks: readonly DiskSpec[] }>;
+  readonly keptData: SingleWriterDocument<KeptDataSpec>;
   /** The script folders to clean up when their disks are mounted again. */
   readonly staleFolders: SingleWriterDocument<{ readonly folders: readonly StaleFolderSpec[] }>;
   /**

@@ -425,6 +425,7 @@ export function fakeAgent(
       exec: (_ref, instance, argv) => Promise.resolve({ instance, argv, env: {} }),
     },
     data: {
+      dataFolder: ({ service }) => Promise.resolve({ name: service }),
       list: () => Promise.resolve([usedData, asideData]),
       restore: () => Promise.resolve({ generation: 3, changed: true, problems: [] }),
       async *export(_ref, { report: tell }) {

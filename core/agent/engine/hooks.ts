@@ -27,6 +27,8 @@ export interface PlannedRemovals {
   readonly moved: ReadonlySet<string>;
   /** Items whose data is to be deleted. */
   readonly purged: ReadonlySet<string>;
+  /** The purged items whose data is deleted despite `keep: true`. */
+  readonly purgedKept?: ReadonlySet<string>;
   /** Items whose data stays in place, because their users may return. */
   readonly resting?: ReadonlySet<string>;
 }
@@ -101,7 +103,8 @@ export interface ReconcileHooks extends PlanHooks {
   earlySteps?(state: ServiceState, held: readonly BuiltItem[]): Promise<readonly string[]>;
   /** Gives an item's user access to the item's data. Called before the item starts, and after a file was written for it. */
   grantAccess?(item: string, items: readonly Item[]): Promise<void>;
-  openSecret?(source: SecretSource): Promise<Uint8Array>;
+  /** Decrypts the newest generation of a secret, or the given generation. */
+  openSecret?(source: SecretSource, generation?: number): Promise<Uint8Array>;
   /** Renames a directory instead of deleting it. Returns false if the directory was empty. */
   setAside?(
     ref: ServiceRef,

@@ -35,7 +35,7 @@ const table: readonly Expectation[] = [
     allowed: viewers,
     limited: "own",
     operations: `confinement
-      why services service compare history runs runOf followRun outputs follow logs data backups jobs jobRuns
+      why services service compare history runs runOf followRun outputs follow logs data dataFolder backups jobs jobRuns
       instances connections events watchEvents stories certificates packages package profiles types type`,
   },
   {

@@ -61,6 +61,7 @@ Deno.test("openApi() describes the data operations and the purge option of a del
     "name",
     "forget",
     "purge",
+    "volumes",
     "confirm",
     "dryRun",
     "plan",

@@ -15,6 +15,7 @@ import type { ImageFlags, InputFlags } from "../parser/flags.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "../files/upload.ts";
 import { readYamlFile } from "../files/user_files.ts";
+import { type AgentFlags, withAgent } from "./with_agent.ts";
 
 /** A deploy request, with the local files that it uploads. */
 export interface SourcedRequest {
@@ -30,7 +31,7 @@ export async function buildRequest(
   env: CliEnvironment,
   ref: ServiceRef,
   template: string | undefined,
-  flags: InputFlags & ComposeFlags & ImageFlags,
+  flags: AgentFlags & InputFlags & ComposeFlags & ImageFlags,
 ): Promise<SourcedRequest> {
   const { withImages, platform } = flags;
   if (platform !== undefined && !withImages) {
@@ -59,13 +60,19 @@ async function requestWithoutImages(
   env: CliEnvironment,
   ref: ServiceRef,
   template: string | undefined,
-  flags: InputFlags & ComposeFlags,
+  flags: AgentFlags & InputFlags & ComposeFlags,
 ): Promise<SourcedRequest> {
   const inputs = await readInputs(env, flags);
   const inputFiles = inputFilesOf(flags);
   if (template !== undefined && await isCompose(env, template)) {
-    const { composeRequest } = await import("../compose/upload_compose.ts");
-    return await composeRequest(env, ref, template, { ...flags, variables: inputs, inputFiles });
+    const { composeRequest, dataFolderOf } = await import("../compose/upload_compose.ts");
+    const askFolder = () => withAgent(env, flags, (client) => dataFolderOf(client, ref));
+    return await composeRequest(env, ref, template, {
+      ...flags,
+      askFolder,
+      variables: inputs,
+      inputFiles,
+    });
   }
   const isLocal = template !== undefined && await isPath(env, template);
   const source = isLocal ? await uploadTemplate(env, template, inputFiles) : undefined;

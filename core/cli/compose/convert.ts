@@ -11,7 +11,7 @@ import {
   type Problem,
   problem,
 } from "../../base/mod.ts";
-import type { ImportResult, Note } from "../../import/mod.ts";
+import type { ImportOptions, ImportResult, Note } from "../../import/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { absolutePath, displayPath, importFileAccess } from "../files/import_access.ts";
 import type { ComposeFlags } from "../parser/compose_flags.ts";
@@ -21,6 +21,7 @@ import { locateInSources, rethrowWithoutEnvLines } from "./locate_problems.ts";
 export interface ComposeOptions extends ComposeFlags {
   /** The service name. Defaults to the project's own name. */
   readonly project?: string;
+  readonly dataFolder?: ImportOptions["dataFolder"];
   /** Variables that override the shell and the env files. */
   readonly variables?: JsonObject;
 }
@@ -52,6 +53,7 @@ export async function convertCompose(
   const result = await importFiles(importFileAccess(env), paths, {
     folder,
     project: options.project,
+    dataFolder: options.dataFolder,
     environment: new Map([...env.variables(), ...variableTexts(variables)]),
     envFiles: options.envFile,
     profiles: options.profile,

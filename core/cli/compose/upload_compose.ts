@@ -1,5 +1,11 @@
-import type { DeployRequest } from "../../api/mod.ts";
-import { joinPath, type JsonObject, normalPath, type ServiceRef } from "../../base/mod.ts";
+import { type Client, type DeployRequest, toProblems } from "../../api/mod.ts";
+import {
+  defaultNamespace,
+  joinPath,
+  type JsonObject,
+  normalPath,
+  type ServiceRef,
+} from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { type SourceUpload, uploadGenerated } from "../files/upload.ts";
 import type { ComposeFlags } from "../parser/compose_flags.ts";
@@ -20,12 +26,25 @@ export async function composeRequest(
   { namespace, service }: { readonly namespace: string; readonly service?: string },
   path: string,
   options: ComposeFlags & {
+    /** Returns `dataFolderOf()` for the service. Absent if the request is for no particular cluster. */
+    readonly askFolder?: () => Promise<string>;
     readonly variables: JsonObject;
     readonly inputFiles: readonly string[];
   },
   syntax?: IgnoreSyntax,
 ): Promise<ComposeRequest> {
-  const project = await convertCompose(env, path, { ...options, project: service });
+  const convert = (dataFolder?: () => string) =>
+    convertCompose(env, path, { ...options, project: service, dataFolder });
+  const askFolder = namespace === defaultNamespace ? undefined : options.askFolder;
+  const qualified = `${namespace}.${service}`;
+  let hasPaths = false;
+  let project = await convert(
+    askFolder && (() => {
+      hasPaths = true;
+      return qualified;
+    }),
+  );
+  if (hasPaths && await askFolder!() !== qualified) project = await convert();
   const { folder, locate, result } = project;
   const entry = normalPath(joinPath(folder, generatedName));
   const source = await uploadGenerated(env, entry, result.template, options.inputFiles);
@@ -43,4 +62,19 @@ export async function composeRequest(
     source: { ...source, toLocalPaths: (problem) => locate(toLocalPaths(problem), entry) },
     compose: reviewNotes(env, project, options.ignore, syntax),
   };
+}
+
+/** Returns the name of a service's folder below `/srv`. An agent of version 0.1.0 knows only folders without a namespace. */
+export async function dataFolderOf(
+  client: Client,
+  { namespace, service }: ServiceRef,
+): Promise<string> {
+  try {
+    return (await client.call("dataFolder", { path: { namespace, name: service } })).name;
+  } catch (error) {
+    if (toProblems(error, "find the folder of the service")[0].code === "API_NOT_FOUND") {
+      return service;
+    }
+    throw error;
+  }
 }

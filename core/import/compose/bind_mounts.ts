@@ -8,6 +8,7 @@ import { literal, type TemplatePath } from "../draft/mod.ts";
 import {
   bindMountsOf,
   contains,
+  dataFolder,
   hostPath,
   localPath,
   looksLikeFile,
@@ -34,7 +35,7 @@ const engineSocket = /(docker|podman)\.sock$/;
 /** Names of files that programs typically write to. */
 const dataFile = /\.(db|sqlite3?|log|pid)$|acme\.json$/i;
 /** Names of folders that programs typically write to. */
-const dataFolder =
+const dataFolderName =
   /(^|[/_.-])(\w*data|db|database|storage|uploads?|state|logs?|backups?|media|cache|var\/lib)($|[/_.-])/i;
 
 export async function mountBind(service: ServiceImport, mount: BindMount): Promise<TemplatePath> {
@@ -155,7 +156,7 @@ async function projectFolder(
   mount: BindMount,
   path: string,
 ): Promise<TemplatePath> {
-  const { files, folder, options } = service.context;
+  const { files, folder } = service.context;
   const { source, target, isReadOnly } = mount;
   const item = writtenPath(source);
   const there = hostPath(service.context, source);
@@ -175,7 +176,9 @@ async function projectFolder(
     }
     const what = isReadOnly
       ? "is copied to the host, so changes take effect at the next deploy"
-      : `is copied to the host with read-only files, and new files are stored under /srv/${options.project}`;
+      : `is copied to the host with read-only files, and new files are stored under /srv/${
+        dataFolder(service.context)
+      }`;
     const fix = isReadOnly ? undefined : "If the program changes these files, use --in-place";
     service.addNote("differs", source, what, { place, item, fix, key: "copied-folder" });
     return place;
@@ -185,7 +188,9 @@ async function projectFolder(
     const what = "is not copied: the container mounts the same path on its host";
     service.addNote("differs", source, what, { place, item, key: "host-folder" });
   } else if (names?.length === 0) {
-    const what = `is now under /srv/${options.project}; --in-place keeps the current path`;
+    const what = `is now under /srv/${
+      dataFolder(service.context)
+    }; --in-place keeps the current path`;
     service.addNote("differs", source, what, { place, item, key: "moved-folder" });
   } else {
     const [from, to] = [shellQuote(`${service.shown(path)}/.`), shellQuote(there)];
@@ -216,7 +221,7 @@ async function isConfiguration(
   path: string,
   names: readonly string[],
 ): Promise<boolean> {
-  if ([path.split("/").at(-1)!, target].some((each) => dataFolder.test(each))) return false;
+  if ([path.split("/").at(-1)!, target].some((each) => dataFolderName.test(each))) return false;
   for (const name of names) {
     if (dataFile.test(name)) return false;
     const text = await readIfText(service.context.files, `${path}/${name}`, shippedLimits.bytesMax);

@@ -2,7 +2,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import { secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { noteSecretValue, secretBytesMax } from "./environment.ts";
-import { hostPath, mountHostFile, writtenPath } from "./host_paths.ts";
+import { dataFolder, hostPath, mountHostFile, writtenPath } from "./host_paths.ts";
 import { isDefault } from "./load/mod.ts";
 import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
 import { mountInlineFile, mountSecretFile, shipFile } from "./shipped_files.ts";
@@ -108,7 +108,7 @@ async function mountConfig(service: ServiceImport, grant: Grant): Promise<Templa
   const isExternal = isTrue(get(definition, "external"));
   const there = file && path !== undefined
     ? hostPath(service.context, file)
-    : `/srv/${service.context.options.project}/${name}`;
+    : `/srv/${dataFolder(service.context)}/${name}`;
   const place = mountHostFile(service, there, target);
   const reason = isExternal ? "external" : "not available as a file";
   const what = `config "${name}" is ${reason}: the container mounts ${there} from its host`;

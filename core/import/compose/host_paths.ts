@@ -65,6 +65,11 @@ export function hostPath(context: ProjectContext, node: YamlNode): string {
   return isTaken ? `${own.preferred}-${shortHash(own.rank)}` : own.preferred;
 }
 
+/** Returns the name of the project's folder below `/srv` and `/mnt`. */
+export function dataFolder({ options }: ProjectContext): string {
+  return options.dataFolder?.() ?? options.project;
+}
+
 interface MovedPath {
   readonly node: YamlNode;
   readonly path: string;
@@ -74,7 +79,7 @@ interface MovedPath {
 }
 
 function movedPath(context: ProjectContext, node: YamlNode): MovedPath {
-  const { options, folder } = context;
+  const { folder } = context;
   const [path, written] = [localPath(context, node), writtenPath(node)];
   const isInHome = written.startsWith("~");
   const inside = isInHome
@@ -84,7 +89,7 @@ function movedPath(context: ProjectContext, node: YamlNode): MovedPath {
     : relativePath(folder, path);
   const isOutside = inside.startsWith("../");
   const name = isOutside ? path.split("/").at(-1)! : inside;
-  const home = `/srv/${options.project}`;
+  const home = `/srv/${dataFolder(context)}`;
   const rank = `${isOutside ? 2 : isInHome ? 1 : 0} ${inside}`;
   return { node, path, preferred: name === "" ? home : joinPath(home, name), rank };
 }

@@ -4,6 +4,7 @@ import { literal, type NodeDraft } from "../draft/mod.ts";
 import { isDefault } from "./load/mod.ts";
 import type { ServiceImport } from "./service_import.ts";
 import { get, ignore, isTrue, textOf } from "./tree.ts";
+import { dataFolder } from "./host_paths.ts";
 
 /** Returns the `Directory` node for a named volume, creating the node on first use. */
 export function volumeNode(service: ServiceImport, name: string): NodeDraft {
@@ -93,7 +94,7 @@ function applyMountOptions(service: ServiceImport, options: YamlNode, node: Node
   const server = words.find((word) => word.startsWith("addr="))?.slice(5);
   const hasServer = device.startsWith(":") && server !== undefined;
   const rest = words.filter((word) => !hasServer || !word.startsWith("addr="));
-  node.properties.set("path", `/mnt/${service.context.options.project}/${node.name}`);
+  node.properties.set("path", `/mnt/${dataFolder(service.context)}/${node.name}`);
   node.properties.set("source", literal(hasServer ? server + device : device));
   if (type !== "" && type !== "nfs") node.properties.set("filesystem", literal(type));
   if (rest.length > 0) node.properties.set("options", literal(rest.join(",")));

@@ -51,6 +51,8 @@ export interface ImportOptions {
   readonly omitComments?: boolean;
   /** Maps variable names to the secrets that hold their values. */
   readonly secrets: ReadonlyMap<string, string>;
+  /** Returns the name of the folder below `/srv` and `/mnt`. Called only if a path needs it. The default is the project's name. */
+  readonly dataFolder?: () => string;
   /** Keep data directories at their current paths instead of moving them to `/srv`. */
   readonly inPlace: boolean;
 }

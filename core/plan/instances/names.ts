@@ -57,3 +57,12 @@ function shortened(stem: string): string {
   const start = stem.slice(0, stemBytesMax - digest.length - 1).replace(/\\x?.?$/, "");
   return `${start}.${digest}`;
 }
+
+/** Returns the service and the instance in an instance's name on its host, unless the name was escaped or shortened. */
+export function parseItemName(
+  name: string,
+): { readonly ref: ServiceRef; readonly id: string } | undefined {
+  const [, namespace = defaultNamespace, service, id] =
+    /^khutulun\.(?:([a-z0-9-]+)\.)?([a-z0-9-]+)\.(?!aside-)([\w-]+-\d{1,6})$/.exec(name) ?? [];
+  return id === undefined ? undefined : { ref: { namespace, service }, id };
+}

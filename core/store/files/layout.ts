@@ -20,7 +20,7 @@ import type { PackageRef } from "../schemas/packages.ts";
  *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>, relocation.<generation>,
  *         images/index.<generation>, images/image-<unique>/…
  *     hosts/<host>/host.yaml, heartbeat, listeners.yaml, data.yaml, events.jsonl, wanted.<generation>,
- *         absence.<generation>, mirror/sequence.<generation>
+ *         kept-data.yaml, absence.<generation>, mirror/sequence.<generation>
  *     hosts/<host>/claims/<kind>/<key>
  */
 export class Layout {

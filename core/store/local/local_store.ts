@@ -64,6 +64,7 @@ class HostLocalStore implements LocalStore {
   readonly aside: SetAside;
   readonly mirror: LocalMirror;
   readonly disks: LocalStore["disks"];
+  readonly keptData: LocalStore["keptData"];
   readonly staleFolders: LocalStore["staleFolders"];
   readonly #context: StoreContext;
   readonly #placements: string;
@@ -95,6 +96,11 @@ class HostLocalStore implements LocalStore {
       this.#context,
       `${directory}/disks.yaml`,
       plainCodec("disks"),
+    );
+    this.keptData = new ReplacedDocument(
+      this.#context,
+      `${directory}/kept-data.yaml`,
+      plainCodec("kept-data"),
     );
     this.staleFolders = new ReplacedDocument(
       this.#context,

@@ -108,3 +108,19 @@ export interface HostDataSpec {
     readonly unmounted?: string;
   })[];
 }
+
+/** A directory that has stayed at its path after its service or its node was removed. */
+export interface KeptDirectorySpec
+  extends Pick<DataDirectorySpec, "directory" | "users" | "path" | "mount"> {
+  /** Identifies the record on its host. */
+  readonly copy: string;
+  readonly namespace: string;
+  readonly service: string;
+  /** Khutulun has created the directory, and may therefore delete it on request. */
+  readonly isMade?: true;
+}
+
+/** The kept directories of a host. Only that host writes the document. */
+export interface KeptDataSpec {
+  readonly directories: readonly KeptDirectorySpec[];
+}

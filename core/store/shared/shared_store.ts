@@ -13,7 +13,7 @@ import { listAndSweep } from "../files/temporary_files.ts";
 import { HostAuditLog } from "../logs/audit_log.ts";
 import { type ClaimLists, LinkedClaims } from "./claims.ts";
 import type { Generations, SingleWriterDocument } from "../documents/types.ts";
-import type { HostDataSpec } from "../schemas/data.ts";
+import type { HostDataSpec, KeptDataSpec } from "../schemas/data.ts";
 import type { StateDocument } from "../schemas/documents.ts";
 import type { AbsenceSpec, ClusterSpec, HostSpec, HostWantedSpec } from "../schemas/hosts.ts";
 import type { JobRequestsSpec, JobsSpec } from "../schemas/jobs.ts";
@@ -357,6 +357,11 @@ export class SharedStore implements Store {
       this.#seen.delete(`${directory}/${own}`);
       await removeDocument(this.#context, directory, own);
     });
+  }
+
+  keptData(host: string): SingleWriterDocument<KeptDataSpec> {
+    const path = `${this.#layout.host(host)}/kept-data.yaml`;
+    return new ReplacedDocument(this.#context, path, plainCodec<KeptDataSpec>("kept-data"));
   }
 
   sealOf(host: string): SingleWriterDocument<SealSpec> {

@@ -3,6 +3,7 @@ import {
   formatServiceRef,
   type JsonObject,
   mapConcurrently,
+  requireCapability,
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
@@ -53,6 +54,14 @@ export async function deleteOnce(
     return { generation, changed: true, problems: [] };
   }
   if (!confirm && !state.asked.spec.deleting) await refuseIfUsedByOthers(state, store);
+  for (const host of deletion.volumes ? new Set(heldData(state).map(({ host }) => host)) : []) {
+    const spec = await store.host(host).read();
+    if (spec) {
+      requireCapability(spec, "kept-data", {
+        what: `Cannot delete the volumes of "${formatServiceRef(ref)}"`,
+      });
+    }
+  }
   const planned = planService({
     ref,
     baseGeneration: generation,
@@ -67,7 +76,8 @@ export async function deleteOnce(
   const { ejects: wasEjected, ...before } = state.asked.spec;
   const isEjected = ejects || before.deleting === true && wasEjected === true;
   const marks = {
-    ...(purge && { purges: true as const }),
+    ...((purge || deletion.volumes) && { purges: true as const }),
+    ...(deletion.volumes && { purgesKept: true as const }),
     ...(isEjected && { ejected: true as const }),
   };
   const instances = planned.instances.map((each) => ({ ...each, ...marks }));

@@ -216,7 +216,7 @@ export class Deployer {
       const children = mayHaveChildren(before) ? await childrenOf(this.#context, ref) : [];
       return withProblems(answer, childDeletionWarnings(children));
     }
-    const purge = options.purge ? answer.plan?.hosts ?? [] : undefined;
+    const purge = options.purge || options.volumes ? answer.plan?.hosts ?? [] : undefined;
     const result = { outcome: "deleted", state: before, purge } as const;
     answer = withProblems(
       answer,
@@ -330,7 +330,9 @@ export class Deployer {
           sameJson(draft.settings, settingsOf(state.asked.spec)) &&
           (wanted.spec === undefined ||
             isDeployed(state, { ...wanted.spec, inputs: draft.inputs }));
-      if (isSame || dryRun) return { generation, changed: false, plan, problems };
+      if (isSame && !draft.secrets?.changes.length || dryRun) {
+        return { generation, changed: false, plan, problems };
+      }
       return await this.#commit(draft, plan, cause, { parent, rollbackTo, ...origin });
     });
   }
@@ -341,19 +343,20 @@ export class Deployer {
 
   /** Runs a read-decide-write cycle, and repeats the cycle if it conflicts with a concurrent write. */
   async #transact(ref: ServiceRef, decide: () => Promise<DeployAnswer>): Promise<DeployAnswer> {
-    const { clock, random } = this.#context;
+    const { clock, random, shutdown } = this.#context;
     const key = formatServiceRef(ref);
     this.#inProgress.set(key, (this.#inProgress.get(key) ?? 0) + 1);
     try {
-      for (let attempt = 1;; attempt++) {
+      for (const failures = { claim: 0, state: 0 };;) {
         try {
           return await decide();
         } catch (error) {
           const isConflict = error instanceof ProblemError && conflictCodes.has(error.problem.code);
           if (!isConflict) throw error;
           const isClaim = error.problem.code === "AGENT_CLAIM_HELD";
+          const attempt = ++failures[isClaim ? "claim" : "state"];
           if (attempt >= (isClaim ? claimAttemptsMax : attemptsMax)) throw error;
-          if (isClaim) await clock.sleep(claimBackoff.jitteredMs(attempt, random));
+          if (isClaim) await clock.sleep(claimBackoff.jitteredMs(attempt, random), shutdown.signal);
         }
       }
     } finally {

@@ -45,6 +45,7 @@ import { type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
 import { type PlacedDraft, planUpdate } from "./start_first.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
+import { returningData } from "../../services/data/kept_data.ts";
 
 /** Limits concurrent plan requests, because hundreds of TLS handshakes at once would exceed the connect timeout. */
 const askedHostsMax = 16;
@@ -83,6 +84,8 @@ export interface ServiceChange
   extends Omit<PlacementChange, "scale" | "isAsBefore" | "surges" | "onHold"> {
   readonly updateAction?: PlacementRequest["updateAction"];
   readonly spec?: ServiceSpec;
+  /** The secrets that a rollback restores. */
+  readonly secrets?: PlannedSecrets;
   /** Inputs that instances have set keep their values, even if `spec` has other values. */
   readonly keepsProposedInputs?: boolean;
   readonly suppose?: PlacementRequest["suppose"];
@@ -186,8 +189,14 @@ export class Drafter {
 
   async prepareChange(state: ServiceState, redraft: ServiceChange = {}): Promise<PreparedDraft> {
     const { catalog, snapshots } = this.#context;
-    const { spec = state.asked!.spec, keepsProposedInputs, suppose, updateAction, ...change } =
-      redraft;
+    const {
+      spec = state.asked!.spec,
+      keepsProposedInputs,
+      secrets,
+      suppose,
+      updateAction,
+      ...change
+    } = redraft;
     const { template, plugins } = spec;
     const resolver = await catalog.pinned(state.ref.namespace, plugins);
     const deployed = state.graph?.spec;
@@ -202,10 +211,14 @@ export class Drafter {
       : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins });
     const settings = settingsOf(spec);
-    const parts = { state, template, inputs, settings, resolver, comparable, profiles };
+    const parts = { state, template, inputs, secrets, settings, resolver, comparable, profiles };
     if (clout === undefined) return { parts, problems };
     const templateArtifacts = await snapshots.artifactsOf(template);
-    const graph = await this.#graph(parts, clout, templateArtifacts, { ...change, isAsBefore });
+    const graph = await this.#graph(parts, clout, templateArtifacts, {
+      restartReasons: secrets?.restarts,
+      ...change,
+      isAsBefore,
+    });
     const supposed = { ...graph, updateAction, ...(suppose && { suppose }) };
     return await this.#unlessRefused({ parts, problems, graph: supposed });
   }
@@ -336,7 +349,15 @@ export class Drafter {
     const known = await takeInventory(this.#context, inventory);
     const supposed = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
     const hosts = await withLocalClients(this.#context, placing.ref, graph.clout, supposed);
-    const plan = await planOnSuitableHosts(this.#context, { ...placing, hosts }, requirements);
+    const planWith = (change: Partial<typeof placing>) =>
+      planOnSuitableHosts(this.#context, { ...placing, hosts, ...change }, requirements);
+    const kept = await returningData(this.#context.store, graph.state, graph.clout);
+    let plan = await planWith({ held: [...placing.held ?? [], ...kept] });
+    if (kept.length > 0 && hasErrors(plan.problems)) {
+      // The user may confirm a start without the data. The new directories then get a later epoch than the kept ones.
+      const removed = kept.map(({ directory: { epoch, id }, host }) => ({ id, epoch, host }));
+      plan = await planWith({ removed: [...placing.removed ?? [], ...removed] });
+    }
     const redactor = new Redactor(secretInputValues([graph.clout]));
     return { ...plan, problems: redactor.view([...problems, ...plan.problems]) };
   }

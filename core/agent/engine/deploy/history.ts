@@ -41,7 +41,10 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
       ...(why !== undefined && { why }),
       template: { name: spec.template.name, digest: spec.template.digest },
       inputs: maskInputs(spec.inputs, secret),
-      changes: before === undefined ? [] : changesOf(before, spec, secret),
+      changes: before === undefined ? [] : [
+        ...changesOf(before, spec, secret),
+        ...Object.keys(spec.asked.replacedSecrets ?? {}).map((name) => `secret ${name}: changed`),
+      ],
       isCurrent: generation === current,
       ...(spec.deleting && { deleting: true }),
     });
@@ -92,7 +95,8 @@ export async function earlierSpec(
     const found = (await store.asked(state.ref).at(generation))?.spec;
     if (found === undefined || found.deleting || undone.has(generation)) continue;
     const { rolledBack: _, ...spec } = found;
-    const differs = changesOf(without(now, proposed), without(spec, proposed)).length > 0;
+    const differs = changesOf(without(now, proposed), without(spec, proposed)).length > 0 ||
+      now.asked.replacedSecrets !== undefined && now.asked.rollbackTo === undefined;
     if (to !== undefined || differs) return { generation, spec };
   }
   fail("AGENT_GENERATION_UNKNOWN", {

@@ -117,7 +117,7 @@ export function failStale(saved: SavedPlan, generation: number): never {
 export function unlessConfirmed(problems: readonly Problem[], confirm = false): readonly Problem[] {
   if (confirm) return problems;
   return problems.map((each) =>
-    each.code === "PLAN_DATA_EMPTY" || each.code === "PLAN_SECRET_REPLACED"
+    ["PLAN_DATA_EMPTY", "PLAN_DATA_KEPT", "PLAN_SECRET_REPLACED"].includes(each.code)
       ? { ...each, severity: "error" }
       : each
   );

@@ -245,6 +245,8 @@ export type StopOptions = Infer<typeof stopOptions>;
 export const rollbackOptions = z.strictObject({
   /** The request to restore. Defaults to the newest request that differs from the current request. */
   to: z.number().int().min(1).optional(),
+  /** Also restores the secrets with which that request was deployed. */
+  restoreSecrets: z.boolean().optional(),
   /** Makes the change even if an instance loses its data. */
   confirm: z.boolean().optional(),
   ...plannedFields,
@@ -266,6 +268,8 @@ export const deleteQuery = z.strictObject({
   forget: repeatable.optional(),
   /** Also deletes the service's data. */
   purge: z.stringbool().optional(),
+  /** Like `purge`, and also deletes the directories with `keep: true`. */
+  volumes: z.stringbool().optional(),
   /** Deletes the service even if other services connect to it. */
   confirm: z.stringbool().optional(),
   dryRun: z.stringbool().optional(),

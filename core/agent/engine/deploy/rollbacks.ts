@@ -14,16 +14,17 @@ import type { EngineContext } from "../engine_context.ts";
 import { parentRolledBack } from "./child_requests.ts";
 import type { Deployer } from "./deployer.ts";
 import { earlierSpec, hasUserRequestAfter } from "./history.ts";
-import { failStale } from "./plan_view.ts";
+import { failStale, withProblems } from "./plan_view.ts";
 import type { DeployAnswer, RollbackOptions } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
+import { keptSecretProblems, secretsBeforeUpdate, secretsOfRequest } from "./rollback_secrets.ts";
 
 const removedPackageCodes = new Set(["STATE_PACKAGE_MISSING", "AGENT_PACKAGE_UNKNOWN"]);
 
-type RollbackContext = Pick<EngineContext, "clock" | "options" | "recorder" | "store">;
+type RollbackContext = Pick<EngineContext, "clock" | "hooks" | "options" | "recorder" | "store">;
 
 /**
- * Restores the request from before a failed update, or cancels the rest of a failed restart. Returns the problem that reports the
+ * Restores the request and the secrets from before a failed update, or cancels the rest of a failed restart. Returns the problem that reports the
  * rollback. Does nothing if `generation` is not the newest, or if there is no earlier request.
  */
 export async function rollBackFailedUpdate(
@@ -49,9 +50,24 @@ export async function rollBackFailedUpdate(
       const keepsProposedInputs = await hasUserRequestAfter(store, ref, previous);
       const previousParent = before?.spec.asked.parent;
       const parent = parentRolledBack(asked.spec.asked.parent, previousParent, askedNow(context));
+      const { change, unavailable: keptSecrets } = await secretsBeforeUpdate(
+        context,
+        state,
+        previous,
+      );
+      const secrets = change.secrets.changes.map(({ name }) => name);
+      if (secrets.length > 0) rolledBack = { ...rolledBack, secrets };
+      if (keptSecrets.length > 0) rolledBack = { ...rolledBack, keptSecrets };
       const spec = before && { ...before.spec, rolledBack };
       return spec &&
-        { spec, keepsProposedInputs, parent, rollbackTo: previous, updateAction: "release" };
+        {
+          ...change,
+          spec,
+          keepsProposedInputs,
+          parent,
+          rollbackTo: previous,
+          updateAction: "release",
+        };
     }
     const revisions = notRestarted(state);
     if (revisions.size === 0) return undefined;
@@ -71,7 +87,7 @@ export async function rollBackTo(
   context: RollbackContext,
   deployer: Pick<Deployer, "change">,
   ref: ServiceRef,
-  { to, ...options }: RollbackOptions & RequestedBy,
+  { to, restoreSecrets = false, ...options }: RollbackOptions & RequestedBy,
 ): Promise<DeployAnswer> {
   const { store } = context;
   const current = await requireService(store, ref);
@@ -83,15 +99,24 @@ export async function rollBackTo(
     ? current.graph?.spec.previous
     : undefined;
   const { generation } = await earlierSpec(store, current, to ?? held);
-  const change = async (state: ServiceState) => ({
-    spec: (await earlierSpec(store, state, generation)).spec,
-    keepsProposedInputs: true,
-    rollbackTo: generation,
-    updateAction: "release" as const,
-  });
+  let warnings: readonly Problem[] = [];
+  const change = async (state: ServiceState) => {
+    const { spec } = await earlierSpec(store, state, generation);
+    const secrets = await secretsOfRequest(context, state, generation, spec);
+    warnings = keptSecretProblems(state, generation, secrets, restoreSecrets);
+    if (restoreSecrets && warnings.length > 0) throw new ProblemError(warnings[0]);
+    const request = {
+      spec,
+      keepsProposedInputs: true,
+      rollbackTo: generation,
+      updateAction: "release",
+    } as const;
+    return { ...request, ...(restoreSecrets && secrets.change) };
+  };
   try {
     const cause = { action: "roll-back", to: generation } as const;
-    return { ...await deployer.change(ref, cause, change, options), request: generation };
+    const answer = await deployer.change(ref, cause, change, options);
+    return { ...withProblems(answer, warnings), request: generation };
   } catch (error) {
     if (!(error instanceof ProblemError) || !removedPackageCodes.has(error.problem.code)) {
       throw error;

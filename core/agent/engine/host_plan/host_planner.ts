@@ -199,6 +199,7 @@ export class HostPlanner {
       items: items.map(({ item }) => item),
       moved,
       purged: new Set(here.filter(({ purges }) => purges).map(({ id }) => id)),
+      purgedKept: new Set(here.filter(({ purgesKept }) => purgesKept).map(({ id }) => id)),
       resting,
     });
     const asked = askable.filter(({ item }) => !answers.problems.has(item.id));

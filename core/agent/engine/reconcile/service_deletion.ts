@@ -30,7 +30,7 @@ export async function completeDeletion(pass: PassState, written: ObservedSpec): 
     throw error;
   }
   await memory.pruneLastApplied();
-  await recorder.record({ ref: state.ref, type: "deleted", data: {} });
+  await recorder.record({ ref: state.ref, type: "deleted", data: { recordsKeptData: true } });
   return true;
 }
 

@@ -25,6 +25,7 @@ import { IncomingMoves } from "./moves/incoming_moves.ts";
 import { MoveHandler } from "./moves/move_handler.ts";
 import { dataHandlers } from "./operations.ts";
 import { dataDeployHooks } from "./deploy/deploy_hooks.ts";
+import { KeptStore } from "./directories/kept_store.ts";
 
 export type DataFeature = Awaited<ReturnType<typeof dataFeature>>;
 
@@ -36,9 +37,10 @@ export async function dataFeature(
   const disks = new DataDisks(kernel);
   await disks.remember(paths.data);
   const setAsideStore = new SetAsideStore(kernel);
+  const keptStore = new KeptStore(kernel, setAsideStore);
   const outgoing = new OutgoingMoves(clock, bus, random);
   const copying = copyParts(kernel.ports, paths.runtime);
-  const context: DataContext = { ...kernel, setAsideStore, disks, outgoing, copying };
+  const context: DataContext = { ...kernel, setAsideStore, keptStore, disks, outgoing, copying };
   const staleFolders = new StaleScriptFolders(context);
   const moves = new MoveHandler(context);
   const incoming = new IncomingMoves(context, moves);
@@ -47,7 +49,9 @@ export async function dataFeature(
   const queue = new BackupQueue(context, random);
   const backups = new BackupController({ ...context, ...parts, exports, queue });
   const peerHandlers = {
-    purgeData: (names) => setAsideStore.purge(names),
+    purgeData: async (
+      names,
+    ) => [...await setAsideStore.purge(names), ...await keptStore.purge(names)],
     copyData: (id, request) => exports.copyData(id, request),
     takeBackup: (request) => archives.importArchive(request),
     moveStep: (request) => moves.step(request),
@@ -58,7 +62,16 @@ export async function dataFeature(
     context,
     moves,
     locate: (state: ServiceState) => data.list([state], state.ref),
-    controllers: [setAsideStore, staleFolders, incoming, outgoing, exports, backups, queue].map((
+    controllers: [
+      setAsideStore,
+      keptStore,
+      staleFolders,
+      incoming,
+      outgoing,
+      exports,
+      backups,
+      queue,
+    ].map((
       each,
     ) => each.controller()),
     hooks: {

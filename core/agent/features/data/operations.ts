@@ -1,7 +1,7 @@
 /** API operations on the data of services: moves, restores, exports and backups. */
 
 import * as z from "zod";
-import { ProblemError } from "../../../base/mod.ts";
+import { ProblemError, type ServiceRef } from "../../../base/mod.ts";
 import { deployAnswer } from "../../engine/deploy/requests.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
 import {
@@ -33,6 +33,7 @@ import {
   purgeDataFilter,
   restoreDataOptions,
 } from "./moves/requests.ts";
+import { dataFolderOf } from "./deploy/data_folder.ts";
 
 export function dataHandlers(context: DataContext, { data, moves, exports, backups }: {
   readonly data: DataHandler;
@@ -46,6 +47,9 @@ export function dataHandlers(context: DataContext, { data, moves, exports, backu
     data: {
       ...isolation.guardAll({
         ...bindMethods(data, "restore", "purge"),
+        dataFolder: async (ref: ServiceRef) => ({
+          name: await dataFolderOf(context.store, ref),
+        }),
         list: async (filter: ServiceFilter) =>
           data.list(await readServices(context, filter), filter),
       }),
@@ -98,6 +102,12 @@ export const dataOperations = {
     query: serviceQuery,
     response: z.array(dataView),
     handle: (agent, { query }) => agent.data.list(query),
+  }),
+  dataFolder: operation({
+    access: { role: "viewer", scope: "namespace" },
+    path: servicePath,
+    response: z.strictObject({ name: z.string() }),
+    handle: (agent, { path }) => agent.data.dataFolder(refOf(path)),
   }),
   purgeData: operation({
     access: { role: "deployer", scope: "filtered" },

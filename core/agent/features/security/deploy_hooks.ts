@@ -1,8 +1,10 @@
-import type { Store } from "../../../store/mod.ts";
+import type { SecretRef, Store } from "../../../store/mod.ts";
 import type { DeployHooks } from "../../engine/deploy_hooks.ts";
 import { ownSecrets } from "../../services/state/own_secrets.ts";
 import { missingSecrets } from "../../services/state/secrets_read.ts";
 import type { TrustHandler } from "./trust/trust_handler.ts";
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import { stayingData } from "../../services/data/kept_data.ts";
 
 /** The hooks that check, store and remove the secrets of a service. */
 export function secretDeployHooks(store: Store, trust: TrustHandler): DeployHooks {
@@ -12,16 +14,34 @@ export function secretDeployHooks(store: Store, trust: TrustHandler): DeployHook
       return await missingSecrets(state.ref, clout, store, secrets.map(({ name }) => name));
     },
     async reserve({ secrets, state: { ref: { namespace, service } } }, by) {
-      for (const { name, base64 } of secrets) {
-        await trust.setSecret({ namespace, name }, { base64, service }, by);
+      for (const { name, base64, unaffected } of secrets) {
+        await trust.setSecret({ namespace, name }, { base64, service, unaffected }, by);
       }
     },
     async afterCommit(result) {
       if (result.outcome !== "deleted" || !result.purge) return [];
-      for (const secret of await ownSecrets(store, result.state.ref)) {
-        await store.removeSecret(secret);
-      }
+      const secrets = await ownSecrets(store, result.state.ref);
+      const staying = secrets.length > 0
+        ? await stayingData(store, result.state, result.purge)
+        : [];
+      if (staying.length > 0) return [keptSecretsWarning(result.state.ref, secrets, staying)];
+      for (const secret of secrets) await store.removeSecret(secret);
       return [];
     },
   };
+}
+
+function keptSecretsWarning(
+  ref: ServiceRef,
+  secrets: readonly SecretRef[],
+  directories: readonly string[],
+): Problem {
+  return problem("PLAN_SECRET_KEPT", {
+    severity: "warning",
+    what: `These secrets are kept: ${secrets.map(({ name }) => name).join(", ")}`,
+    why: `Data of ${directories.join(", ")} stays, and may need them`,
+    fix: `To delete the data and the secrets: khutulun data purge ${
+      formatServiceRef(ref)
+    } --volumes --confirm`,
+  });
 }

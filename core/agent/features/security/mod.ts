@@ -129,6 +129,7 @@ async function securityHooks(
       await trustedFiles.remove(name);
     },
     grantAccess: (item, items) => dataAccess.grant(item, items),
-    openSecret: ({ namespace, name }) => trust.openSecret({ namespace, name }),
+    openSecret: ({ namespace, name }, generation) =>
+      trust.openSecret({ namespace, name }, generation),
   };
 }

@@ -38,7 +38,8 @@ export interface EventValues extends Record<Phase, PhaseValues> {
     /** The host has stopped managing the instance, which keeps running. */
     readonly ejected?: true;
   };
-  readonly deleted: Record<never, never>;
+  /** Version 0.1.0 does not set `recordsKeptData`, and leaves no other trace of the directories that stay. */
+  readonly deleted: { readonly recordsKeptData?: true };
   readonly cleaned: {
     readonly host: string;
     readonly service: string;

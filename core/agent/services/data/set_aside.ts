@@ -7,7 +7,12 @@ import {
   problem,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import { type HostDataSpec, skipDamaged, type Store } from "../../../store/mod.ts";
+import {
+  type HostDataSpec,
+  type KeptDirectorySpec,
+  skipDamaged,
+  type Store,
+} from "../../../store/mod.ts";
 
 /** A data directory that a host has set aside. */
 export type SetAsideDirectory = HostDataSpec["aside"][number] & { readonly host: string };
@@ -38,9 +43,16 @@ export async function listSetAside(
 
 /**
  * Warns if an earlier service of the same name has left set-aside data, which a new service does not use automatically.
+ * The set-aside copies of a kept directory are older than that directory.
  */
-export async function earlierDataWarnings(ref: ServiceRef, store: DataStore): Promise<Problem[]> {
-  const directories = (await listSetAside(store, ref)).filter(({ purging }) => !purging);
+export async function earlierDataWarnings(
+  ref: ServiceRef,
+  store: DataStore,
+  kept: readonly KeptDirectorySpec[],
+): Promise<Problem[]> {
+  const directories = (await listSetAside(store, ref)).filter(({ item, purging }) =>
+    !purging && !kept.some(({ directory }) => directory.id === item)
+  );
   if (directories.length === 0) return [];
   const service = formatServiceRef(ref);
   const named = directories.slice(-namedMax).map(({ item, host, sizeBytes }) =>

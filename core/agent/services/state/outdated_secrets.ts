@@ -17,11 +17,22 @@ interface OutdatedInstances {
   readonly instances: readonly string[];
 }
 
-/** Returns the running processes that read a secret. */
-export async function runningReaders(secret: SecretRef, store: Store): Promise<Readers> {
+/** Returns the running processes that read a secret, except the `unaffected` instances of `service`. */
+export async function runningReaders(
+  secret: SecretRef,
+  store: Store,
+  { service, unaffected = [] }: {
+    readonly service?: string;
+    readonly unaffected?: readonly string[];
+  },
+): Promise<Readers> {
+  const readersIn = (state: ServiceState): string[] =>
+    processesOf(state, secret.name).filter((each) =>
+      state.ref.service !== service || !unaffected.includes(each.split(" ")[0])
+    );
   const states = await readServiceStates(store, await usersOfSecret(secret, store));
   return Object.fromEntries(
-    states.map((state) => [state.ref.service, processesOf(state, secret.name)] as const)
+    states.map((state) => [state.ref.service, readersIn(state)] as const)
       .filter(([, processes]) => processes.length > 0),
   );
 }

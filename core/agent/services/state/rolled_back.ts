@@ -80,11 +80,18 @@ export function notRestarted(state: ServiceState): ReadonlyMap<string, number> {
 
 /** Returns the problem for a command that exits while its change is still being rolled back. */
 export function rollingBackProblem(...facts: Parameters<typeof rolledBackProblem>): Problem {
-  const [ref, { isRestart }] = facts;
+  const [ref, { isRestart, keptSecrets = [], secrets = [] }] = facts;
   const found = rolledBackProblem(...facts);
   if (isRestart) return found;
   const watch = `khutulun why ${formatServiceRef(ref)}`;
-  return { ...found, fix: `${found.fix}. The previous version is being restored; see: ${watch}` };
+  const restored = [
+    ...secrets.map((name) => `, with the earlier value of the secret "${name}"`),
+    ...keptSecrets.map((name) => `, but the secret "${name}" keeps its new value`),
+  ].join("");
+  return {
+    ...found,
+    fix: `${found.fix}. The previous version is being restored${restored}; see: ${watch}`,
+  };
 }
 
 /** Returns the problem that reports a rolled-back change. */

@@ -8,7 +8,8 @@ const manyMin = 3;
 const namedMax = 5;
 
 export function needsConfirm({ code }: Problem): boolean {
-  return code === "PLAN_DATA_EMPTY" || code === "PLAN_SECRET_REPLACED" || code === "CLI_PRUNE_MANY";
+  return code === "PLAN_DATA_EMPTY" || code === "PLAN_DATA_KEPT" ||
+    code === "PLAN_SECRET_REPLACED" || code === "CLI_PRUNE_MANY";
 }
 
 /**

@@ -1,7 +1,7 @@
 import { type Client, type FolderView, type PlanView, toProblems } from "../../../api/mod.ts";
 import { fail, mapConcurrently, type Problem, type ServiceRef } from "../../../base/mod.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
-import { composeRequest } from "../../compose/upload_compose.ts";
+import { composeRequest, dataFolderOf } from "../../compose/upload_compose.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type SourceUpload, uploadLibraryTemplate, uploadTemplate } from "../../files/upload.ts";
 import { sendPreUploads } from "../../client/with_upload.ts";
@@ -63,7 +63,7 @@ export async function planFolder(
   const deployed = new Map(
     views.filter(({ phase }) => phase !== "deleting").map((each) => [serviceKey(each.ref), each]),
   );
-  const requests = await buildRequests(env, isComparing ? undefined : client, wanted);
+  const requests = await buildRequests(env, client, wanted, !isComparing);
   const problems: Problem[] = [];
   const planned = await mapConcurrently(wanted, plansMax, async (each): Promise<PlannedService> => {
     const { ref } = each;
@@ -125,11 +125,12 @@ function checkOwnership(wanted: readonly DesiredService[], others: readonly Fold
   }
 }
 
-/** Builds the deploy request of each service. Reads each template once. With `client`, also sends its large files. */
+/** Builds the deploy request of each service. Reads each template once. With `sendsFiles`, also sends its large files. */
 async function buildRequests(
   env: CliEnvironment,
-  client: Client | undefined,
+  client: Client,
   wanted: readonly DesiredService[],
+  sendsFiles: boolean,
 ): Promise<ReadonlyMap<DesiredService, SourcedRequest>> {
   const sources = new Map<string, SourceUpload>();
   const requests = new Map<DesiredService, SourcedRequest>();
@@ -137,9 +138,14 @@ async function buildRequests(
   for (const each of wanted) {
     const { ref, template, isRegistered, builtIn, compose, inputs: variables, scale } = each;
     if (compose) {
-      const options = { ...compose, variables, inputFiles };
+      const options = {
+        ...compose,
+        variables,
+        inputFiles,
+        askFolder: () => dataFolderOf(client, ref),
+      };
       const request = await composeRequest(env, ref, template, options, "key");
-      if (client) await sendPreUploads(env, client, request.source, ref.namespace);
+      if (sendsFiles) await sendPreUploads(env, client, request.source, ref.namespace);
       requests.set(each, { ...request, body: { ...request.body, scale } });
       continue;
     }
@@ -150,7 +156,7 @@ async function buildRequests(
       sources.set(template, await upload);
     }
     const source = sources.get(template);
-    if (client && source) await sendPreUploads(env, client, source, ref.namespace);
+    if (sendsFiles && source) await sendPreUploads(env, client, source, ref.namespace);
     requests.set(each, deployRequest(each, source));
   }
   return requests;

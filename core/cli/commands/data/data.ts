@@ -18,6 +18,7 @@ export type PurgeFlags = DataFlags & {
   readonly copy?: string;
   /** The duration as typed, such as `7d`. */
   readonly olderThan?: string;
+  readonly volumes?: boolean;
   readonly confirm?: boolean;
 };
 
@@ -55,7 +56,14 @@ export async function purgeData(
       fix: "Usage: khutulun data purge SERVICE, or khutulun data purge --older-than 7d",
     });
   }
+  if (flags.volumes && (service === undefined || olderThan !== undefined)) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --volumes without a service, or together with --older-than",
+      fix: "Usage: khutulun data purge SERVICE [DIRECTORY] --volumes",
+    });
+  }
   const filter: PurgeDataFilter = {
+    ...(flags.volumes && { volumes: true }),
     ...listScope(flags, service),
     directory,
     copy,
@@ -87,7 +95,7 @@ export async function purgeData(
   return exitCodeOf(problems);
 }
 
-/** After a service is deleted, prints which data was set aside, and the commands to restore or purge the data. */
+/** After a service is deleted, prints which data was kept or set aside, and the commands to restore or purge the data. */
 export async function reportSetAsideData(
   env: CliEnvironment,
   flags: AgentFlags,
@@ -116,7 +124,20 @@ export async function reportSetAsideData(
       `  It is set aside when the disk is mounted again. To delete it then: ${purge}\n`,
     );
   }
-  const aside = rows.filter(({ state }) => state === "aside");
+  const kept = rows.filter(({ state }) => state === "kept");
+  if (kept.length > 0) {
+    env.stdout.write(
+      wrapList("Its data is kept:", kept.map((row) => `${row.directory} ${formatLocation(row)}`)),
+    );
+    const command = commandLine(env, flags, "data", "purge", name, "--volumes", "--confirm");
+    env.stdout.write(
+      `  The next deploy of "${name}" uses it again. To delete it now: ${command}\n`,
+    );
+  }
+  // The set-aside copies of a kept directory are outdated.
+  const aside = rows.filter(({ directory, state }) =>
+    state === "aside" && !kept.some((each) => each.directory === directory)
+  );
   if (aside.length === 0) return;
   const days = Map.groupBy(aside, ({ until = "" }) => until);
   [...days.keys()].sort().reverse().forEach((until, at) => {
@@ -144,7 +165,8 @@ async function showPurge(
 ): Promise<number> {
   const { directory, copy, olderThanMs = 0 } = filter;
   const rows = (await fetchData(env, flags, filter)).filter((row) =>
-    (row.state === "aside" || row.state === "left") && row.copy !== undefined &&
+    (row.state === "aside" || row.state === "left" || filter.volumes && row.state === "kept") &&
+    row.copy !== undefined &&
     (directory === undefined || row.directory === directory) &&
     (copy === undefined || row.copy === copy) &&
     (row.ageHours ?? 0) * hourMs >= olderThanMs
@@ -185,6 +207,7 @@ function purgeArguments(
       : []),
     ...(directory !== undefined ? [directory] : []),
     ...(flags.copy !== undefined ? ["--copy", flags.copy] : []),
+    ...(flags.volumes ? ["--volumes"] : []),
     ...(flags.olderThan !== undefined ? ["--older-than", flags.olderThan] : []),
   ];
 }
@@ -236,6 +259,8 @@ function formatUse({ state, usedBy, until }: DataView, nowMs: number): string {
       return usedBy.length > 0 ? `used by ${usedBy.join(", ")}` : "used";
     case "rest":
       return `kept for ${usedBy.join(", ")}`;
+    case "kept":
+      return "kept for a later deploy";
     case "left":
       return "on a host that is down";
     case "aside":

@@ -175,6 +175,7 @@ const purge = command<PurgeFlags, [string?, string?]>({
         placeholder: "DURATION",
         brief: "Delete only data that was set aside at least this long ago, as 7d",
       },
+      volumes: switchFlag("Also delete the kept volumes of the service, and then its passwords"),
       confirm: switchFlag("Delete the data instead of listing it"),
     },
     aliases,

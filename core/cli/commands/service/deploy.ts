@@ -41,6 +41,7 @@ export type UpdateFlags = PlannedFlags & InputFlags & ComposeFlags & ImageFlags 
 export type DeleteFlags = PlannedFlags & {
   readonly forget?: readonly string[];
   readonly purge?: boolean;
+  readonly volumes?: boolean;
   readonly confirm?: boolean;
 };
 
@@ -153,8 +154,11 @@ async function sendDeploy(
     undo: undoCommand(ref, answer),
     toLocalPaths: source?.toLocalPaths,
   }).catch((error) => {
-    for (const { name } of secrets?.filter(({ change }) => change === "update") ?? []) {
-      env.stderr.write(`The secret "${name}" keeps its new value, even after a rollback\n`);
+    // The error of a rollback names the secrets itself.
+    const [{ code }] = toProblems(error, "deploy the service");
+    const stored = code === "AGENT_ROLLED_BACK" || code === "AGENT_SUPERSEDED" ? [] : secrets ?? [];
+    for (const { name } of stored.filter(({ change }) => change === "update")) {
+      env.stderr.write(`The secret "${name}" has its new value\n`);
     }
     if (!compose) throw error;
     throw new ProblemsError(toProblems(error, "deploy the service").map(source!.toLocalPaths));
@@ -310,8 +314,14 @@ export async function deleteService(
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const { confirm, dryRun, forget, purge } = flags;
-  const query = { forget: forget && [...forget], purge, confirm, dryRun };
+  const { confirm, dryRun, forget, purge, volumes } = flags;
+  const query = {
+    forget: forget && [...forget],
+    purge,
+    confirm,
+    dryRun,
+    ...(volumes && { volumes }),
+  };
   const response = withAgent(env, flags, (client) => client.call("delete", { path, query }));
   if (dryRun) return await printDryRun(env, flags, ref, response);
   const answer = await awaitResponse(env, ref, response);

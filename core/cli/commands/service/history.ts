@@ -11,7 +11,11 @@ import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 
-export type RollbackFlags = PlannedFlags & { readonly to?: number; readonly confirm?: boolean };
+export type RollbackFlags = PlannedFlags & {
+  readonly to?: number;
+  readonly confirm?: boolean;
+  readonly restoreSecrets?: boolean;
+};
 
 const digestShown = 12;
 
@@ -57,7 +61,12 @@ export async function rollbackService(
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const body = { to: flags.to, dryRun: flags.dryRun, ...confirmField(flags) };
+  const body = {
+    to: flags.to,
+    dryRun: flags.dryRun,
+    ...confirmField(flags),
+    ...(flags.restoreSecrets && { restoreSecrets: true }),
+  };
   const response = withAgent(env, flags, (client) => client.call("rollback", { path, body }));
   if (flags.dryRun) return await printDryRun(env, flags, ref, response);
   const answer = await awaitResponse(env, ref, response);

@@ -7,17 +7,24 @@ import { earlierDataWarnings } from "../../../services/data/set_aside.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { changedSources } from "./changed_sources.ts";
 import { emptiedData } from "./emptied_data.ts";
+import { missedKeptData, sharedPathWarnings } from "./data_owners.ts";
+import { listKept } from "../../../services/data/kept_data.ts";
 
 /** The hooks that keep a deploy from separating a program from its data. */
 export function dataDeployHooks(context: EngineContext): DeployHooks {
   const { store } = context;
   return {
-    async validate({ clout, instances, state }) {
+    async validate(draft) {
+      const { clout, instances, isRequested, state } = draft;
       if (instances === undefined) return [];
       return [
-        ...state.graph === undefined ? await earlierDataWarnings(state.ref, store) : [],
+        ...state.graph === undefined
+          ? await earlierDataWarnings(state.ref, store, await listKept(store, state.ref))
+          : [],
         ...changedSources(state, clout, instances),
         ...emptiedData(state, clout, instances),
+        ...await missedKeptData(store, { ...draft, instances }),
+        ...isRequested ? await sharedPathWarnings(store, { ...draft, instances }) : [],
       ];
     },
     async reserve({ instances, state }) {

@@ -5,10 +5,12 @@ import type { PeerHandlers } from "../../../runtime/members/peers.ts";
 import type { SetAsideStore } from "./set_aside_store.ts";
 import type { DataDisks } from "./data_disks.ts";
 import type { OutgoingMoves } from "./outgoing_moves.ts";
+import type { KeptStore } from "./kept_store.ts";
 
 /** The kernel, extended with the parts that manage the data of services. */
 export interface DataContext extends Kernel {
   readonly setAsideStore: SetAsideStore;
+  readonly keptStore: KeptStore;
   readonly disks: DataDisks;
   readonly outgoing: OutgoingMoves;
   readonly copying: CopyParts;

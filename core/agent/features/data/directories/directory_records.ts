@@ -4,6 +4,7 @@ import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "./data_context.ts";
 import type { DirectoryUsers } from "./directory_users.ts";
 import { type LocalDirectories, realPathOf } from "./local_directories.ts";
+import { writtenNodes } from "../../../services/data/kept_data.ts";
 
 /** Maintains the directory records of one service on the local disk, and publishes them in the host's status. */
 export class DirectoryRecords {
@@ -104,6 +105,8 @@ export class DirectoryRecords {
       const { rests: _, isMade: wasCreated, isMountPoint: _was, ...rest } = record;
       const isMountPoint = this.#users.isMountPoint(record);
       const isDiskMissing = await this.#directories.isDiskMissing(record);
+      if (isRemoved) await this.#recordIfKept(record, owned, isDiskMissing);
+      else await this.#parts.keptStore.reuse(this.#state.ref, record);
       // Do this before the ledger releases the directory: the agent may be killed afterwards, and the disk may return.
       if (isRemoved && isDiskMissing && wasCreated) await this.awaitDisk(record);
       if (isRemoved && owned.length === 0) {
@@ -133,6 +136,31 @@ export class DirectoryRecords {
       });
     }
     await this.write(records);
+  }
+
+  /** Records the data of a removed directory if the data stays. This precedes the host's acknowledgement of the removal. */
+  async #recordIfKept(
+    record: DataDirectorySpec,
+    owned: readonly string[],
+    isDiskMissing: boolean,
+  ): Promise<void> {
+    const { graph, instances, ref } = this.#state;
+    const { directory: { id, vertex }, isMade, path } = record;
+    const clout = graph?.spec.clout;
+    const hasFiles = isDiskMissing ? !isMade : (await this.#directories.inspect(path)).hadFiles;
+    const isReused = this.#records.some((each) =>
+      each.path === path && this.#users.instanceOf(each)?.want === "running"
+    );
+    if (!hasFiles || isReused) return await this.#parts.keptStore.forget(ref, path);
+    const isElsewhere = instances.some((each) =>
+      each.id === id && (each.want !== "absent" || each.ejected)
+    );
+    const isReadOnly = clout?.vertexes.has(vertex) && !writtenNodes(clout).has(vertex);
+    if (
+      isElsewhere || isReadOnly || owned.includes(`directory:${path}`) ||
+      !graph && owned.length === 0
+    ) return;
+    await this.#parts.keptStore.keep(ref, record, owned);
   }
 
   /** If a directory's disk is missing, schedules the directory to be set aside when the disk returns. */

@@ -14,6 +14,7 @@ Deno.test("isOutdated() is true on every call for instances with data, once the 
   let generation = 1;
   const parts = {
     host: "a",
+    keptStore: { reuse() {}, keep() {}, forget() {} },
     setAsideStore: { setAsidePending: () => Promise.resolve() },
     own: { marks: () => ({ read: () => Promise.resolve(undefined) }) },
     store: {
@@ -57,6 +58,7 @@ function withDisk(systemd: "system" | "user") {
     host: "a",
     files,
     options: { own: "/own", hostName: "a", systemd },
+    keptStore: { reuse() {}, keep() {}, forget() {} },
     setAsideStore: { setAsidePending: () => Promise.resolve(), list: () => Promise.resolve([]) },
     own: { marks: () => document },
     store: { observed: () => ({ write: () => Promise.resolve() }) },

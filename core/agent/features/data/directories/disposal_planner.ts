@@ -17,21 +17,20 @@ import type { PlannedRemovals } from "../../../engine/hooks.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { isUnreadable, readMounts } from "./read_mounts.ts";
 import { asidePath, copyName } from "./set_aside_records.ts";
+import { keptPrefix, type KeptStore } from "./kept_store.ts";
 
 interface DisposalPlannerParts extends Pick<AgentContext, "files" | "host" | "own"> {
   /** The parent of directories without a `path` property. */
   readonly dataDirectory: string;
+  readonly keptStore: Pick<KeptStore, "otherOwner">;
 }
 
 /**
- * The ledger prefix of directories with `keep: true`. The `directory` plugin also keeps such a directory after a move,
- * so an instance that moved back would continue with outdated data.
+ * Returns steps that remove the `keep: true` directories of instances that have moved to another host, or whose volumes are purged.
+ * The `directory` plugin never removes them, so an instance that moved back would continue with outdated data.
  */
-const keptPrefix = "other:kept-directory:";
-
-/** Returns steps that remove the `keep: true` directories of instances that have moved to another host. */
-export function removalsOfKept({ items, moved }: PlannedRemovals): Step[] {
-  return items.filter(({ id }) => moved.has(id)).flatMap(({ id, owned }) =>
+export function removalsOfKept({ items, moved, purgedKept }: PlannedRemovals): Step[] {
+  return items.filter(({ id }) => moved.has(id) || purgedKept?.has(id)).flatMap(({ id, owned }) =>
     owned.filter((each) => each.startsWith(keptPrefix)).map((each): Step => {
       const path = each.slice(keptPrefix.length);
       return {
@@ -143,7 +142,10 @@ export class DisposalPlanner {
       const [user] = usersOf(itemsIn(applied?.items ?? []), path);
       if (user !== undefined) return `${user} of ${service} uses it`;
     }
-    return undefined;
+    const owner = item.owned.includes(`${keptPrefix}${path}`)
+      ? await this.#parts.keptStore.otherOwner(ref, path)
+      : undefined;
+    return owner && `${describeOtherService(owner, ref)} keeps data in it`;
   }
 }
 

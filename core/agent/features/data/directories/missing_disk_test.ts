@@ -380,7 +380,7 @@ Deno.test("a directory that is older than its service stays in place on a missin
   const { cluster, data, boot, pages, remove } = await withoutDisk("/own/data/site");
   await remove();
   await boot("mount");
-  deepEqual([pages(), await data()], [["in place: old"], []]);
+  deepEqual([pages(), await data()], [["in place: old"], ["site-0 bravo kept"]]);
   await cluster.close();
 });
 

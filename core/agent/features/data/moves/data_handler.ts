@@ -22,7 +22,7 @@ import {
 } from "../../../services/state/service_state.ts";
 import { type DataContext, isHostDown, livePeer } from "../directories/data_context.ts";
 import { hourMs } from "../directories/set_aside_records.ts";
-import { viewCopy, viewData } from "./data_views.ts";
+import { viewCopy, viewData, viewKept } from "./data_views.ts";
 import type { DataView, PurgeDataAnswer, PurgeDataFilter, RestoreDataOptions } from "./requests.ts";
 import {
   chooseCopies,
@@ -33,6 +33,8 @@ import {
   restoreChangeOf,
   warnOfOtherCopies,
 } from "./restored_data.ts";
+import { listKept } from "../../../services/data/kept_data.ts";
+import { keptToPurge, notPurged, removeUnneededSecrets } from "./kept_purge.ts";
 
 type DataPeer = Pick<PeerHandlers, "purgeData" | "takeBackup">;
 
@@ -47,12 +49,13 @@ export class DataHandler {
     this.#context = context;
   }
 
-  /** Returns the directories of the given services, and all set-aside data that matches the filter. */
+  /** Returns the directories of the given services, and all kept and set-aside data that matches the filter. */
   async list(
     states: readonly ServiceState[],
     filter: { readonly namespace?: string; readonly service?: string },
   ): Promise<DataView[]> {
-    return viewData(states, await listSetAside(this.#context.store, filter));
+    const { store } = this.#context;
+    return viewData(states, await listSetAside(store, filter), await listKept(store, filter));
   }
 
   async restore(ref: ServiceRef, options: RestoreDataOptions & RequestedBy): Promise<DeployAnswer> {
@@ -172,10 +175,14 @@ export class DataHandler {
       (copy === undefined || each.copy === copy) &&
       (each.ageHours ?? 0) * hourMs >= olderThanMs
     );
+    const { store } = this.#context;
+    const ref = filter.volumes && { namespace: filter.namespace!, service: filter.service! };
+    const kept = ref ? await keptToPurge(store, ref, filter) : [];
+    const views = [...chosen.map(viewCopy), ...kept.map(viewKept)];
     const purged: DataView[] = [];
     const problems: Problem[] = [];
-    for (const [host, copies] of Map.groupBy(chosen, (each) => each.host)) {
-      const names = copies.map((each) => each.copy);
+    for (const [host, copies] of Map.groupBy(views, (each) => each.host)) {
+      const names = copies.map((each) => each.copy!);
       try {
         const peer = await this.#peerOf(host) ?? fail("AGENT_PEER_UNREACHABLE", {
           what: `Cannot delete the data that is set aside on host "${host}"`,
@@ -184,12 +191,18 @@ export class DataHandler {
           fix: `Start host "${host}", then try again`,
         });
         const purgedIds = await peer.purgeData(names);
-        purged.push(...copies.filter((each) => purgedIds.includes(each.copy)).map(viewCopy));
+        purged.push(...copies.filter((each) => purgedIds.includes(each.copy!)));
+        problems.push(
+          ...kept.filter((each) => each.host === host && !purgedIds.includes(each.copy)).map(
+            notPurged,
+          ),
+        );
       } catch (error) {
         if (!(error instanceof ProblemError)) throw error;
         problems.push(error.problem);
       }
     }
+    if (ref) await removeUnneededSecrets(store, ref);
     return { purged, problems };
   }
 

@@ -9,19 +9,42 @@ import {
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import type { DataView } from "./requests.ts";
+import type { KeptDirectory } from "../../../services/data/kept_data.ts";
 
-const order = { used: 0, rest: 1, left: 2, aside: 3, purging: 4 } as const;
+const order = { used: 0, rest: 1, kept: 2, left: 3, aside: 4, purging: 5 } as const;
 
 /** Returns the directories of services and the set-aside copies, sorted for `data list`. */
 export function viewData(
   states: readonly ServiceState[],
   copies: readonly SetAsideDirectory[],
+  kept: readonly KeptDirectory[] = [],
 ): DataView[] {
-  return [...states.flatMap(directoriesOf), ...copies.map(viewCopy)].sort((a, b) =>
+  const used = states.flatMap(directoriesOf);
+  const unused = kept.map(viewKept).filter(({ host, path, ref }) =>
+    !used.some((each) =>
+      each.host === host && each.path === path &&
+      formatServiceRef(each.ref) === formatServiceRef(ref)
+    )
+  );
+  return [...used, ...unused, ...copies.map(viewCopy)].sort((a, b) =>
     compareStrings(formatServiceRef(a.ref), formatServiceRef(b.ref)) ||
     compareStrings(a.directory, b.directory) || order[a.state] - order[b.state] ||
     compareStrings(a.host, b.host)
   );
+}
+
+export function viewKept(
+  { copy, directory, host, namespace, path, service }: KeptDirectory,
+): DataView {
+  return {
+    ref: { namespace, service },
+    directory: directory.id,
+    host,
+    path,
+    state: "kept",
+    usedBy: [],
+    copy,
+  };
 }
 
 export function viewCopy(copy: SetAsideDirectory): DataView {

@@ -11,8 +11,8 @@ export const dataView = z.strictObject({
   directory: z.string(),
   host: z.string(),
   path: z.string().optional(),
-  /** `rest`: in place but unused. `left`: on a dead host or an unmounted disk. `aside`: renamed and kept until restored, purged or expired. */
-  state: z.enum(["used", "rest", "left", "aside", "purging"]),
+  /** `rest`: in place but unused. `kept`: in place after its service or node was removed. `left`: on a dead host or an unmounted disk. `aside`: renamed and kept until restored, purged or expired. */
+  state: z.enum(["used", "rest", "kept", "left", "aside", "purging"]),
   usedBy: texts,
   /** Identifies set-aside data on its host. */
   copy: z.string().optional(),
@@ -58,10 +58,16 @@ export const purgeDataFilter = z.strictObject({
   service: dnsLabel.optional(),
   directory: z.string().min(1).optional(),
   copy: copyName.optional(),
+  /** Also selects the kept directories of `service`. If no data of a deleted service remains, removes its secrets. */
+  volumes: z.literal(true).optional(),
   olderThanMs: z.number().int().min(1).optional(),
 }).refine(
   ({ service, copy, olderThanMs }) => (service ?? copy ?? olderThanMs) !== undefined,
   'needs "service", "copy" or "olderThanMs"',
+).refine(
+  ({ namespace, olderThanMs, service, volumes }) =>
+    !volumes || (namespace && service && !olderThanMs),
+  '"volumes" needs "namespace" and "service", and excludes "olderThanMs"',
 ).meta({ id: "PurgeDataFilter", description: "Select data that matches all of these" });
 export type PurgeDataFilter = Infer<typeof purgeDataFilter>;
 

@@ -18,9 +18,13 @@ import { usersOfSecret } from "../../../services/state/secrets_read.ts";
 import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { SecretRequest, SecretView } from "./views.ts";
+import type { SecretChange } from "../../../engine/deploy_hooks.ts";
 
 /** A secret's new value. `service` is set if the value comes from a deploy of that service. */
-export type NewSecret = SecretRequest & Pick<SecretSpec, "service">;
+export type NewSecret =
+  & SecretRequest
+  & Pick<SecretSpec, "service">
+  & Pick<SecretChange, "unaffected">;
 
 /** Handles secrets. Each secret is in shared storage, encrypted for the hosts that may read it. */
 export class SecretHandler {
@@ -51,7 +55,7 @@ export class SecretHandler {
       async (before) => {
         const readers = await this.#hasValue(ref, before, base64)
           ? before?.readers
-          : await runningReaders(ref, this.#context.store);
+          : await runningReaders(ref, this.#context.store, request);
         // A deploy cannot list hosts, so it keeps the restriction.
         const only = service === undefined ? request.only : before?.only;
         return {
@@ -116,9 +120,18 @@ export class SecretHandler {
     await this.#context.store.removeSecret(ref);
   }
 
-  /** Decrypts a secret on this host. */
-  async open(ref: SecretRef): Promise<{ readonly value: Uint8Array; readonly generation: number }> {
-    const { spec, generation } = await this.#latest(ref);
+  /** Decrypts a secret on this host: its newest generation, or the generation `earlier`. */
+  async open(
+    ref: SecretRef,
+    earlier?: number,
+  ): Promise<{ readonly value: Uint8Array; readonly generation: number }> {
+    const { spec, generation } = earlier === undefined
+      ? await this.#latest(ref)
+      : await this.#context.store.secret(ref).at(earlier) ??
+        fail("TRUST_SECRET_UNKNOWN", {
+          what: `Generation ${earlier} of the secret "${nameOf(ref)}" is no longer stored`,
+          fix: "Set the value again",
+        });
     return { value: await this.#seals.open(nameOf(ref), spec), generation };
   }
 

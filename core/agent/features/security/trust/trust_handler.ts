@@ -222,8 +222,8 @@ export class TrustHandler {
     );
   }
 
-  async openSecret(ref: SecretRef): Promise<Uint8Array> {
-    return (await this.require().secrets.open(ref)).value;
+  async openSecret(ref: SecretRef, generation?: number): Promise<Uint8Array> {
+    return (await this.require().secrets.open(ref, generation)).value;
   }
 
   /** Periodic maintenance: renews the host's certificate, syncs the key ring, and re-encrypts secrets for new hosts. */

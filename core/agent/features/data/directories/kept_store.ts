@@ -1,0 +1,208 @@
+import { formatServiceRef, sameJson, type ServiceRef } from "../../../../base/mod.ts";
+import { parseItemName, partsOfInstanceId } from "../../../../plan/mod.ts";
+import { FileError } from "../../../../ports/mod.ts";
+import {
+  type DataDirectorySpec,
+  type KeptDirectorySpec,
+  skipDamaged,
+} from "../../../../store/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
+import { overlaps } from "../../../services/data/kept_data.ts";
+import { LocalDirectories } from "./local_directories.ts";
+import { isDiskMissing, readMounts } from "./read_mounts.ts";
+import { asidePath, copyName, hourMs, isDiskFull } from "./set_aside_records.ts";
+import type { SetAsideStore } from "./set_aside_store.ts";
+
+/** The ledger prefix of a directory that the `directory` plugin has created with `keep: true`. */
+export const keptPrefix = "other:kept-directory:";
+
+const retryDelayMs = 30_000;
+
+type Records = readonly KeptDirectorySpec[];
+
+/**
+ * Records the directories on this host that outlive their service or node, and publishes the records, so that a later deploy
+ * returns to the data. The local file survives a restore of the shared state.
+ */
+export class KeptStore {
+  readonly #mutex = new Mutex();
+  #records?: Records;
+
+  constructor(private readonly context: AgentContext, private readonly setAside: SetAsideStore) {}
+
+  /** Records a directory whose instance is being removed. `owned` are the instance's resources in the ledger. */
+  keep(
+    ref: ServiceRef,
+    { directory, mount, path, users }: DataDirectorySpec,
+    owned: readonly string[],
+  ): Promise<void> {
+    const copy = this.#idOf(ref, path);
+    return this.#change((records) => {
+      const isMade = owned.includes(keptPrefix + path) ||
+        records.some((each) => each.copy === copy && each.isMade);
+      const record = {
+        ...ref,
+        copy,
+        directory,
+        users,
+        path,
+        ...(mount !== undefined && { mount }),
+        ...(isMade && { isMade }),
+      };
+      return [...records.filter((each) => each.copy !== copy), record].sort((a, b) =>
+        a.copy < b.copy ? -1 : 1
+      );
+    });
+  }
+
+  /** Returns a kept directory to the instance that uses it again. The plugin would treat the directory as an administrator's. */
+  async reuse(ref: ServiceRef, { directory, path }: DataDirectorySpec): Promise<void> {
+    const record = (await this.#all()).find(({ copy }) => copy === this.#idOf(ref, path));
+    if (record === undefined) return;
+    if (record.isMade) {
+      await this.context.own.ledger.add(ref, [{
+        item: directory.id,
+        resources: [keptPrefix + path],
+      }]);
+    }
+    await this.forget(ref, path);
+  }
+
+  forget(ref: ServiceRef, path: string): Promise<void> {
+    return this.#change((records) => records.filter(({ copy }) => copy !== this.#idOf(ref, path)));
+  }
+
+  /** Returns another service that keeps data at or below a path. */
+  async otherOwner(ref: ServiceRef, path: string): Promise<ServiceRef | undefined> {
+    return (await this.#all()).find((each) =>
+      formatServiceRef(each) !== formatServiceRef(ref) && `${each.path}/`.startsWith(`${path}/`)
+    );
+  }
+
+  /** Deletes directories that Khutulun has created and that no service uses. Returns the ids of the directories that are gone. */
+  async purge(ids: readonly string[]): Promise<string[]> {
+    const { files } = this.context;
+    const chosen = (await this.#all()).filter(({ copy }) => ids.includes(copy));
+    if (chosen.length === 0) return [];
+    await this.refresh();
+    for (
+      const record of (await this.#all()).filter(({ copy, isMade }) => isMade && ids.includes(copy))
+    ) {
+      const { copy, directory, path } = record;
+      const mounts = await readMounts(files);
+      const hasMount = mounts.some(({ at }) => `${at}/`.startsWith(`${path}/`));
+      if (hasMount || await isDiskMissing(files, mounts, record)) continue;
+      if (await this.#isInUse(path) || await this.otherOwner(record, path)) continue;
+      const aside = copyName(copy, (await files.stat(path))?.inode ?? 0);
+      await this.setAside.setAside(record, directory.id, { path, aside: asidePath(path, aside) });
+      await this.setAside.purge([aside]);
+      await this.forget(record, path);
+    }
+    const left = await this.#all();
+    return chosen.map(({ copy }) => copy).filter((id) => !left.some(({ copy }) => copy === id));
+  }
+
+  controller(): Controller {
+    return {
+      name: "kept-data",
+      action: "list the data of deleted services",
+      queue: new WorkQueue(this.context.clock),
+      triggers: [onStart],
+      retryDelay: { ms: retryDelayMs },
+      reconcile: () => this.refresh().then(() => ({ ms: hourMs })),
+    };
+  }
+
+  /** Compares the records with the disk and with shared storage. */
+  async refresh(): Promise<void> {
+    const { files, host, store } = this.context;
+    const directories = new LocalDirectories(this.context);
+    const published = await store.keptData(host).read().catch(skipDamaged);
+    await this.#change(async (records) => {
+      const existing: KeptDirectorySpec[] = [];
+      for (const each of [...records, ...await this.#unrecorded(records)]) {
+        const isAway = await isDiskMissing(files, await readMounts(files), each);
+        if (isAway || (await directories.inspect(each.path)).hadFiles) existing.push(each);
+      }
+      return existing;
+    }, published?.directories ?? []);
+  }
+
+  /** Finds the volumes that version 0.1.0 has left at their default paths. It recorded none of them. */
+  async #unrecorded(records: Records): Promise<Records> {
+    const { files, options: { paths: { data } }, own } = this.context;
+    const names = await files.list(data).catch((error) => {
+      if (error instanceof FileError && error.code === "ENOENT") return [];
+      throw error;
+    });
+    const found: KeptDirectorySpec[] = [];
+    for (const name of names) {
+      const [item, path] = [parseItemName(name), `${data}/${name}`];
+      if (item === undefined || records.some((each) => each.path === path)) continue;
+      const { id, ref } = item;
+      if ((await own.ledger.of(ref)).size > 0 || await own.marks(ref).read()) continue;
+      const { index, node } = partsOfInstanceId(id);
+      const directory = {
+        id,
+        vertex: node,
+        index,
+        epoch: 0,
+        plugin: "directory",
+        pluginDigest: "",
+      };
+      found.push({ ...ref, copy: this.#idOf(ref, path), directory, users: [], path });
+    }
+    return found;
+  }
+
+  async #isInUse(path: string): Promise<boolean> {
+    const { own } = this.context;
+    for (const ref of await own.ledger.services()) {
+      if ((await own.marks(ref).read())?.marks.some((each) => overlaps(each.path, path))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  #idOf(ref: ServiceRef, path: string): string {
+    return copyName(this.context.host, formatServiceRef(ref), path);
+  }
+
+  async #all(): Promise<Records> {
+    if (this.#records) return this.#records;
+    const { host, own, store } = this.context;
+    // A full disk or a restored state can make either list incomplete.
+    const specs = await Promise.all(
+      [store.keptData(host), own.keptData].map((each) => each.read().catch(skipDamaged)),
+    );
+    const byId = new Map(
+      specs.flatMap((each) => each?.directories ?? []).map((each) => [each.copy, each]),
+    );
+    return this.#records ??= [...byId.values()];
+  }
+
+  #change(
+    change: (records: Records) => Records | Promise<Records>,
+    published?: Records,
+  ): Promise<void> {
+    const { host, own, store } = this.context;
+    return this.#mutex.run(async () => {
+      const before = await this.#all();
+      const directories = await change(before);
+      if (sameJson(directories, before) && sameJson(directories, published ?? before)) return;
+      for (const document of [store.keptData(host), own.keptData]) {
+        await (directories.length > 0 ? document.write({ directories }) : document.remove()).catch(
+          (error) => {
+            // A deletion is the way to free space. The next refresh repeats the write.
+            if (!isDiskFull(error)) throw error;
+          },
+        );
+      }
+      this.#records = directories;
+    });
+  }
+}

@@ -1,0 +1,142 @@
+/** Tests that each service has its own data, and returns to that data after a deletion. */
+import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
+import type { DataView } from "../../core/agent/mod.ts";
+import { ComposeHost } from "../support/cli/compose_host.ts";
+import type { SimulatedHost } from "../support/simulation/simulated_host.ts";
+
+function project(volume: string, host?: string): string {
+  const placement = host
+    ? `, deploy: { placement: { constraints: [node.hostname == ${host}] } }`
+    : "";
+  return `services:
+  db: { image: "example.org/db:1", restart: always, network_mode: none, volumes: ["${volume}:/store"]${placement} }
+${volume === "data" ? "volumes: { data: {} }" : ""}
+`;
+}
+
+async function dataOf(cli: ComposeHost, service = "shop"): Promise<DataView[]> {
+  return JSON.parse((await cli.succeed(`data list ${service} -o json`)).stdout);
+}
+
+const placesOf = async (cli: ComposeHost) =>
+  (await dataOf(cli)).map(({ state, host }) => `${state} on ${host}`);
+
+function writeRow({ machine: { disk } }: SimulatedHost, path: string): void {
+  disk.makeDirectory(path, 0o755, true);
+  disk.writeNew(`${path}/row`, new TextEncoder().encode("an order"), 0o600);
+  disk.syncAll();
+}
+
+Deno.test("a redeploy returns to a kept volume, or needs confirmation to start without it", async () => {
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    const { cluster } = hosts;
+    const deploy = (host?: string, options = "") => {
+      cli.files["shop/compose.yaml"] = project("data", host);
+      return cli.run(`service deploy shop shop${options}`);
+    };
+    await deploy("charlie");
+    const path = (await dataOf(cli))[0].path!;
+    writeRow(cluster.of("charlie").host, path);
+    match((await cli.succeed("service delete shop --purge")).stdout, /is kept: data-0 on charlie/);
+    await cli.succeed("data purge shop --confirm");
+    deepEqual(await placesOf(cli), ["kept on charlie"]);
+
+    match((await deploy("bravo")).stderr, /PLAN_DATA_KEPT[^]*"charlie"/);
+    await cluster.powerOff("charlie");
+    await hosts.pass(30_000);
+    match((await deploy()).stderr, /waits for host "charlie", which has its data/);
+    await cluster.boot("charlie");
+    await hosts.pass(15_000);
+    equal((await deploy()).code, 0);
+    deepEqual(await placesOf(cli), ["used on charlie"]);
+
+    await cli.succeed("service delete shop");
+    equal((await deploy("bravo", " --confirm")).code, 0);
+    writeRow(cluster.of("bravo").host, path);
+    await cli.succeed("service delete shop");
+    equal((await deploy()).code, 0);
+    deepEqual(await placesOf(cli), ["used on bravo", "kept on charlie"], "the newer data counts");
+
+    await cli.succeed("data purge shop --volumes --confirm");
+    ok(cluster.of("bravo").host.machine.disk.find(`${path}/row`), "data in use stays");
+    await cli.succeed("service delete shop --volumes");
+    await hosts.pass(2_000);
+    deepEqual([
+      await placesOf(cli),
+      cluster.hosts.filter(({ host }) => host.machine.disk.find(path)),
+    ], [[], []]);
+  });
+});
+
+Deno.test("a deploy returns to a volume that version 0.1.0 has left without a record", async () => {
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    const { host } = hosts.cluster.of("charlie");
+    await hosts.cluster.stopAgent("charlie", { isRestart: true });
+    writeRow(host, `${host.options.paths.data}/khutulun.shop.data-0`);
+    await hosts.cluster.startAgent("charlie");
+    await hosts.pass(5_000);
+    cli.files["shop/compose.yaml"] = project("data");
+    await cli.succeed("service deploy shop shop");
+    deepEqual(await placesOf(cli), ["used on charlie"]);
+  });
+});
+
+Deno.test("generated paths include the namespace, existing paths stay, and a plan warns of a shared path", async () => {
+  await ComposeHost.with(async (cli) => {
+    const deploy = async (service: string, volume = "./data") => {
+      cli.files["notes/compose.yaml"] = project(volume);
+      doesNotMatch(
+        (await cli.succeed(`service deploy ${service} notes`)).stderr,
+        /PLAN_PATH_SHARED/,
+      );
+      return (await dataOf(cli, service)).map(({ path }) => path);
+    };
+    deepEqual(await deploy("staging/notes"), ["/srv/staging.notes/data"]);
+    await cli.succeed("service delete staging/notes --volumes");
+    deepEqual(await deploy("staging/notes"), ["/srv/staging.notes/data"]);
+
+    // The template that version 0.1.0 has generated.
+    await deploy("prod/notes", "/srv/notes/data");
+    writeRow(cli.host, "/srv/notes/data");
+    deepEqual(await deploy("prod/notes"), ["/srv/notes/data"]);
+    const planNotes = async () => {
+      const { stdout, stderr } = await cli.succeed("service plan notes notes");
+      return stdout + stderr;
+    };
+    match(await planNotes(), /PLAN_PATH_SHARED[^]*a service of another namespace/);
+    await cli.succeed("service delete prod/notes");
+    match(await planNotes(), /PLAN_PATH_SHARED/);
+    deepEqual(await deploy("prod/notes"), ["/srv/notes/data"]);
+  });
+});
+
+Deno.test("a purge keeps the passwords until their data is gone, and never deletes an administrator's directory", async () => {
+  await ComposeHost.with(async (cli) => {
+    const secrets = async () =>
+      (await cli.call((api) => api.call("secrets", { query: {} }))).length;
+    const deploy = async (volume: string) => {
+      cli.files["shop/compose.yaml"] = project(volume).replace(
+        "restart:",
+        'environment: { PASSWORD: "${PASSWORD}" }, $&',
+      );
+      await cli.succeed("service deploy shop shop -i PASSWORD=first-value");
+      if (volume === "data") writeRow(cli.host, (await dataOf(cli))[0].path!);
+    };
+    await deploy("data");
+    match((await cli.succeed("service delete shop --purge")).stderr, /PLAN_SECRET_KEPT/);
+    equal(await secrets(), 1);
+    await cli.succeed("data purge shop --volumes --confirm");
+    await cli.host.clock.advance(2_000);
+    deepEqual([await secrets(), cli.filesWith("an order")], [0, []]);
+
+    await deploy("data");
+    await cli.succeed("service delete shop --volumes");
+    deepEqual([await secrets(), cli.filesWith("an order")], [0, []]);
+
+    writeRow(cli.host, "/home/ann/db");
+    await deploy("/home/ann/db");
+    await cli.succeed("service delete shop --volumes");
+    match((await cli.run("data purge shop --volumes --confirm")).stderr, /AGENT_DATA_KEPT/);
+    deepEqual([await secrets(), cli.filesWith("an order")], [1, ["/home/ann/db/row"]]);
+  });
+});
