@@ -16,6 +16,7 @@ const coreList: readonly ScenarioKey[] = [
   { name: "tutorial_compose", mode: "system", debian: "13" },
   // Service life cycle
   { name: "service", mode: "system", debian: "13" },
+  { name: "release", mode: "system", debian: "13" },
   { name: "trouble", mode: "user", debian: "12" },
   { name: "terminal", mode: "user", debian: "13" },
   { name: "containers", mode: "user", debian: "13" },
