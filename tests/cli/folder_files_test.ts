@@ -218,6 +218,10 @@ Deno.test("the chunk cache skips unchanged files, and never changes a folder's d
     return paths;
   };
   deepEqual(await filesRead({ large: "1", small: "1" }), ["large", "small"]);
+  // A second edit within one tick of a file server's clock keeps the stamp.
+  files.set("small", encode("six"));
+  deepEqual(await filesRead({ large: "1", small: "1" }), ["large", "small"]);
+  deepEqual(await filesRead({ large: "1", small: "1" }), ["small"]);
   deepEqual(await filesRead({ large: "1", small: "1" }), []);
   files.set("small", encode("two"));
   deepEqual(await filesRead({ large: "1", small: "2" }), ["small"]);

@@ -21,7 +21,7 @@ export class ChunkCache {
 
   /** All folders share 256 cache files, which bounds the cache. A damaged file counts as empty. */
   static async open({ cache }: Pick<CliEnvironment, "cache">, folder: string): Promise<ChunkCache> {
-    const name = `chunks-1/${hashOf(folder).slice(0, 2)}`;
+    const name = `chunks-2/${hashOf(folder).slice(0, 2)}`;
     const [checksum, json = ""] = (await cache.read(name) ?? "").split("\n");
     const known = new Map<string, Cut[]>(checksum === hashOf(json) ? JSON.parse(json) : []);
     return new ChunkCache(known, (text) => cache.write(name, `${hashOf(text)}\n${text}`));
@@ -38,7 +38,10 @@ export class ChunkCache {
     if (stamps.includes(undefined)) return await cut();
     const key = hashOf(JSON.stringify([entries, stamps]));
     const cuts = this.known.get(key) ?? await cut();
-    this.#used.set(key, cuts);
+    // If a file server's clock is behind, a file can still change without a new stamp. A stamp is trusted after two equal reads.
+    const isConfirmed = this.known.has(key) ||
+      String(this.known.get(`once ${key}`)) === String(cuts);
+    this.#used.set(isConfirmed ? key : `once ${key}`, cuts);
     return cuts;
   }
 
