@@ -12,7 +12,7 @@ import {
   helloRef as ref,
 } from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { Problem } from "../../../../base/mod.ts";
-import type { DeployRequest } from "./requests.ts";
+import type { DeployRequest } from "../../../engine/deploy/requests.ts";
 
 const alone = { isAlone: true, content: "data" } as const;
 

@@ -48,6 +48,7 @@ async function host(mounts: readonly string[] = []) {
   });
   await files.writeNew("/proc/self/mountinfo", `${lines.join("\n")}\n`);
   const ends = new DisposalPlanner({
+    keptStore: { otherOwner: () => Promise.resolve(undefined) },
     host: "alpha",
     files,
     own: store,
