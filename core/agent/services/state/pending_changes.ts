@@ -61,10 +61,12 @@ export function changedInOf(state: ServiceState, next: NextGraph): Pick<GraphSpe
       plan.host === host && plan.later.every(({ item }) => item !== id) &&
       plan.problems.every(({ code }) => code !== "AGENT_HOST_UNKNOWN")
     );
-  const isChanged = (each: Instance): boolean =>
-    changes.get(each.id) === "update" ||
-    isOnceJob(clout, each) && (hasNewTemplate || changes.get(each.id) !== "unchanged") ||
-    hasNewTemplate && clout.vertexes.get(each.vertex)!.artifacts.size > 0 && isUnplanned(each);
+  const isChanged = (each: Instance): boolean => {
+    const mayHaveNewFiles = hasNewTemplate && clout.vertexes.get(each.vertex)!.artifacts.size > 0;
+    return isOnceJob(clout, each)
+      ? changes.get(each.id) !== "unchanged" || mayHaveNewFiles
+      : changes.get(each.id) === "update" || mayHaveNewFiles && isUnplanned(each);
+  };
   const entries = programs.flatMap((each) =>
     isChanged(each)
       ? [[each.id, generation + 1]]
