@@ -140,3 +140,24 @@ Deno.test("a purge keeps the passwords until their data is gone, and never delet
     deepEqual([await secrets(), cli.filesWith("an order")], [1, ["/home/ann/db/row"]]);
   });
 });
+
+Deno.test("a redeploy with a renamed volume needs confirmation, and giving up one volume keeps the others", async () => {
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    const deploy = (volume: string, dbHost: string, webHost: string, options = "") => {
+      const service = (name: string, host: string) =>
+        `{ image: "example.org/a:1", network_mode: none, volumes: ["${name}:/a"], deploy: { placement: { constraints: [${
+          host && `node.hostname == ${host}`
+        }] } } }`;
+      cli.files["shop/compose.yaml"] = `services:\n  db: ${service(volume, dbHost)}\n  web: ${
+        service("files", webHost)
+      }\nvolumes: { ${volume}: {}, files: {} }\n`;
+      return cli.run(`service deploy shop shop${options}`);
+    };
+    await deploy("data", "charlie", "charlie");
+    for (const { path } of await dataOf(cli)) writeRow(hosts.cluster.of("charlie").host, path!);
+    await cli.succeed("service delete shop");
+    match((await deploy("dta", "charlie", "")).stderr, /PLAN_DATA_KEPT[^]*shop\.data-0/);
+    await deploy("data", "bravo", "", " --confirm");
+    deepEqual(await placesOf(cli), ["used on bravo", "kept on charlie", "used on charlie"]);
+  });
+});

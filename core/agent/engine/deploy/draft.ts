@@ -39,7 +39,12 @@ import { planOnSuitableHosts } from "./host_requirements.ts";
 import { takeInventory } from "./inventory.ts";
 import { withLocalClients } from "./local_clients.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
-import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placement.ts";
+import {
+  type PlacementChange,
+  type PlacementRequest,
+  planWithKeptData,
+  preparePlacement,
+} from "./placement.ts";
 import { planLocalHost } from "./local_plan.ts";
 import { type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
@@ -349,15 +354,12 @@ export class Drafter {
     const known = await takeInventory(this.#context, inventory);
     const supposed = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
     const hosts = await withLocalClients(this.#context, placing.ref, graph.clout, supposed);
-    const planWith = (change: Partial<typeof placing>) =>
-      planOnSuitableHosts(this.#context, { ...placing, hosts, ...change }, requirements);
     const kept = await returningData(this.#context.store, graph.state, graph.clout);
-    let plan = await planWith({ held: [...placing.held ?? [], ...kept] });
-    if (kept.length > 0 && hasErrors(plan.problems)) {
-      // The user may confirm a start without the data. The new directories then get a later epoch than the kept ones.
-      const removed = kept.map(({ directory: { epoch, id }, host }) => ({ id, epoch, host }));
-      plan = await planWith({ removed: [...placing.removed ?? [], ...removed] });
-    }
+    const plan = await planWithKeptData(
+      { ...placing, hosts },
+      kept,
+      (input) => planOnSuitableHosts(this.#context, input, requirements),
+    );
     const redactor = new Redactor(secretInputValues([graph.clout]));
     return { ...plan, problems: redactor.view([...problems, ...plan.problems]) };
   }

@@ -1,13 +1,15 @@
-import type { Problem } from "../../../base/mod.ts";
+import { hasErrors, type Problem } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import {
   followsOf,
+  type HeldData,
   type HostInventory,
   type Instance,
   instanceId,
   isElastic,
   type PlacementNeeds,
   requestsOf,
+  type ServicePlan,
   type ServicePlanInput,
 } from "../../../plan/mod.ts";
 import { hasTrait, type HostRequirement } from "../../../plugin/mod.ts";
@@ -105,6 +107,32 @@ export async function preparePlacement(
     ...(asksForResources(clout) && { requests: { except: ref } }),
   };
   return { placing, inventory, requirements, problems };
+}
+
+/** Places instances with as much of their kept data as the policies allow. The user must confirm a start without the rest. */
+export async function planWithKeptData(
+  input: ServicePlanInput,
+  kept: readonly HeldData[],
+  plan: (input: ServicePlanInput) => Promise<ServicePlan>,
+): Promise<ServicePlan> {
+  const planWith = (used: readonly HeldData[]): Promise<ServicePlan> => {
+    // A new directory gets a later epoch than the kept directory that it replaces.
+    const unused = kept.filter((each) => !used.includes(each)).map((
+      { directory: { epoch, id }, host },
+    ) => ({ id, epoch, host }));
+    return plan({
+      ...input,
+      held: [...input.held ?? [], ...used],
+      removed: [...input.removed ?? [], ...unused],
+    });
+  };
+  const complete = await planWith(kept);
+  if (kept.length === 0 || !hasErrors(complete.problems)) return complete;
+  const usable: HeldData[] = [];
+  for (const each of kept) {
+    if (!hasErrors((await planWith([...usable, each])).problems)) usable.push(each);
+  }
+  return await planWith(usable);
 }
 
 /** Returns the removals that hosts have acknowledged. */

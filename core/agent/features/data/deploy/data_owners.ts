@@ -18,6 +18,8 @@ import {
   writtenNodes,
 } from "../../../services/data/kept_data.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
+import { usersOf } from "../../../services/data/held_data.ts";
+import { wire } from "../../../services/state/wiring.ts";
 
 const readsMax = 16;
 
@@ -44,13 +46,27 @@ export async function missedKeptData(
       (pathOf(clout, each) === undefined ? each.id === directory.id : pathOf(clout, each) === path)
     )
   );
-  return added.flatMap(({ host, id, vertex }) => {
+  // A directory counts as renamed if its node is gone, and its user gets a new directory. `emptiedData` checks a running service.
+  const orphans = added.length > 0 && existing.size === 0
+    ? (await listKept(store, state.ref)).filter(({ directory }) =>
+      !clout.vertexes.has(directory.vertex)
+    )
+    : [];
+  return added.flatMap((instance) => {
+    const { host, id, vertex } = instance;
+    const users = usersOf(clout, wire(clout, instances), instance);
+    const renamed = orphans.find((each) =>
+      each.users.some((user) => users.includes(user)) &&
+      (each.host !== host || each.path !== pathOf(clout, instance))
+    );
     const own = kept.filter(({ directory }) => directory.id === id);
     // A renamed program gets another instance of the same node.
     const found = (own.length > 0 ? own : kept).find((each) =>
       missed.includes(each) && each.directory.vertex === vertex
-    );
-    if (found === undefined) return [];
+    ) ?? (own.length === 0 ? renamed : undefined);
+    if (found === undefined) {
+      return [];
+    }
     return problem("PLAN_DATA_KEPT", {
       severity: "warning",
       what: `${id} of "${

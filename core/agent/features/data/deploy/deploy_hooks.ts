@@ -8,7 +8,7 @@ import { readServiceState, type ServiceState } from "../../../services/state/ser
 import { changedSources } from "./changed_sources.ts";
 import { emptiedData } from "./emptied_data.ts";
 import { missedKeptData, sharedPathWarnings } from "./data_owners.ts";
-import { listKept } from "../../../services/data/kept_data.ts";
+import { listKept, returningData } from "../../../services/data/kept_data.ts";
 
 /** The hooks that keep a deploy from separating a program from its data. */
 export function dataDeployHooks(context: EngineContext): DeployHooks {
@@ -22,7 +22,12 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
           ? await earlierDataWarnings(state.ref, store, await listKept(store, state.ref))
           : [],
         ...changedSources(state, clout, instances),
-        ...emptiedData(state, clout, instances),
+        ...emptiedData(
+          state,
+          clout,
+          instances,
+          draft.isAsBefore ? [] : await returningData(store, state, clout),
+        ),
         ...await missedKeptData(store, { ...draft, instances }),
         ...isRequested ? await sharedPathWarnings(store, { ...draft, instances }) : [],
       ];

@@ -1,7 +1,13 @@
 /** Finds changes that would leave a program without the data it has written, such as a renamed `Directory`. They need confirmation. */
 import { formatServiceRef, type Problem, problem, sameJson } from "../../../../base/mod.ts";
 import { type Clout, hasType } from "../../../../clout/mod.ts";
-import { type Instance, isDirectoryNode, mayHoldData, mountedType } from "../../../../plan/mod.ts";
+import {
+  type HeldData,
+  type Instance,
+  isDirectoryNode,
+  mayHoldData,
+  mountedType,
+} from "../../../../plan/mod.ts";
 import { heldData, usersOf } from "../../../services/data/held_data.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { instanceKey, wire } from "../../../services/state/wiring.ts";
@@ -31,6 +37,7 @@ export function emptiedData(
   state: ServiceState,
   clout: Clout,
   planned: readonly Instance[],
+  returning: readonly HeldData[] = [],
 ): Problem[] {
   const current = state.graph?.spec.clout;
   if (current === undefined || current === clout || state.asked?.spec.deleting) return [];
@@ -57,7 +64,9 @@ export function emptiedData(
       ? isAt(next, old) || !before.some((other) => isAt(next, other))
       : isAt(next, old) && !isRelocated(old, after) && !isRelocated(next, before);
   const fresh = after.filter((each) =>
-    each.mayHoldData && !isHeld(each) && !before.some((other) => hasDataOf(each, other))
+    each.mayHoldData && !isHeld(each) && !returning.some(({ directory }) =>
+      directory.id === each.instance.id
+    ) && !before.some((other) => hasDataOf(each, other))
   );
   return before.flatMap((old) => {
     const successors = after.filter((each) => hasDataOf(each, old));
