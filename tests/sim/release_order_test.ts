@@ -96,3 +96,29 @@ Deno.test("a newer deploy supersedes a deploy, and its migration waits for the r
     deepEqual(runs.map(({ result }: { result: string }) => result), Array(3).fill("succeeded"));
   }, migration().program);
 });
+
+Deno.test("after overlapping changes, automatic and manual rollbacks return to the last version that ran", async () => {
+  const model = migration();
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    const begin = async (version: number) => {
+      const [before] = starts(hosts);
+      await cli.succeed(`service deploy shop shop -i V=${version} --no-wait`);
+      await hosts.until("the migration runs", () => starts(hosts)[0] > before);
+      await hosts.pass(2_000);
+    };
+    cli.files["shop/compose.yaml"] = project("charlie");
+    await cli.succeed("service deploy shop shop -i V=1");
+    await begin(2);
+    await cli.succeed("service deploy shop shop -i V=3");
+    match((await cli.succeed("service rollback shop")).stderr, /Rolling back to request 1\n/);
+
+    model.exitCode = 1;
+    for (const overlapping of ["service deploy shop shop -i V=5", "service scale shop worker=2"]) {
+      await begin(4);
+      match((await cli.run(overlapping)).stderr, /AGENT_ROLLED_BACK/);
+      await hosts.pass(10_000);
+      match((await cli.succeed("why shop")).stdout, /^shop is ready/);
+    }
+    deepEqual(starts(hosts).slice(1), [3, 3]);
+  }, model.program);
+});

@@ -50,6 +50,8 @@ export interface AskedSpec {
   readonly isProposed?: true;
   /** For a rollback, the generation of the request that was restored. */
   readonly rollbackTo?: number;
+  /** If this request replaces an incomplete update, the generation of the request before that update. */
+  readonly lastComplete?: number;
   /** Set if the service is a child of another service. */
   readonly parent?: ParentSpec;
   /** An earlier template allowed child services, so children may exist although the current template forbids them. */

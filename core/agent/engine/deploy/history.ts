@@ -44,6 +44,7 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
       changes: before === undefined ? [] : [
         ...changesOf(before, spec, secret),
         ...Object.keys(spec.asked.replacedSecrets ?? {}).map((name) => `secret ${name}: changed`),
+        ...spec.asked.lastComplete ? ["replaces an incomplete update"] : [],
       ],
       isCurrent: generation === current,
       ...(spec.deleting && { deleting: true }),
@@ -108,7 +109,7 @@ export async function earlierSpec(
   });
 }
 
-/** Returns the requests up to `current` that a rollback has undone. */
+/** Returns the requests up to `current` that a rollback has undone, or that were superseded. */
 async function undoneRequests(
   store: Store,
   ref: ServiceRef,
@@ -121,7 +122,8 @@ async function undoneRequests(
     const spec = (await store.asked(ref).at(generation))?.spec;
     // Earlier versions did not record `rollbackTo`. Their automatic rollback undid at least the preceding request.
     const isAutomatic = spec?.rolledBack && !spec.rolledBack.isRestart && !before?.rolledBack;
-    const restored = spec?.asked.rollbackTo ?? (isAutomatic ? generation - 2 : generation);
+    const restored = spec?.asked.rollbackTo ?? spec?.asked.lastComplete ??
+      (isAutomatic ? generation - 2 : generation);
     for (const each of generations) if (each > restored && each < generation) undone.add(each);
     before = spec;
   }

@@ -16,7 +16,10 @@ import { takeClaims } from "../../services/claims/take_claims.ts";
 import { nodesWithChangedCheck } from "../../services/items/health.ts";
 import { folderIndexOf, requireFolders } from "../../services/packages/folder_index.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
-import { rollbackTargetOf } from "../../services/state/rolled_back.ts";
+import {
+  requestBeforeIncompleteUpdate,
+  rollbackTargetOf,
+} from "../../services/state/rolled_back.ts";
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -153,6 +156,7 @@ async function buildRequestMetadata(
   );
   // The history outlives a deploy during a deletion, so even a new service keeps these names.
   const secretInputs = secretInputsOf(state, clout);
+  const lastComplete = isProposed || rollbackTo ? undefined : requestBeforeIncompleteUpdate(state);
   return {
     ...now,
     ...recordedSecrets(state.asked?.spec.asked, { clout, secrets }),
@@ -160,6 +164,7 @@ async function buildRequestMetadata(
     ...(why !== undefined && { why }),
     ...(isProposed && { isProposed }),
     ...(parent && { parent }),
+    ...(lastComplete !== undefined && { lastComplete }),
     ...(rollbackTo !== undefined && { rollbackTo }),
     ...(!isNewService && mayHaveChildren(state) && { hadChildren: true }),
     ...(inputs && Object.keys(inputs).length > 0 && { inputs }),

@@ -5,6 +5,7 @@ import { runningPhases, servingPhase } from "../../services/state/service_state.
 import { withoutNode } from "../host_plan/released.ts";
 import { type Finding, type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
+import { hasPendingMigration } from "../../services/state/pending_changes.ts";
 
 /** The delay before retrying a configuration update that failed. */
 const staleRetryMs = 30_000;
@@ -164,6 +165,10 @@ function pendingUptimeCheck(
   const mayBeBroken = previousStatus?.acted !== pass.generation &&
     (!previous || isServing(servingPhase(previous)));
   if (phase === "failed" && mayBeBroken) uptimeChecks.begin(id, rollingUpdate.request);
+  // A migration may have begun or waited under an earlier request.
+  if (phase === "failed" && previous?.phase !== "failed" && hasPendingMigration(state, id)) {
+    uptimeChecks.begin(id, rollingUpdate.request);
+  }
   // A surge replica passes the check after every start, even if a newer request or a crash of the agent intervenes.
   const isUnchecked = !isServing(previous?.phase) || previous?.trial !== undefined;
   if (isUnchecked && rollingUpdate.isSurge(id)) {

@@ -76,3 +76,12 @@ export function changedInOf(state: ServiceState, next: NextGraph): Pick<GraphSpe
   );
   return entries.length > 0 ? { changedIn: Object.fromEntries(entries) } : {};
 }
+
+/** Whether a `once` job that the current release has changed has yet to succeed. `id` selects one instance. */
+export function hasPendingMigration(state: ServiceState, id?: string): boolean {
+  return state.graph?.spec.changedIn !== undefined &&
+    state.instances.some((each) =>
+      (id ?? each.id) === each.id && isOnceJob(state.graph!.spec.clout, each) &&
+      hasPendingChange(state, each)
+    );
+}

@@ -9,6 +9,7 @@ import {
   trialOf,
   whyOutdated,
 } from "./service_state.ts";
+import { hasPendingMigration } from "./pending_changes.ts";
 
 /**
  * Returns the rollback target for the next request: the newest request that all changing instances had reached.
@@ -44,15 +45,27 @@ export function rollbackTargetOf(
     (changing.has(each.id) || changedChecks?.has(partsOfInstanceId(each.id).node)) &&
     isServing(state, each)
   );
-  // A request such as a scaling changes no running instance, but leaves a held or start-first update in progress.
-  const isPending = isUnderway && wanted.some(({ onHold, surge }) => onHold || surge);
+  // A request such as a scaling changes no running instance, but leaves a migration, or a held or start-first update, in progress.
+  const isMigrating = previous !== undefined && hasPendingMigration(state);
+  const isPending = isMigrating && state.asked?.spec.update?.rollback !== false ||
+    isUnderway && wanted.some(({ onHold, surge }) => onHold || surge);
   if (replaced.length === 0) return isPending && previous !== next ? { previous } : {};
   // A rollback whose graph was never written has restored nothing.
   const isRestored = state.asked?.generation === current &&
     state.asked.spec.rolledBack !== undefined;
-  const isGood = isRestored || replaced.every((each) => hasCompletedUpdate(state, each));
+  const isGood = isRestored ||
+    !isMigrating && replaced.every((each) => hasCompletedUpdate(state, each));
   const good = isGood ? current : previous;
   return good === undefined || good === next ? {} : { previous: good };
+}
+
+/** Returns the last complete request, if the current update has not passed its migration or has not reached all replicas. */
+export function requestBeforeIncompleteUpdate(state: ServiceState): number | undefined {
+  const isWaiting = (each: Instance): boolean =>
+    each.want === "running" && !state.away.has(each.host) && whyOutdated(state, each) !== undefined;
+  return hasPendingMigration(state) || state.instances.some(isWaiting)
+    ? state.graph?.spec.previous
+    : undefined;
 }
 
 function isServing(state: ServiceState, instance: Instance): boolean {
