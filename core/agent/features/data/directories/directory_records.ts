@@ -5,6 +5,7 @@ import type { DataContext } from "./data_context.ts";
 import type { DirectoryUsers } from "./directory_users.ts";
 import { type LocalDirectories, realPathOf } from "./local_directories.ts";
 import { writtenNodes } from "../../../services/data/kept_data.ts";
+import { isMountedByService } from "../../../../plan/mod.ts";
 
 /** Maintains the directory records of one service on the local disk, and publishes them in the host's status. */
 export class DirectoryRecords {
@@ -147,6 +148,8 @@ export class DirectoryRecords {
     const { graph, instances, ref } = this.#state;
     const { directory: { id, vertex }, isMade, path } = record;
     const clout = graph?.spec.clout;
+    // That data is on the source that the template names, and not at the path.
+    if (record.isMountPoint || clout && isMountedByService(clout, vertex, path)) return;
     const hasFiles = isDiskMissing ? !isMade : (await this.#directories.inspect(path)).hadFiles;
     const isReused = this.#records.some((each) =>
       each.path === path && this.#users.instanceOf(each)?.want === "running"
