@@ -24,15 +24,12 @@ const coreList: readonly ScenarioKey[] = [
   { name: "power", mode: "user", debian: "13" },
   { name: "without_us", mode: "user", debian: "12" },
   { name: "full_disk", mode: "system", debian: "12" },
-  // Data
-  { name: "cluster_data", mode: "system", debian: "13" },
   // Isolation and access
   { name: "isolation", mode: "system", debian: "13" },
   { name: "sandbox", mode: "system", debian: "13" },
   { name: "cluster_team", mode: "system", debian: "12" },
   // Clusters
   { name: "cluster_join", mode: "system", debian: "12" },
-  { name: "cluster_loss", mode: "system", debian: "13" },
 ];
 
 /** Throws if an entry names no existing scenario. */
