@@ -90,12 +90,12 @@ export class Image {
     return this.pin.length > 0 ? this.pin : this.name;
   }
 
-  /** Appends the step that tags the image for this instance, and returns its key. */
-  addPin(needs: string[], owns: string[]): string {
+  /** Appends the step that tags the image for this instance, and returns its key. Without the lock, podman 4.3 loses concurrent tags. */
+  addPin(needs: string[], owns: string[], lock: string): string {
     const key = `tag ${this.pin}`;
     const step = new Step(key, this.item.id, `pin the image of ${this.item.id}`).needingAll(needs);
     for (let i = 0; i < owns.length; i++) step.owning(owns[i]);
-    step.exec(["podman", "tag", this.name, this.pin]);
+    step.exec(withImageLock(lock, ["podman", "tag", this.name, this.pin]));
     return key;
   }
 
@@ -138,7 +138,7 @@ export class Image {
    * `observeName`.
    */
   fetch(host: Host, before: string, isThere: bool, pulled: PulledImages): string[] {
-    if (this.stored !== null) return this.loadStored(this.stored!, before);
+    if (this.stored !== null) return this.loadStored(this.stored!, before, pulled);
     if (isFolder(this.shipped)) return this.loadFolder(this.shipped!.at("path").asText());
     if (this.shipped !== null) {
       return this.load(this.shipped!.at("path").asText(), before, pulled);
@@ -153,7 +153,7 @@ export class Image {
     const step = new Step(key, this.item.id, `pull the image of ${this.item.id}`).lasting().whole()
       .fix(this.pullFix(login));
     if (isThere) {
-      if (before.length > 0) step.needing(this.tagPrevious(before));
+      if (before.length > 0) step.needing(this.tagPrevious(before, pulled.lock));
       step.exec(argv.concat([this.name]));
       return [key];
     }
@@ -182,10 +182,10 @@ export class Image {
   }
 
   /** Tags the old image, which the pull or load would leave untagged. The tag is removed at the next update. */
-  private tagPrevious(name: string): string {
+  private tagPrevious(name: string, lock: string): string {
     const key = `tag ${name}`;
     new Step(key, this.item.id, `tag the previous image of ${this.item.id} to keep it`)
-      .owning(imagePrefix + name).exec(["podman", "tag", this.name, name]);
+      .owning(imagePrefix + name).exec(withImageLock(lock, ["podman", "tag", this.name, name]));
     return key;
   }
 
@@ -216,12 +216,12 @@ export class Image {
     return [key];
   }
 
-  private loadStored(stored: StoredImage, before: string): string[] {
+  private loadStored(stored: StoredImage, before: string, pulled: PulledImages): string[] {
     const key = storeStepKey(this.item, "loadStep");
     const step = new Step(key, this.item.id, `load the image of ${this.item.id} from the cluster`)
       .lasting().owning(imagePrefix + this.name)
       .fix(`Wait: the agent ${this.isBuilt ? "builds" : "pulls"} the image instead`);
-    if (before.length > 0) step.needing(this.tagPrevious(before));
+    if (before.length > 0) step.needing(this.tagPrevious(before, pulled.lock));
     step.exec(loadCommand(stored.format, stored.path, this.name));
     return [key];
   }

@@ -343,7 +343,7 @@ function planUnit(
   }
   if (pin.length > 0) {
     owns.push(imagePrefix + pin);
-    fetchKeys.push(desired.image.addPin(fetchKeys, owns));
+    fetchKeys.push(desired.image.addPin(fetchKeys, owns, pulled.lock));
   }
   const needs = desired.replaced.stop(item, unit, fetchKeys);
   for (let i = 0; i < desired.container.volumes.length; i++) {

@@ -22,9 +22,8 @@ commands:
       "/[^-].*/",
       "/[^-].*/",
     ]
-  - change: [flock, "/\\/.+\\.images\\.lock/", podman, tag, "/[0-9a-f]+/", "/[^-].*/"]
+  - change: [flock, "/\\/.+\\.images\\.lock/", podman, tag, "/[^-].*/", "/[^-].*/"]
   - change: [flock, "/\\/.+\\.images\\.lock/", podman, image, rm, "/[^-].*/"]
-  - change: [podman, tag, "/[^-].*/", "/[^-].*/"]
   - change: [podman, build, "/--layers=(true|false)/", --tag, "/[^-].*/", "**"]
   - observe: [
       podman,

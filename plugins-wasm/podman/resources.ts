@@ -1,6 +1,6 @@
 /** The podman objects that items own, and their removal. */
 import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { isBorrowed, restoreName } from "./archive_names";
+import { isBorrowed, restoreName, withImageLock } from "./archive_names";
 import { cachePrefix, removeCache } from "./build_cache";
 import { podPrefix } from "./pod";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
@@ -41,8 +41,9 @@ export function removeAll(
       ? "volume"
       : "pod";
     const name = each.substring(each.indexOf(`${kind}:`) + kind.length + 1);
+    const argv = ["podman", kind, "rm", name];
     new Step(`remove ${kind} ${name}`, item.id, `remove the ${kind} "${name}"`).needingAll(needs)
-      .sole(each).exec(["podman", kind, "rm", name], [1, 2]);
+      .sole(each).exec(kind == "image" ? withImageLock(pulled.lock, argv) : argv, [1, 2]);
   }
 }
 

@@ -23,7 +23,7 @@ for (const version of ["5.4.2", "4.3.1"]) {
       );
       assert.deepEqual(lines.slice(0, 4), [
         `podman pull ${image}`,
-        `podman tag ${image} localhost/khutulun.shop.web:web-1-0196aa80-0.1`,
+        `flock /run/khutulun.images.lock podman tag ${image} localhost/khutulun.shop.web:web-1-0196aa80-0.1`,
         "podman stop web",
         "podman rename web web.before",
       ]);
