@@ -28,7 +28,7 @@ Deno.test("a deploy warns of an image volume that no Directory persists, immedia
       const podman = new FakePodman("4.3.1");
       podman.declared = ["/data"];
       if (isThere) podman.images.add(image);
-      const host = await seeded(undefined, { podman: podman.run });
+      const host = await seeded(undefined, podman.commands);
       const life = await host.start();
       const { services } = life.agent.handlers;
       const upload = uploadOf({ "service.yaml": JSON.stringify(graph) });
