@@ -16,7 +16,6 @@ import {
   withClusterHostName,
 } from "./features/hosts/enrollment/host_identity.ts";
 import { hostIdOf } from "./features/hosts/enrollment/seed.ts";
-import { bootIdPrefixLength } from "./features/hosts/admin/absences.ts";
 import type { HostTrust } from "./features/security/trust/host_trust.ts";
 import type { AgentContext } from "./runtime/context/agent_context.ts";
 import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
@@ -29,6 +28,7 @@ import { Fence } from "./runtime/fencing/fence.ts";
 import { Heartbeat } from "./runtime/fencing/heartbeat.ts";
 import { Isolation } from "./runtime/fencing/isolation.ts";
 import { LoadMeter } from "./runtime/fencing/load_meter.ts";
+import { shortBootId } from "./runtime/members/boot_id.ts";
 import { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { HostLoads } from "./runtime/members/host_loads.ts";
 
@@ -162,7 +162,7 @@ const missingStateCodes: readonly ProblemCode[] = [
 
 /** Returns a unique id for this agent process. Events and documents use the id to name their writer. */
 function createProcessId({ random }: AgentPorts, { boot }: AgentOptions): string {
-  return `${boot.slice(0, bootIdPrefixLength)}.${random.bytes(4).toHex()}`;
+  return `${shortBootId(boot)}.${random.bytes(4).toHex()}`;
 }
 
 function createContext(

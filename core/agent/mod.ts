@@ -20,7 +20,7 @@ export { copyParts } from "./features/data/directories/copy_parts.ts";
 export { toscaLanguage } from "./services/packages/tosca_language.ts";
 export { builtInDigest } from "./services/packages/built_in.ts";
 export { heartbeatDuringUpgrade } from "./runtime/fencing/upgrade_heartbeat.ts";
-export { bootIdPrefixLength } from "./features/hosts/admin/absences.ts";
+export { bootIdPrefixLength } from "./runtime/members/boot_id.ts";
 export { joinCluster, type JoinOptions } from "./features/hosts/enrollment/join.ts";
 export { lockHost } from "./features/hosts/enrollment/lock_host.ts";
 export { chooseAdvertisedAddress } from "./features/hosts/enrollment/advertised_address.ts";

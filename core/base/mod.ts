@@ -94,3 +94,4 @@ export { slotToEvict } from "./fair_eviction.ts";
 export { type WaitCode, waitCodes, type WaitReason } from "./wait_reason.ts";
 export { SharedRuns } from "./shared_runs.ts";
 export { sourceVersion, versionFile } from "./version.ts";
+export { SlotMap } from "./slot_map.ts";

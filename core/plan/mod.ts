@@ -28,6 +28,7 @@ export { arrangeHostPlan } from "./steps/arrange_host_plan.ts";
 export { planDigest, type WholePlan } from "./service/plan_digest.ts";
 export type { Claim, ClaimWanted, Instance, Move, Stopped, Want } from "./instances/instance.ts";
 export { isVisibleTo } from "./instances/instance.ts";
+export { promoteSurges, replicaOfSlot, slotOf, slotsFor, slotsOn } from "./instances/slots.ts";
 export { hasLocalData, stopFirstWarning, surgeNodesOf, withNested } from "./instances/surges.ts";
 export { durationMs } from "./graph/values.ts";
 export { exclusiveWaitMs, fenceMs, isExclusive, whyNotExclusive } from "./runtime/exclusive.ts";
@@ -94,7 +95,7 @@ export {
 } from "./instances/names.ts";
 export { type DirectoryDisposal, keepData, removedDirectories } from "./steps/keep_data.ts";
 export { targetOf, targetsAllReplicas } from "./instances/links.ts";
-export { hasOperations, operationSide, runsAtDeploy } from "./graph/operations.ts";
+export { hasOperations, isScripted, operationSide, runsAtDeploy } from "./graph/operations.ts";
 export { dependencyType, type Ordered, topologicalOrder } from "./graph/dependency_order.ts";
 export {
   type IsolationRule,

@@ -1,4 +1,4 @@
-import type { JsonObject, ServiceRef } from "../base/mod.ts";
+import type { JsonObject, ServiceRef, SlotMap } from "../base/mod.ts";
 import type { Generations, SingleWriterDocument } from "./documents/types.ts";
 import type { ClaimHolder, ClaimOwner } from "./schemas/claims.ts";
 import type {
@@ -354,6 +354,8 @@ export interface PlacementsSpec {
   readonly generation: number;
   /** Digests of the service's plugins, by name. */
   readonly pins: Readonly<Record<string, string>>;
+  /** The slots of the items. See `SlotMap`. */
+  readonly slots?: Readonly<Record<string, string>>;
   /** The instances and relationships, each with its plugin. Opaque to the store. */
   readonly items: readonly JsonObject[];
 }
@@ -397,7 +399,9 @@ export interface Ledger {
    * Removals of one kind (`other:image:…`) are serialised, because two resources may be names of the same object.
    */
   release(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean>;
-  /** Returns the resources of each item of a service. */
-  of(ref: ServiceRef): Promise<ReadonlyMap<string, readonly string[]>>;
+  /** Returns the resources of each item of a service. `slots` overrides the mapping of `useSlots`. */
+  of(ref: ServiceRef, slots?: SlotMap): Promise<ReadonlyMap<string, readonly string[]>>;
+  /** Sets the mapping from the item ids in later calls to the slots under which resources are stored. */
+  useSlots(ref: ServiceRef, slots: SlotMap): void;
   services(): Promise<ServiceRef[]>;
 }

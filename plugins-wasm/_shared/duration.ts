@@ -8,7 +8,10 @@ export function durationMs(item: Item, name: string, otherwiseMs: i64): i64 {
   const text = item.properties.textOr(name, "");
   if (text.length == 0) return otherwiseMs;
   const words = text.split(" ");
-  const at = names.indexOf(words.length > 1 ? words[1] : "");
-  if (at < 0) panic(`${item.id}: ${name} must be a duration such as "1.5 s"`);
-  return Math.ceil(parseFloat(words[0]) * milliseconds[at]) as i64;
+  const amount = parseFloat(words[0]);
+  const at = names.indexOf(words.length == 2 ? words[1] : "");
+  if (isNaN(amount) || amount < 0 || at < 0) {
+    panic(`${item.id}: ${name} must be a duration such as "1.5 s", found "${text}"`);
+  }
+  return Math.ceil(amount * milliseconds[at]) as i64;
 }

@@ -1,4 +1,5 @@
 import { exec, Host, Json, plainValue } from "../../plugin-pdk/assemblyscript/mod";
+import { slotOf } from "../_shared/slot";
 import { isIpv6, isSubnet } from "./address";
 import { AllowedClients } from "./allowed_clients";
 import { Port } from "./port";
@@ -72,7 +73,9 @@ export class Table {
       "[Unit]",
       `Description=${
         plainValue(
-          `Who may connect to ${this.port.protocol} port ${this.port.number}, ${item.id} of ${item.service}`,
+          `Who may connect to ${this.port.protocol} port ${this.port.number}, ${
+            slotOf(item)
+          } of ${item.service}`,
         )
       }`,
       "DefaultDependencies=no",

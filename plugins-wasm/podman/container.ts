@@ -3,14 +3,15 @@ import { durationMs } from "../_shared/duration";
 import { containerMap, inlineFilesOf } from "../_shared/inline_files";
 import { mayExit } from "./job";
 import { addMount } from "./mount_options";
+import { podmanName } from "./names";
 import { addNetworks } from "./network";
 import { Options } from "./options";
-import { addPod, podOf } from "./pod";
+import { addPod, podOf } from "./pod_members";
 import { addContainerPrivileges, hasServiceUser } from "./privileges";
+import { published, publishedPorts } from "./published_ports";
 import { Reload } from "./reload";
 import { Variables } from "./variables";
 
-const reserves = "org.khutulun:1.0::Reserves";
 const uses = "org.khutulun:1.0::Uses";
 const directory = "org.khutulun:1.0::Directory";
 
@@ -19,9 +20,6 @@ const secretsInside = "/run/secrets";
 
 /** Podman's default stop timeout. */
 const defaultStopSeconds: i64 = 10;
-
-/** Resource that marks a container as running at the last check, which implies that its image is present. */
-export const runningMarker = "other:container:ran";
 
 /**
  * A podman volume backed by an agent-managed directory, which the image populates. The volume must exist before each
@@ -293,28 +291,6 @@ export class Container {
   private reject(why: string): void {
     panic(`${this.item.id}: ${why}`);
   }
-}
-
-/** Returns a name that podman accepts, by replacing the backslashes of systemd's escapes. */
-export function podmanName(name: string): string {
-  return name.split("\\").join("_");
-}
-
-/** Returns the relations to the ports that podman publishes for a container or a pod. */
-export function publishedPorts(item: Item): Relation[] {
-  if (item.properties.booleanOr("host_network", false)) return [];
-  return item.relations.filter((each: Relation) => each.side == "source" && each.isOf(reserves));
-}
-
-/** Returns the `--publish` value for a reserved port: `[ADDRESS:]HOST_PORT:CONTAINER_PORT[/udp]`. */
-export function published(relation: Relation): string {
-  const properties = relation.other.at("properties");
-  const port = relation.other.at("attributes").integerOr("port", properties.integerOr("port", 0));
-  const inside = relation.properties.integerOr("inside", port);
-  const bound = properties.textOr("address", "");
-  const address = bound.includes(":") ? `[${bound}]` : bound;
-  const end = properties.textOr("protocol", "tcp") == "udp" ? "/udp" : "";
-  return `${address.length > 0 ? address + ":" : ""}${port}:${inside}${end}`;
 }
 
 /** Returns the stop timeout, rounded up to whole seconds for podman. */

@@ -9,10 +9,10 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { packagedPodman, podmanPath } from "../_shared/podman_path";
-import { runningMarker } from "./container";
 import { isJob } from "./job";
+import { runningMarker } from "./names";
 import { quadletImage } from "./options";
-import { isPod } from "./pod";
+import { isPod } from "./pod_members";
 
 /** The file that defines a container on its host: a quadlet or a plain service unit. */
 export class ContainerFile {

@@ -1,7 +1,7 @@
 import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { healthAttribute } from "./health";
 import { isJob, mayExit } from "./job";
-import { isPod } from "./pod";
+import { isPod } from "./pod_members";
 
 /** The facts about a container's current run that follow from its unit. They decide whether podman must be queried. */
 export class ContainerRun {

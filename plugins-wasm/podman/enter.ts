@@ -1,6 +1,6 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
 import { invocationVariable, stopInvocationScript } from "../_shared/stop_invocation";
-import { podmanName } from "./container";
+import { podmanName } from "./names";
 
 /**
  * A command prefix that keeps rootless podman in its unit's control group. On hosts with several cgroup hierarchies,

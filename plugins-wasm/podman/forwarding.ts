@@ -8,9 +8,10 @@
 import { exec, Host, Item, Relation, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { fnvHash } from "../_shared/inline_files";
 import { portOf } from "../_shared/requirements";
-import { podmanName, publishedPorts, runningMarker } from "./container";
+import { podmanName, runningMarker } from "./names";
 import { quoteAll } from "./options";
-import { podOf } from "./pod";
+import { podOf } from "./pod_members";
+import { publishedPorts } from "./published_ports";
 
 /** Resource prefix for the rules of a running container. */
 export const forwardingPrefix = "rule:iptables:";

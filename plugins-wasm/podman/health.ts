@@ -1,5 +1,5 @@
 import { exec, Item, log, parseJson } from "../../plugin-pdk/assemblyscript/mod";
-import { podmanName } from "./container";
+import { podmanName } from "./names";
 
 /**
  * The attribute with the result of podman's own health check, usually the image's `HEALTHCHECK`: `starting`, `healthy` or `unhealthy`.

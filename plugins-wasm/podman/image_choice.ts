@@ -4,11 +4,12 @@
  */
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
 import { fnvHash } from "../_shared/inline_files";
-import { runningMarker } from "./container";
+import { slotOf } from "../_shared/slot";
 import { ContainerFile } from "./container_file";
 import { ImageCache } from "./image_facts";
 import { digestLength, localName, nodeName } from "./image_names";
 import { StoredImage, storedImageOf } from "./image_store";
+import { runningMarker } from "./names";
 import { imagePrefix, PulledImages } from "./pulled_images";
 
 /** The number of characters of the template's image name that a pin repeats. A tag may have 128 characters. */
@@ -46,8 +47,7 @@ export function chooseImage(
   const revision = isAlways
     ? item.revision
     : item.properties.integerOr("image_revision", item.revision);
-  const index = I64.parseInt(item.id.substring(item.id.lastIndexOf("-") + 1));
-  const pin = needsPin(item, given) ? pinName(item, given, index, revision) : "";
+  const pin = needsPin(item, given) ? pinName(item, given, slotOf(item), revision) : "";
   const current = nameInUnit(item, given, form);
   const isThere = form.runs(current) && (item.owns(runningMarker) || images.get(current) !== null);
   const isRestarted = form.revision < revision;
@@ -62,8 +62,11 @@ export function chooseImage(
   }
 
   const local = images.get(given);
-  const isLoaded = current.startsWith(loadedPrefix(item, given));
-  if (isThere && (isAlways || (local !== null && !isLoaded))) return new ImageChoice(given, pin);
+  const restarted = item.properties.objectOr("image_store").textsOr("restarts", []);
+  const isLoaded = restarted.concat([current]).join(" ").includes(loadedPrefix(item, given));
+  if ((isThere || restarted.length > 0) && (isAlways || (local !== null && !isLoaded))) {
+    return new ImageChoice(given, pin);
+  }
   const stored = storedImageOf(item);
   const isExact = stored !== null && stored.isExact;
   const replica = item.properties.objectOr("image_store").find("replica");
@@ -71,7 +74,7 @@ export function chooseImage(
     const name = pinName(
       item,
       given,
-      replica.at("index").asInteger(),
+      replica.textOr("slot", replica.at("index").asInteger().toString()),
       replica.at("revision").asInteger(),
     );
     if (images.get(name) !== null) return new ImageChoice(name, pin);
@@ -101,8 +104,8 @@ function needsPin(item: Item, given: string): bool {
 }
 
 /** Returns a name such as `localhost/khutulun.shop.db:postgres-17-3f2a9c01-0.1`. */
-function pinName(item: Item, given: string, index: i64, revision: i64): string {
-  return `${pinPrefix(item, given)}${index}.${revision}`;
+function pinName(item: Item, given: string, slot: string, revision: i64): string {
+  return `${pinPrefix(item, given)}${slot.substring(slot.lastIndexOf("-") + 1)}.${revision}`;
 }
 
 function pinPrefix(item: Item, given: string): string {

@@ -1,7 +1,7 @@
 /** The names of images, and the build inputs from which the names are derived. */
 import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { fnvHash } from "../_shared/inline_files";
-import { podmanName } from "./container";
+import { podmanName } from "./names";
 
 const folderType = "org.khutulun:1.0::Folder";
 

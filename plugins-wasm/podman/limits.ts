@@ -1,6 +1,6 @@
 import { Answer, Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { ContainerFile } from "./container_file";
-import { isPod } from "./pod";
+import { isPod } from "./pod_members";
 
 /**
  * Reports resource limits that have no effect. Without a quadlet, a rootless container runs outside its unit's control

@@ -1,4 +1,6 @@
 import { Answer, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
+import { firstSlotName } from "../_shared/slot";
+import { podmanName } from "./names";
 import { Options } from "./options";
 import { isSpanning } from "./vxlan";
 import { numbersFrom, numbersTo, Subnet } from "./subnet";
@@ -50,6 +52,7 @@ export function addNetworks(options: Options, item: Item): void {
     return;
   }
   const aliases = [nodeNameOf(item.id)].concat(given);
+  if (firstSlotName(item) != item.name) aliases.push(podmanName(firstSlotName(item)));
   // Quadlets have no key for network aliases before podman 5.2.
   for (let i = 0; i < aliases.length; i++) options.add("", "--network-alias", aliases[i]);
 }

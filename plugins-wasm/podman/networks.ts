@@ -6,10 +6,10 @@ import {
   Plugin,
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { podmanName } from "./container";
 import { checkPodman } from "./doctor";
 import { elasticSuffix } from "./elastic_segment";
 import { lostForwardingRules } from "./forwarding";
+import { podmanName } from "./names";
 import { Network, networkPrefix } from "./podman_network";
 import { networkType } from "./network";
 

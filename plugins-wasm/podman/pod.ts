@@ -1,20 +1,18 @@
-import { Answer, Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
+import { Answer, Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
-import { podmanName, published } from "./container";
 import { ContainerFile } from "./container_file";
 import { addHostNames } from "./host_resolver";
+import { podmanName } from "./names";
 import { addNetworks, networkType, placeOnNetworks } from "./network";
 import { Options, quoteAll } from "./options";
 import { addOwnAddress } from "./own_address";
 import { addPodPrivileges } from "./privileges";
+import { published, reserves } from "./published_ports";
 import { serviceSection, unitSection } from "./unit_texts";
 
 /** Resource prefix for a podman pod that an item owns. */
 export const podPrefix = "pod:";
 
-const podType = "org.khutulun:1.0::Pod";
-const inside = "org.khutulun:1.0::Inside";
-const reserves = "org.khutulun:1.0::Reserves";
 const uses = "org.khutulun:1.0::Uses";
 
 /** Shell commands that create and start a pod. `$0` is the pod's name, and the remaining arguments are its options. */
@@ -24,47 +22,6 @@ const starting = `${creating} && exec podman pod start "$0"`;
 /** Like `starting`, but also leaves a process that waits for the pod's infra container and exits with the same code. */
 const startingAndWaiting = `${creating} && podman pod start "$0" && ` +
   '{ (exit $(podman wait --interval=1s "$0-infra")) & echo $! > "$XDG_RUNTIME_DIR/$0.pid"; }';
-
-export function isPod(item: Item): bool {
-  return item.types.includes(podType);
-}
-
-/** Returns a container's relation to its pod, or `null` if the container is not in a pod. */
-export function podOf(item: Item): Relation | null {
-  for (let i = 0; i < item.relations.length; i++) {
-    const relation = item.relations[i];
-    if (relation.side == "source" && relation.isOf(inside)) return relation;
-  }
-  return null;
-}
-
-/** Returns the unit of a container's pod. Empty if there is no pod, or its unit is not known yet. */
-export function podUnit(item: Item): string {
-  const pod = podOf(item);
-  return pod === null ? "" : pod.other.at("attributes").textOr("unit", "");
-}
-
-/** Adds the `--pod` option. A container in a pod shares the pod's ports and networks, and may not have its own. */
-export function addPod(options: Options, item: Item): void {
-  const pod = podOf(item);
-  if (pod === null) return;
-  const name = pod.other.at("id").asText();
-  for (let i = 0; i < item.relations.length; i++) {
-    const relation = item.relations[i];
-    if (relation.side != "source") continue;
-    const isNetwork = relation.other.at("types").asTexts().includes(networkType);
-    if (isNetwork || relation.isOf(reserves)) {
-      panic(
-        `${item.id}: it is in pod ${name}, so move its port and network requirements to the pod`,
-      );
-    }
-  }
-  if (item.properties.booleanOr("host_network", false)) {
-    panic(`${item.id}: it shares the network of pod ${name}, so it cannot use host_network`);
-  }
-  const unit = podUnit(item);
-  options.add("", "--pod", podmanName(unit.substring(0, unit.lastIndexOf(".service"))));
-}
 
 /** Returns the pod attributes that follow from its placement alone. */
 export function placePod(item: Item, host: Host): Answer {

@@ -7,8 +7,8 @@ import {
   readFile,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { podmanName, runningMarker } from "./container";
 import { ElasticSegment, elasticSuffix, subnetClaim } from "./elastic_segment";
+import { podmanName, runningMarker } from "./names";
 import { overlayUnit } from "./network";
 import { isSpanning, VxlanSegment } from "./vxlan";
 

@@ -1,7 +1,7 @@
 /** Host settings with which podman cannot publish a port. */
 import { exec, Host, Item, panic, readFile } from "../../plugin-pdk/assemblyscript/mod";
 import { portOf } from "../_shared/requirements";
-import { published, publishedPorts } from "./container";
+import { published, publishedPorts } from "./published_ports";
 
 export const strictPortsWhy =
   "firewalld has StrictForwardPorts=yes, so podman cannot publish ports as root";

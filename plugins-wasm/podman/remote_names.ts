@@ -6,7 +6,7 @@
  * first line is an address to listen on, and each other line is `ID IPV4,… IPV6,… NAME,…`.
  */
 import { Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
-import { podmanName } from "./container";
+import { podmanName } from "./names";
 import { Subnet } from "./subnet";
 
 const folder = "/run/containers/networks/aardvark-dns";

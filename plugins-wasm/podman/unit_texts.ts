@@ -1,10 +1,11 @@
 import { Host, Item, plainValue } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
+import { slotOf } from "../_shared/slot";
 import { Container, Volume } from "./container";
 import { isJob, mayExit, withRetries } from "./job";
 import { networkUnitLines } from "./network";
 import { quadletImage, quadletWords, quoteAll } from "./options";
-import { podUnit } from "./pod";
+import { podUnit } from "./pod_members";
 
 /**
  * Waits up to 30 seconds for a default route while the user's manager starts. A rootless container copies the host's
@@ -94,7 +95,7 @@ export function serviceText(item: Item, container: Container, image: string, hos
 }
 
 export function unitSection(item: Item, host: Host): string[] {
-  const lines = ["[Unit]", `Description=${plainValue(`${item.id} of ${item.service}`)}`];
+  const lines = ["[Unit]", `Description=${plainValue(`${slotOf(item)} of ${item.service}`)}`];
   // If firewalld started later, it would remove the rules for published ports.
   if (host.systemd == "system") lines.push("After=firewalld.service");
   // With `Requisite`, the container stops and restarts with its pod, but never starts a stopped pod.

@@ -8,7 +8,7 @@ import {
   Query,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { podmanName } from "./container";
+import { podmanName } from "./names";
 import { Subnet } from "./subnet";
 
 /** The standard VXLAN UDP port (RFC 7348). */

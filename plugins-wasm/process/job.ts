@@ -1,5 +1,5 @@
 import { Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
-import { durationMs } from "./program";
+import { durationMs } from "../_shared/duration";
 
 const defaultRetryMs: i64 = 10_000;
 

@@ -23,6 +23,7 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { slotOf } from "../_shared/slot";
 import { isArchive, ObsoleteFolder, obsoleteFolders, unpackerOf } from "./archive";
 import { Artifacts } from "./artifacts";
 import { isJob, retriesOf, retryMsOf, setJob } from "./job";
@@ -311,7 +312,7 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
     retriesOf(item),
     retryMsOf(item),
   );
-  definition.setText("description", `${item.id} of ${item.service}`)
+  definition.setText("description", `${slotOf(item)} of ${item.service}`)
     .set("command", Json.texts(command)).set("environment", program.environment)
     .set("environmentFiles", Json.texts(program.environmentFiles)).set("settings", program.settings)
     .set("stopMs", Json.number(program.stopMs as f64));

@@ -1,4 +1,5 @@
 import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { durationMs } from "../_shared/duration";
 import { runAsOf } from "../_shared/run_as";
 import { isShellVariable } from "../_shared/variables";
 import { checkJob, isJob } from "./job";
@@ -180,31 +181,6 @@ function environmentFilesOf(item: Item): string[] {
   }
   return paths;
 }
-
-/** Returns a duration property such as `1.5 s` in milliseconds, or `otherwiseMs` if the property is not set. */
-export function durationMs(item: Item, name: string, otherwiseMs: i64): i64 {
-  const found = item.properties.find(name);
-  if (found === null) return otherwiseMs;
-  const words = found.asText().split(" ");
-  const amount = parseFloat(words[0]);
-  const unitMs = words.length == 2 ? unitOf(words[1]) : 0;
-  if (isNaN(amount) || amount < 0 || unitMs == 0) {
-    panic(`${item.id}: ${name} must be a duration such as "1.5 s", found "${found.asText()}"`);
-  }
-  return Math.ceil(amount * unitMs) as i64;
-}
-
-function unitOf(name: string): f64 {
-  if (name == "ns") return 0.000001;
-  if (name == "us") return 0.001;
-  if (name == "ms") return 1;
-  if (name == "s") return 1_000;
-  if (name == "m") return 60_000;
-  if (name == "h") return 3_600_000;
-  if (name == "d") return 86_400_000;
-  return 0;
-}
-
 function isAlphanumeric(code: i32): bool {
   return (code >= 0x30 && code <= 0x39) || (code >= 0x41 && code <= 0x5a) ||
     (code >= 0x61 && code <= 0x7a);

@@ -22,8 +22,6 @@ export function journalCommand(
   host: Host,
   options: LogOptions,
 ): string[] {
-  const unit = location.unit;
-  const isUsers = host.systemd == "user";
   const argv = ["journalctl"].concat(options.isTimed ? timed : ["--output=cat"])
     .concat(["--quiet", "--no-pager"]);
   // journalctl seeks to the start time or to the last lines, and does not read earlier entries.
@@ -32,31 +30,37 @@ export function journalCommand(
   if (!options.isWhole) argv.push(`--lines=${options.lines}`);
   if (options.isFollowing) argv.push("--follow");
   if (options.isFollowing && options.isWhole) argv.push("--no-tail");
+  const matches = matchesOf(item, location, host, options.isOwn);
+  const all = argv.concat(matches);
+  const others = options.otherNames.textsOr(item.id, []);
+  for (let i = 0; i < others.length; i++) {
+    all.push("+");
+    for (let at = 0; at < matches.length; at++) all.push(matches[at].replace(item.name, others[i]));
+  }
+  const pid = location.journal.length > 0 || item.properties.has("job") ? 0 : state.mainPid;
+  const boot = pid > 0 ? readFile(bootPath) : null;
+  if (boot === null) return all;
+  const bootId = boot.text.trim().split("-").join("");
+  return all.concat(["+", `_PID=${pid}`, "_TRANSPORT=stdout", `_BOOT_ID=${bootId}`]);
+}
+
+function matchesOf(item: Item, location: UnitLocation, host: Host, isOwn: bool): string[] {
+  const unit = location.unit;
+  const isUsers = host.systemd == "user";
   const user = isUsers ? userOf(host) : [];
   const ofUnit = [`${isUsers ? "_SYSTEMD_USER_UNIT" : "_SYSTEMD_UNIT"}=${unit}`].concat(user);
   const ofManager = ["+", `${isUsers ? "USER_UNIT" : "UNIT"}=${unit}`]
     .concat(isUsers ? user : ["_PID=1"]);
-  if (location.journal.length > 0) {
-    const own = argv.concat([location.journal]).concat(user);
-    // Include only the runtime's stdout, which explains failed starts. Podman also writes each of its events to the
-    // journal.
-    const ofRunner = ["+"].concat(ofUnit).concat(["_TRANSPORT=stdout"]);
-    return options.isOwn ? own : own.concat(ofRunner).concat(ofManager);
+  if (location.journal.length == 0 && !item.properties.has("job")) {
+    return isOwn ? ofUnit : ofUnit.concat(ofManager);
   }
-  if (item.properties.has("job")) {
-    // Match a job by its syslog identifier, which is set even if the job exits at once. This also excludes podman's
-    // events.
-    const own = argv.concat([`SYSLOG_IDENTIFIER=${item.name}`]).concat(user);
-    return options.isOwn ? own : own.concat(["+"]).concat(ofUnit).concat(["_TRANSPORT=stdout"])
-      .concat(ofManager);
-  }
-  const matches = options.isOwn ? ofUnit : ofUnit.concat(ofManager);
-  const pid = state.mainPid;
-  const boot = pid > 0 ? readFile(bootPath) : null;
-  if (boot === null) return argv.concat(matches);
-  const bootId = boot.text.trim().split("-").join("");
-  return argv.concat(matches)
-    .concat(["+", `_PID=${pid}`, "_TRANSPORT=stdout", `_BOOT_ID=${bootId}`]);
+  // A job is matched by its syslog identifier, which is set even if the job exits at once.
+  const own = [location.journal.length > 0 ? location.journal : `SYSLOG_IDENTIFIER=${item.name}`]
+    .concat(user);
+  // Of the unit's other lines, only stdout explains failed starts. Podman also writes each of its events to the journal.
+  return isOwn
+    ? own
+    : own.concat(["+"]).concat(ofUnit).concat(["_TRANSPORT=stdout"]).concat(ofManager);
 }
 
 function secondsOf(timeMs: i64): string {

@@ -16,8 +16,11 @@ export class LogOptions {
   readonly untilMs: i64;
   /** Whether to return all lines since `sinceMs` instead of the last `lines`. */
   readonly isWhole: bool;
+  /** Further names whose logs belong to an item, because it has had them in other releases. By item id. */
+  readonly otherNames: Json;
 
   constructor(json: Json) {
+    this.otherNames = json.objectOr("otherNames");
     this.lines = json.integerOr("lines", 100);
     this.isTimed = json.booleanOr("times", false);
     this.sinceMs = json.integerOr("sinceMs", 0);

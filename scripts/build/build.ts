@@ -41,7 +41,8 @@ const embedded = [
 
 /** The bundle's source paths, excluding third-party packages. */
 const sources = [
-  ...["main.ts", "deno.json", "deno.lock", "profiles/traits.json", "profiles/confinement.json"],
+  ...["main.ts", "deno.json", "deno.lock"],
+  ...["profiles/traits.json", "profiles/confinement.json", "profiles/locality.json"],
   ...["core", "dashboard", "scripts"],
 ];
 

@@ -1,5 +1,5 @@
 /**
- * `deno task arrows`: checks all imports against `import_rules.ts`, and rejects import cycles between files.
+ * `deno task arrows`: checks all imports against `import_rules.ts`, and rejects import cycles between files, in the plugins too.
  * Test files are exempt.
  */
 import { dirname } from "node:path";
@@ -138,6 +138,11 @@ if (import.meta.main) {
     }
     const relative = [...importsOf(text)].filter(({ specifier }) => specifier.startsWith("."));
     imports.set(path, relative.map(({ specifier }) => resolveImport(path, specifier)));
+  }
+  // Plugins have no modules, and AssemblyScript omits the extension of an import.
+  for (const path of walkFiles(root, ["plugins-wasm"], ".ts")) {
+    const found = [...importsOf(Deno.readTextFileSync(`${root}/${path}`))];
+    imports.set(path, found.map(({ specifier }) => `${resolveImport(path, specifier)}.ts`));
   }
   errors.push(...findCycles(imports).map((cycle) => `import cycle: ${cycle.join(" → ")}`));
   for (const error of errors) console.error(error);

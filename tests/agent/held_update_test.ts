@@ -3,6 +3,7 @@ import { deepEqual, equal, match } from "node:assert/strict";
 import {
   endOf,
   pidsOf,
+  replicas,
   requestTemplate,
   requestVersion,
   served,
@@ -10,7 +11,6 @@ import {
   type ShopOptions,
   shopTemplate,
   startShop,
-  versions,
 } from "../support/simulation/start_first.ts";
 import type { WebCluster } from "../support/simulation/web_cluster.ts";
 
@@ -33,7 +33,7 @@ Deno.test("a held update serves both versions, outlasts time and agent restarts,
     await cluster.startAgent(name);
   }
   await cluster.clock.advance(30_000); // longer than the start timeout of the health check
-  deepEqual([versions(web), served(web)], [["web-0 old", "web-1 new"], ["new", "old"]]);
+  deepEqual([await replicas(web), served(web)], [["web-0 old", "web-1 new"], ["new", "old"]]);
   const { phase, held, why } = await viewOf(web);
   deepEqual([phase, held], ["held", { canaries: ["web-1"], waiting: ["web-0"] }]);
   equal(why, "The update is held: new version on web-1; old version on web-0");
@@ -47,7 +47,7 @@ Deno.test("a held update serves both versions, outlasts time and agent restarts,
     (await endOf(web, await web.run(services.continueUpdate(shop)))).message,
     "Everything is ready",
   );
-  deepEqual([versions(web), (await viewOf(web)).held], [["web-0 new"], undefined]);
+  deepEqual([await replicas(web), (await viewOf(web)).held], [["web-0 new"], undefined]);
   equal((await web.run(services.continueUpdate(shop))).changed, false);
   await cluster.close();
 });
@@ -57,15 +57,15 @@ Deno.test("a rollback ends a hold without touching the old replica, even after f
   const pids = pidsOf(web, "web-0");
   const { services } = web.handlers;
   equal((await endOf(web, await requestVersion(web, "newer", { hold: true }))).phase, "held");
-  deepEqual(versions(web), ["web-0 old", "web-1 newer"]);
+  deepEqual(await replicas(web), ["web-0 old", "web-1 newer"]);
   const scaled = await web.run(services.deploy({ ref: shop, scale: { web: 2 } }));
   equal((await endOf(web, scaled)).phase, "held");
-  deepEqual(versions(web), ["web-0 old", "web-1 newer", "web-2 newer"]);
+  deepEqual(await replicas(web), ["web-0 old", "web-1 newer", "web-2 newer"]);
   equal(
     (await endOf(web, await web.run(services.rollback(shop, {})))).message,
     "Everything is ready",
   );
-  deepEqual([versions(web), pidsOf(web, "web-0")], [["web-0 old"], pids]);
+  deepEqual([await replicas(web), pidsOf(web, "web-0")], [["web-0 old"], pids]);
   await web.cluster.close();
 });
 
@@ -74,17 +74,17 @@ Deno.test("a canary that fails during the hold is rolled back, but an unhealthy 
   const pids = pidsOf(web, "web-0");
   web.passwords = ["new"];
   await web.cluster.clock.advance(25_000);
-  deepEqual([versions(web), served(web)], [["web-0 old", "web-1 new"], ["new"]]);
+  deepEqual([await replicas(web), served(web)], [["web-0 old", "web-1 new"], ["new"]]);
   web.passwords = ["old"];
   await web.cluster.clock.advance(30_000);
-  deepEqual([versions(web), pidsOf(web, "web-0")], [["web-0 old"], pids]);
+  deepEqual([await replicas(web), pidsOf(web, "web-0")], [["web-0 old"], pids]);
   match((await web.run(web.handlers.why("shop", "default"))).lines[0], /was rolled back/);
   await web.cluster.close();
 });
 
 Deno.test("a stop-first update holds after its first replica, and an old replica that fails over gets the new version", async () => {
   const web = await heldShop(3, { replicas: 3, update: "order: stop-first, parallel: 3" });
-  deepEqual(versions(web), ["web-0 new", "web-1 old", "web-2 old"]);
+  deepEqual(await replicas(web), ["web-0 new", "web-1 old", "web-2 old"]);
   const lost = [...web.servers().values()].find(({ env, host }) =>
     env.PASSWORD === "old" && host !== "alpha"
   )!;
@@ -93,7 +93,7 @@ Deno.test("a stop-first update holds after its first replica, and an old replica
   const { phase, held } = await viewOf(web);
   deepEqual([phase, held?.canaries.length, served(web)], ["held", 2, ["new", "new", "old"]]);
   equal((await endOf(web, await requestVersion(web, "newer"))).message, "Everything is ready");
-  deepEqual(versions(web), ["web-0 newer", "web-1 newer", "web-2 newer"]);
+  deepEqual(await replicas(web), ["web-0 newer", "web-1 newer", "web-2 newer"]);
   await web.cluster.close();
 });
 
@@ -127,6 +127,6 @@ Deno.test("an update that changes or renames a port cannot be held, and is stop-
   }
   const answer = await requestTemplate(web, renumbered, "new");
   deepEqual(answer.problems.map(({ code }) => code), ["PLAN_STOP_FIRST"]);
-  deepEqual([(await endOf(web, answer)).kind, versions(web)], ["settled", ["web-0 new"]]);
+  deepEqual([(await endOf(web, answer)).kind, await replicas(web)], ["settled", ["web-0 new"]]);
   await web.cluster.close();
 });

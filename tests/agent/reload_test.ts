@@ -118,11 +118,17 @@ Deno.test("in a start-first update, the load balancer's loaded file lists only r
       }
     }
     assert.equal((await updated)?.kind, "settled");
-    assert.deepEqual(events.slice(-2), [
-      "restart web-0, listed: web-1",
-      "stop web-1, listed: web-0",
-    ]);
-    assert.doesNotMatch(events.join(), /balancer/);
+    assert.deepEqual(events, ["stop web-0, listed: web-0"]);
+    const servers = host.machine.started.filter(({ argv }) => argv[0] === "web");
+    assert.deepEqual(servers.map(({ unit }) => unit?.split(".")[2]), ["web-0", "web-0b"]);
+    const [{ argv }] = await host.clock.run(
+      agent.handlers.services.logs(helloRef, "web-0", { follow: false }),
+    );
+    assert.match(
+      argv.join(" "),
+      /web-0b\.service.* \+ .*web-0\.service/,
+      "the log includes the old version",
+    );
     await stop();
   });
 });

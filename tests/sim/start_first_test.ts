@@ -5,6 +5,7 @@ import { uploadOf } from "../support/simulation/simulated_host.ts";
 import {
   endOf,
   pidsOf,
+  replicas,
   requestVersion,
   served,
   shop,
@@ -22,11 +23,17 @@ function trackAvailability(web: WebCluster): readonly string[] {
   return track(web, () => [...web.servers().keys()].some((each) => web.isHealthy(each)));
 }
 
+function startsOf({ cluster }: WebCluster): number {
+  return cluster.hosts.flatMap(({ host }) => host.machine.started).filter(({ argv }) =>
+    argv[0] === "web"
+  ).length;
+}
+
 async function phaseOf(web: WebCluster): Promise<string> {
   return (await web.run(web.handlers.why("shop", "default"))).phase;
 }
 
-Deno.test("the only replica restarts after a surge replica serves the new version, and the surge replica is removed", async () => {
+Deno.test("the new version starts once, beside the only replica, and then takes over its id", async () => {
   const web = await startShop(2);
   const [running, available] = [track(web, () => versions(web)), trackAvailability(web)];
   const answer = await requestVersion(web, "new");
@@ -35,18 +42,45 @@ Deno.test("the only replica restarts after a surge replica serves the new versio
     ["update", undefined],
     ["create", undefined],
   ]);
-  equal(changes[0].reasons.at(-1), "it restarts after web-1 serves the new version");
+  equal(changes[0].reasons.at(-1), "it is replaced after web-1 serves the new version");
   equal(changes[1].host, changes[0].host);
   await web.cluster.clock.advance(2_800);
   deepEqual(served(web), ["old"], "no request reaches web-1 before its minimum uptime");
   const { scalable } = await web.run(web.handlers.services.options(shop));
   equal(scalable.find(({ node }) => node === "web")?.count, 1);
   equal((await endOf(web, answer)).kind, "settled");
-  deepEqual(versions(web), ["web-0 new"]);
-  deepEqual(running.slice(0, 2), ["web-0 old", "web-0 old,web-1 new"]);
+  await web.cluster.clock.advance(1_000);
+  deepEqual([await replicas(web), served(web)], [["web-0 new"], ["new"]]);
+  deepEqual(running, ["web-0 old", "web-0 old,web-0b new", "web-0b new"]);
+  equal(startsOf(web), 2);
   deepEqual(available, ["true"]);
   equal((await web.run(web.handlers.services.history(shop))).length, 2);
   equal((await requestVersion(web, "new")).changed, false);
+
+  equal((await endOf(web, await requestVersion(web, "newer"))).kind, "settled");
+  deepEqual([versions(web), startsOf(web), available], [["web-0 newer"], 3, ["true"]]);
+  await web.cluster.close();
+});
+
+Deno.test("each of several replicas starts once in an update, and scaling and deletion find the replica that was kept", async () => {
+  const web = await startShop(4, {
+    replicas: 3,
+    policies: ["apart: { type: Scattering, targets: [ web ], properties: { mode: strict } }"],
+  });
+  const { services } = web.handlers;
+  const settle = async (change: Promise<{ generation: number }>) =>
+    equal((await endOf(web, await web.run(change))).kind, "settled");
+  await settle(services.deploy({ ref: shop, inputs: { password: "new" } }));
+  deepEqual([await replicas(web), startsOf(web)], [["web-0 new", "web-1 new", "web-2 new"], 6]);
+  await settle(services.restart(shop, ["web-1"]));
+  await settle(services.deploy({ ref: shop, scale: { web: 4 } }));
+  deepEqual([await replicas(web), startsOf(web)], [[0, 1, 2, 3].map((at) => `web-${at} new`), 8]);
+  await settle(services.delete(shop, {}));
+  await web.cluster.clock.advance(5_000);
+  const claims = Object.keys(web.cluster.shared.texts("/hosts")).filter((path) =>
+    path.includes("/claims/tcp/")
+  );
+  deepEqual([versions(web), claims], [[], []]);
   await web.cluster.close();
 });
 
@@ -131,7 +165,11 @@ Deno.test("a deploy or a rollback at any phase of an update keeps a healthy repl
       await requestVersion(web, "new");
       await web.cluster.clock.advance(afterMs);
       equal((await endOf(web, await requestVersion(web, last))).kind, "settled");
-      deepEqual([versions(web), available], [[`web-0 ${last}`], ["true"]], `${last} at ${afterMs}`);
+      deepEqual(
+        [await replicas(web), available],
+        [[`web-0 ${last}`], ["true"]],
+        `${last} at ${afterMs}`,
+      );
     }
   }
   await web.cluster.close();
@@ -140,7 +178,7 @@ Deno.test("a deploy or a rollback at any phase of an update keeps a healthy repl
 Deno.test("an update finishes if the agent is killed at any phase", async () => {
   const web = await startShop(1);
   const { cluster } = web;
-  // The surge replica starts, waits for its minimum uptime, replaces web-0, waits for web-0, and is removed.
+  // The surge replica starts, waits for its minimum uptime, and becomes web-0. The old replica is drained and removed.
   const phases = testSize({
     sample: [200, 2_500, 4_000, 5_600, 6_600],
     full: Array.from({ length: 40 }, (_, at) => at * 250),
@@ -155,7 +193,11 @@ Deno.test("an update finishes if the agent is killed at any phase", async () => 
     await cluster.killAgent("alpha");
     await cluster.startAgent("alpha");
     equal((await endOf(web, answer)).kind, "settled");
-    deepEqual([versions(web), healthy], [[`web-0 ${version}`], ["true"]], `killed at ${afterMs}`);
+    deepEqual([await replicas(web), healthy, startsOf(web)], [
+      [`web-0 ${version}`],
+      ["true"],
+      at + 2,
+    ], `killed at ${afterMs}`);
   }
   await cluster.close();
 });

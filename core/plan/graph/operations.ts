@@ -50,11 +50,14 @@ export function operationSide(
 
 /** Whether a service has workflows, triggers or scripted operations. */
 export function hasOperations({ service, vertexes }: Clout): boolean {
-  const isScripted = ({ interfaces }: Pick<Vertex, "interfaces">) =>
-    [...interfaces.values()].some(({ operations }) =>
-      [...operations.values()].some(({ implementation }) => implementation?.primary !== undefined)
-    );
   return (service.workflows ?? []).length > 0 ||
     service.policies.some(({ triggers = [] }) => triggers.length > 0) ||
     [...vertexes.values()].some((each) => isScripted(each) || each.edges.some(isScripted));
+}
+
+/** Whether a node or relationship has an operation with an implementation. */
+export function isScripted({ interfaces }: Pick<Vertex, "interfaces">): boolean {
+  return [...interfaces.values()].some(({ operations }) =>
+    [...operations.values()].some(({ implementation }) => implementation?.primary !== undefined)
+  );
 }

@@ -12,7 +12,7 @@ export interface Instance {
   readonly vertex: string;
   readonly index: number;
   readonly host: string;
-  /** Incremented each time the instance is placed on another host. */
+  /** Incremented each time the instance is placed on another host, or is replaced by a surge replica. */
   readonly epoch: number;
   readonly want: Want;
   /** Incremented to restart the instance. */
@@ -50,10 +50,14 @@ export interface Instance {
    */
   readonly stranded?: true;
   /**
-   * Set on the temporary replica of a start-first update, and on its ports and nested instances. Names the node that
-   * has the temporary replica.
+   * Set on the extra replica of a start-first update, and on its ports and nested instances. Names the node that
+   * has the extra replica.
    */
   readonly surge?: string;
+  /** With `surge`: the id that the instance takes over when the update is complete. Otherwise it is removed then. */
+  readonly replaces?: string;
+  /** The name of the instance's resources on its host, if it differs from the id. See `SlotMap`. */
+  readonly slot?: string;
   /** The update is held, and the instance keeps its old version until a user continues the update. */
   readonly onHold?: true;
 }

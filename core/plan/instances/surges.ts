@@ -1,5 +1,5 @@
 /**
- * Surge replicas. A start-first update runs one temporary extra replica of a node, so that the new version serves before any old
+ * Surge replicas. A start-first update runs one extra replica of a node, so that the new version serves before any old
  * replica stops. The surge replica of a node that runs inside another node is a replica of the outermost node.
  */
 import { type Problem, problem } from "../../base/mod.ts";

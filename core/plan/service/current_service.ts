@@ -1,5 +1,7 @@
+import type { ServiceRef } from "../../base/mod.ts";
 import { type HeldData, newestByUser } from "../instances/held_data.ts";
 import type { Instance } from "../instances/instance.ts";
+import { slotsOn } from "../instances/slots.ts";
 import { type HostInventory, hostName } from "../placement/inventory.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
 
@@ -23,10 +25,11 @@ export class CurrentService {
     this.instances = new Map(
       before.filter(({ want }) => want !== "absent").map((each) => [each.id, each]),
     );
+    const slotted = before.filter(({ slot }) => slot !== undefined);
     this.hosts = new Map(
       [...held.map(({ host }) => hostThatLeft(host)), ...input.hosts].map((host) => [
         host.id,
-        host,
+        withClaimsById(host, input.ref, slotted),
       ]),
     );
     this.held = newestByUser(held, this.instances);
@@ -71,4 +74,20 @@ export class CurrentService {
 
 function hostThatLeft(id: string): HostInventory {
   return { id, labels: {}, liveness: "left", claims: [], listeners: [] };
+}
+
+/** A claim names the slot of its holder, but placement compares ids. */
+function withClaimsById(
+  host: HostInventory,
+  ref: ServiceRef,
+  slotted: readonly Instance[],
+): HostInventory {
+  if (slotted.length === 0) return host;
+  const slots = slotsOn(slotted, host.id);
+  const claims = host.claims.map((each) =>
+    each.namespace === ref.namespace && each.service === ref.service
+      ? { ...each, instance: slots.idOf(each.instance) }
+      : each
+  );
+  return { ...host, claims };
 }

@@ -25,6 +25,8 @@ export interface PlacedInstance extends Pick<WantedInstance, "id" | "vertex" | "
   readonly handed: readonly string[];
   /** The instance waits for its host, which is down. */
   readonly isStranded: boolean;
+  /** For a part of a surge replica, the planned instance that it replaces. */
+  readonly replaces?: Instance;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { type Problem, problem } from "../../base/mod.ts";
 import type { Clout, Vertex } from "../../clout/mod.ts";
+import { slotOf, slotsFor } from "../instances/slots.ts";
 import type { CurrentService } from "./current_service.ts";
 import { startsEmpty } from "./data_problems.ts";
 import { describeChanges } from "./describe_changes.ts";
@@ -26,6 +27,8 @@ export class InstancePlanner {
   readonly #current: CurrentService;
   readonly #describe: ReturnType<typeof describeChanges>;
   readonly #stopOf: ReturnType<typeof stopsOf>;
+  /** By host. */
+  readonly #takenSlots = new Map<string, Set<string>>();
   readonly #bindings = new Map<string, PluginBinding | undefined>();
 
   constructor(
@@ -69,10 +72,12 @@ export class InstancePlanner {
   }
 
   #instanceOf(
-    { id, vertex, index, host, claims, isStranded, surge }: PlacedInstance,
+    placed: PlacedInstance,
     { plugin, digest }: PluginBinding,
     { before, movedFrom, isRestarted, restored, usesRestored }: Causes,
   ): Instance {
+    const { id, vertex, index, host, claims, isStranded, replaces, surge } = placed;
+    const slot = this.#slotOf(placed);
     // A directory that is used again keeps its existing data.
     const known = before ??
       this.#current.tombstones.find((each) => each.id === id && each.host === host);
@@ -81,16 +86,18 @@ export class InstancePlanner {
     const stopped = isProgram(vertex) ? this.#stopOf(id) : undefined;
     const isStarted = before?.want === "stopped" && stopped === undefined;
     const isOnHold = this.#input.onHold?.has(id) ?? before?.onHold;
-    const revision = this.#input.revisions?.get(id) ??
+    const revision = replaces?.revision ?? this.#input.revisions?.get(id) ??
       (before?.revision ?? 1) + (isRestarted || usesRestored || isStarted ? 1 : 0);
-    const imageRevision = before?.imageRevision ?? before?.revision ?? revision;
+    const imageRevision = (replaces ?? before)?.imageRevision ?? (replaces ?? before)?.revision ??
+      revision;
+    const nextEpoch = Math.max(this.#current.nextEpochOf(id), (replaces?.epoch ?? 0) + 1);
     const keepsImage = vertex.properties.has("image") && !this.#input.restart?.has(id);
     return {
       id,
       vertex: vertex.id,
       index,
       host,
-      epoch: before && !movedFrom ? before.epoch : this.#current.nextEpochOf(id),
+      epoch: before && !movedFrom ? before.epoch : nextEpoch,
       want: stopped ? "stopped" : "running",
       revision,
       ...(keepsImage && imageRevision < revision && { imageRevision }),
@@ -102,8 +109,32 @@ export class InstancePlanner {
       ...(stopped && { stopped }),
       ...(isStranded && { stranded: true }),
       ...(surge !== undefined && { surge }),
+      ...(replaces && { replaces: replaces.id }),
+      ...(slot !== id && { slot }),
       ...(isOnHold && { onHold: true }),
     };
+  }
+
+  /** An instance keeps its slot while it stays on its host. */
+  #slotOf({ id, host, replaces }: PlacedInstance): string {
+    const { instances, tombstones } = this.#current;
+    const before = instances.get(id);
+    const known = before?.host === host
+      ? before
+      : tombstones.find((each) =>
+        each.id === id && each.host === host && !(each.surge && each.slot)
+      );
+    if (known) return slotOf(known);
+    const taken = this.#takenSlots.getOrInsertComputed(
+      host,
+      () =>
+        new Set(
+          [...instances.values(), ...tombstones].filter((each) => each.host === host).map(slotOf),
+        ),
+    );
+    const slot = slotsFor(replaces?.id ?? id).find((each) => !taken.has(each))!;
+    taken.add(slot);
+    return slot;
   }
 
   #changeOf(
@@ -130,7 +161,8 @@ export class InstancePlanner {
     return { change: movedFrom ? "move" : reasons.length > 0 ? "update" : "unchanged", reasons };
   }
 
-  #whyNew({ vertex, host, isStranded, surge }: PlacedInstance): string {
+  #whyNew({ vertex, host, isStranded, replaces, surge }: PlacedInstance): string {
+    if (replaces) return `starts first, and then becomes ${replaces.id}`;
     if (surge !== undefined) return `temporary, until the update of "${surge}" is complete`;
     if (this.#policies.eachHost.has(vertex.name)) {
       return isStranded

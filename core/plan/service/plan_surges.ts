@@ -27,7 +27,11 @@ export function planSurges(
   const surges: Surges = { wanted: [], placed: [], problems: [] };
   for (const node of input.surges ?? surgeNodesOf(current.instances.values())) {
     const replicas = planned.filter((each) => nodeOf(each) === node && each.want === "running");
-    const model = replicas.find(({ stranded }) => !stranded) ?? replicas.at(0);
+    const replacedId = input.replaced
+      ? input.replaced.get(node)
+      : current.instances.values().find((each) => each.surge && nodeOf(each) === node)?.replaces;
+    const replaced = replicas.find(({ id, stranded }) => id === replacedId && !stranded);
+    const model = replaced ?? replicas.find(({ stranded }) => !stranded) ?? replicas.at(0);
     if (model === undefined) continue;
     const why = whyNoSurge(service.clout, service.policies, node);
     if (why !== undefined) {
@@ -48,9 +52,49 @@ export function planSurges(
       continue;
     }
     surges.wanted.push(...parts);
-    surges.placed.push(...found);
+    const pairs = replaced && pairParts(parts, replaced, service, planned);
+    const isKept = pairs &&
+      found.every((each) => canReplace(each, pairs.get(each.id), input, current));
+    surges.placed.push(
+      ...found.map((each) => isKept ? { ...each, replaces: pairs.get(each.id) } : each),
+    );
   }
   return surges;
+}
+
+/** Returns the counterpart in the replica `replaced` of each part of a surge replica, by the part's id. */
+function pairParts(
+  [root, ...nested]: readonly WantedInstance[],
+  replaced: Instance,
+  service: WantedService,
+  planned: readonly Instance[],
+): ReadonlyMap<string, Instance | undefined> {
+  const pairs = new Map<string, Instance | undefined>([[root.id, replaced]]);
+  for (const { id, follows, vertex } of nested) {
+    const leader = pairs.get(follows!)?.id;
+    const other = service.instances.find((each) =>
+      each.vertex.id === vertex.id && each.follows === leader
+    );
+    pairs.set(id, planned.find((each) => each.id === other?.id));
+  }
+  return pairs;
+}
+
+function canReplace(
+  { id, host, vertex }: PlacedInstance,
+  old: Instance | undefined,
+  { needs }: ServicePlanInput,
+  current: CurrentService,
+): boolean {
+  if (old?.want !== "running" || old.moves) return false;
+  // Users reach a fixed port on the old replica's host.
+  const hasFixedClaim = needs?.get(vertex.id)?.claims.some(({ want }) => "key" in want);
+  // After the exchange of ids, epochs must not go back, and no host may have an id twice.
+  const hasMoved = (current.instances.get(id)?.epoch ?? Infinity) <= old.epoch;
+  const isIdTaken = current.tombstones.some((each) =>
+    each.id === old.id && each.host === host || each.id === id && each.host === old.host
+  );
+  return !hasFixedClaim && !hasMoved && !isIdTaken;
 }
 
 /** Returns the index of a node's existing surge replica, or else an index that no replica has, not even a removed one. */

@@ -139,6 +139,8 @@ export interface ServicePlanInput {
   readonly isAsBefore?: boolean;
   /** The nodes that get a surge replica, if possible. Defaults to the nodes that have one. */
   readonly surges?: ReadonlySet<string>;
+  /** The id of the replica that each node's surge replica replaces, if possible. Defaults to the current choice. */
+  readonly replaced?: ReadonlyMap<string, string>;
   /** The ids of the instances that a held update leaves on their old version. Defaults to those that are on hold. */
   readonly onHold?: ReadonlySet<string>;
 }

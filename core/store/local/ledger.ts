@@ -34,7 +34,7 @@ interface Journal {
  *     {"item":"web-0","add":["unit:khutulun.shop.web-0.service"]}
  *     {"item":"web-0","set":[]}
  */
-export class JournalLedger implements Ledger {
+export class JournalLedger implements Omit<Ledger, "useSlots"> {
   readonly #context: StoreContext;
   readonly #directory: string;
   readonly #journals = new LruCache<Journal>({ entriesMax: journalsMax });

@@ -16,6 +16,7 @@ import { JournalLedger } from "./ledger.ts";
 import { LocalMirror } from "./local_mirror.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
 import type { AgentSpec, Ledger, LocalStore, PlacementsSpec, SetAside } from "../store.ts";
+import { SlotLedger } from "./slot_ledger.ts";
 
 export interface LocalStoreOptions {
   readonly clock: Clock;
@@ -89,7 +90,7 @@ class HostLocalStore implements LocalStore {
       agentCodec,
       { isBare: true, damagedFix: agentFix },
     );
-    this.ledger = new JournalLedger(this.#context);
+    this.ledger = new SlotLedger(new JournalLedger(this.#context));
     this.aside = new SetAsideRecordFiles(this.#context);
     this.mirror = new LocalMirror(this.#context);
     this.disks = new ReplacedDocument(

@@ -6,6 +6,10 @@ import type { HeldDirectorySpec } from "./data.ts";
 export interface ObservedSpec {
   /** The last graph generation that the host has fully reconciled. */
   readonly acted: number;
+  /** The boot of the host in which the items were observed. Absent if version 0.1.0 wrote the status. */
+  readonly boot?: string;
+  /** The slots of the host's instances when the status was written. See `SlotMap`. */
+  readonly slots?: Readonly<Record<string, string>>;
   readonly items: readonly ObservedItem[];
   /** The ids and epochs of the instances that the host has finished removing. */
   readonly removed: readonly { readonly id: string; readonly epoch: number }[];
@@ -66,6 +70,10 @@ export interface ObservedItem {
   readonly attributes: JsonObject;
   readonly epoch: number;
   readonly revision: number;
+  /** Overrides `ObservedSpec.boot`, while the first pass after a boot has not ended. */
+  readonly boot?: string;
+  /** Set by a reader, which replaces the phase of an earlier boot with "starting". */
+  readonly phaseBeforeBoot?: string;
   /** The reason why the item still runs an older generation: it is waiting for its turn in the rolling update. */
   readonly outdated?: string;
   /**

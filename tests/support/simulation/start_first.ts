@@ -95,11 +95,22 @@ export async function endOf(web: WebCluster, { generation }: { readonly generati
   return (await web.follow("shop", generation)).at(-1)!;
 }
 
-/** The running web servers as `INSTANCE VERSION`, sorted. */
+/** The running web servers as `SLOT VERSION`, sorted. */
 export function versions(web: WebCluster): string[] {
   return [...web.servers().values()].map(({ env, unit }) =>
-    `${/web-\d+/.exec(unit ?? "")} ${env.PASSWORD}`
+    `${/web-\d+b*/.exec(unit ?? "")} ${env.PASSWORD}`
   ).sort();
+}
+
+/** Like `versions`, with the index that the API reports for the port of each process. */
+export async function replicas(web: WebCluster): Promise<string[]> {
+  const listed = await web.run(web.handlers.services.instances(shop));
+  return [...web.servers().values()].map(({ env, host }) => {
+    const port = listed.find((each) =>
+      each.host === host && each.attributes.port === Number(env.PORT)
+    );
+    return `web-${port?.id.split("-").at(-1)} ${env.PASSWORD}`;
+  }).sort();
 }
 
 /** The versions to which the proxy sends requests, sorted. */

@@ -86,7 +86,8 @@ export type RequestSettings = Pick<ServiceSpec, "scale" | "update" | "rolledBack
 
 /** A change to a deployed service. `spec` replaces the service's request. */
 export interface ServiceChange
-  extends Omit<PlacementChange, "scale" | "isAsBefore" | "surges" | "onHold"> {
+  extends
+    Omit<PlacementChange, "scale" | "isAsBefore" | "surges" | "replaced" | "promoted" | "onHold"> {
   readonly updateAction?: PlacementRequest["updateAction"];
   readonly spec?: ServiceSpec;
   /** The secrets that a rollback restores. */
@@ -292,7 +293,8 @@ export class Drafter {
       ...await this.#validate(draft, purpose, service.instances),
       ...clockChangeProblems(clout, clock.nowMs(), hostZone),
     ];
-    const asked = purpose.isFailover ? destinationsOf(service) : undefined;
+    // The end of an update starts nothing, so no host has steps to check.
+    const asked = purpose.isFailover || graph.change.promoted ? destinationsOf(service) : undefined;
     const hosts = hasErrors(problems)
       ? []
       : await this.askHosts(parts, graph, service.instances, asked);

@@ -1,5 +1,11 @@
 import { fail, formatServiceRef, requireCapability, type ServiceRef } from "../../../base/mod.ts";
-import { isExclusive, readControls, resourceName, stoppedByPolicy } from "../../../plan/mod.ts";
+import {
+  isExclusive,
+  readControls,
+  resourceName,
+  slotOf,
+  stoppedByPolicy,
+} from "../../../plan/mod.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -101,7 +107,7 @@ async function remainingResources(
     const guards = each.filter(({ vertex }) => {
       const openTo = graph?.spec.clout.vertexes.get(vertex)?.properties.get("open_to");
       return Array.isArray(openTo) && !openTo.includes("all");
-    }).map(({ id }) => `${resourceName(ref, id)}.service`);
+    }).map((port) => `${resourceName(ref, slotOf(port))}.service`);
     const ports = each.flatMap(({ claims }) => claims)
       .filter(({ kind }) => kind === "tcp" || kind === "udp");
     return {

@@ -1,6 +1,6 @@
 import { isFolderKey, type JsonObject, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import type { HostPlan, Instance } from "../../../plan/mod.ts";
+import { type HostPlan, type Instance, slotsOn } from "../../../plan/mod.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { observedAttributes } from "../../services/items/observed_attributes.ts";
@@ -86,7 +86,7 @@ async function snapshotOf(
       Object.entries(jinja).map(([file, text]) => [store.packages.path(template, file), text]),
     ),
     attributes: isFresh ? new Map() : stillObserved(state, instances, context.host),
-    owned: isFresh ? new Map() : await own.ledger.of(ref),
+    owned: isFresh ? new Map() : await own.ledger.of(ref, slotsOn(instances, context.host)),
     resolver: await catalog.pinned(ref.namespace, plugins),
     // Each host may mount shared storage at a different path.
     artifacts: new Map(

@@ -8,6 +8,7 @@ import {
   instanceId,
   isElastic,
   type PlacementNeeds,
+  promoteSurges,
   requestsOf,
   type ServicePlan,
   type ServicePlanInput,
@@ -22,29 +23,35 @@ import type { EngineContext } from "../engine_context.ts";
 
 import type { InventoryOptions } from "./inventory.ts";
 
-/** Starts or ends the hold of an update, or removes the surge replicas of a complete update. */
+/** Starts or ends the hold of an update, or ends the complete start-first updates. */
 export type UpdateAction = "hold" | "release" | "finish";
 
 /** The input of placement, except for the hosts. */
 type PlacementInput = Omit<ServicePlanInput, "hosts">;
 
 /** The parts of a request that affect placement, other than the graph. */
-export type PlacementChange = Pick<
-  ServicePlanInput,
-  | "restart"
-  | "restartReasons"
-  | "revisions"
-  | "restores"
-  | "sentTo"
-  | "moves"
-  | "unbound"
-  | "stops"
-  | "forget"
-  | "scale"
-  | "isAsBefore"
-  | "surges"
-  | "onHold"
->;
+export type PlacementChange =
+  & Pick<
+    ServicePlanInput,
+    | "restart"
+    | "restartReasons"
+    | "revisions"
+    | "restores"
+    | "sentTo"
+    | "moves"
+    | "unbound"
+    | "stops"
+    | "forget"
+    | "scale"
+    | "isAsBefore"
+    | "surges"
+    | "replaced"
+    | "onHold"
+  >
+  & {
+    /** The nodes whose surge replica replaces the last old replica. */
+    readonly promoted?: ReadonlySet<string>;
+  };
 
 export interface PlacementRequest {
   readonly state: ServiceState;
@@ -73,8 +80,11 @@ export async function preparePlacement(
   context: EngineContext,
   request: PlacementRequest,
 ): Promise<PreparedPlacement> {
-  const { state, resolver, comparable, clout, change } = request;
+  const { state, resolver, comparable, clout, change: { promoted, ...change } } = request;
   const { ref, graph } = state;
+  const instances = promoted
+    ? promoteSurges({ clout, instances: state.instances }, promoted)
+    : state.instances;
   const { needs, unitCommands, requirements, problems } = await collectPlacementNeeds(
     context,
     request,
@@ -86,7 +96,7 @@ export async function preparePlacement(
     baseGeneration: graph?.generation ?? 0,
     clout,
     comparable,
-    ...(graph && { before: { clout: graph.spec.clout, instances: state.instances } }),
+    ...(graph && { before: { clout: graph.spec.clout, instances } }),
     resolvePlugin: (vertex, delegate) => {
       const found = delegate === undefined
         ? resolver.forNode(vertex.types)

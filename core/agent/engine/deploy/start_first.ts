@@ -30,7 +30,6 @@ import {
   surgeNodesOf,
   withNested,
 } from "../../../plan/mod.ts";
-import { hasTrait } from "../../../plugin/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { readHealthChecks } from "../../services/items/health.ts";
 import { isLoadBalancer, stopsProgram } from "../../services/items/replica_clients.ts";
@@ -40,8 +39,10 @@ import {
   type ServiceState,
   servingPhaseOf,
 } from "../../services/state/service_state.ts";
+import { completeUpdates } from "../../services/state/surge_progress.ts";
 import { instanceKey, wire } from "../../services/state/wiring.ts";
 import type { PlacementChange, PlacementRequest } from "./placement.ts";
+import { chooseReplaced, isProcessOrContainer, replaceableNodes } from "./replaced_replicas.ts";
 
 export interface PlacedDraft {
   readonly service: ServicePlan;
@@ -51,7 +52,7 @@ export interface PlacedDraft {
   readonly restarting?: ReadonlySet<string>;
 }
 
-type UpdateChoice = Pick<PlacementChange, "surges" | "onHold">;
+type UpdateChoice = Pick<PlacementChange, "surges" | "replaced" | "promoted" | "onHold">;
 
 const upgradeFix = "Upgrade the agent with khutulun install";
 const portFix = "Keep the name and the number of the port, and change them in a separate deploy";
@@ -64,7 +65,10 @@ export async function planUpdate(
 ): Promise<PlacedDraft> {
   const existing = surgeNodesOf(state.instances);
   const { isAsBefore, restart, restartReasons, revisions } = change;
-  if (action === "finish" && isAsBefore) return await plan({ surges: new Set() });
+  if (action === "finish" && isAsBefore) {
+    const { obsolete, promoted } = completeUpdates(state);
+    return await plan({ surges: existing.difference(obsolete.union(promoted)), promoted });
+  }
   const wasHeld = state.instances.some(({ onHold }) => onHold);
   const isHolding = action === "hold" && !(isAsBefore && wasHeld);
   const released = action === "release" || isHolding ? { onHold: new Set<string>() } : {};
@@ -74,9 +78,14 @@ export async function planUpdate(
       ? new Set<string>()
       : new Set([...nodes].filter((node) => readyReplicas(state, node).length > 0)),
   );
-  let first = await plan({ ...released, ...(assumed.size > existing.size && { surges: assumed }) });
+  const replaceable = (surges: ReadonlySet<string>) =>
+    replaceableNodes(store, state.ref, clout, surges);
+  let replaced = assumed.size > existing.size
+    ? chooseReplaced(state, await replaceable(assumed), (node) => readyReplicas(state, node))
+    : undefined;
+  let first = await plan({ ...released, ...(replaced && { surges: assumed, replaced }) });
   if (assumed.size > existing.size && hasErrors(first.problems)) {
-    [assumed, first] = [existing, await plan(released)];
+    [assumed, replaced, first] = [existing, undefined, await plan(released)];
   }
   const isNew = !isAsBefore || restart?.size || restartReasons?.size || revisions ||
     "onHold" in released;
@@ -92,8 +101,14 @@ export async function planUpdate(
   // A surge replica stays while it is the only replica that serves.
   const serving = [...existing].filter((node) => readyReplicas(state, node).length === 0);
   const surges = new Set([...[...startFirst].filter((node) => !obstacleOf(node)), ...serving]);
-  const isSame = surges.symmetricDifference(assumed).size === 0;
-  let placed = isSame ? first : await plan({ ...released, surges });
+  const chosen = chooseReplaced(
+    state,
+    await replaceable(surges),
+    (node) => restarting.get(node) ?? [],
+  );
+  const isSame = surges.symmetricDifference(assumed).size === 0 &&
+    [...surges].every((node) => replaced && replaced.get(node) === chosen.get(node));
+  let placed = isSame ? first : await plan({ ...released, surges, replaced: chosen });
   if (isHolding && !hasErrors(placed.problems)) {
     const surging = surgeNodesOf(placed.service.instances);
     // A held instance gets no rendered files, so a held load balancer would miss the canary and every drain.
@@ -134,22 +149,22 @@ export function withUpdateOrder(
     if (!surge && !replica.onHold) return each;
     const when = replica.onHold ? "the update is continued" : `${surge!.id} serves the new version`;
     const { away, ...rest } = each;
-    const reasons = [...each.reasons, `it restarts after ${when}`];
+    const reasons = [
+      ...each.reasons,
+      `it ${surge?.replaces === each.id ? "is replaced" : "restarts"} after ${when}`,
+    ];
     return { ...rest, change: "update", reasons, ...(away && !surge && { away }) };
   });
 }
 
 /** Returns the outermost nodes that are updated start-first, by their Update policy or by default. */
-function startFirstNodes(clout: Clout): ReadonlySet<string> {
+export function startFirstNodes(clout: Clout): ReadonlySet<string> {
   const [rules, checks] = [readUpdateRules(clout), readHealthChecks(clout)];
   const candidates = [...clout.vertexes.values()].filter((each) =>
     rules.get(each.name)?.order === "start-first" || hasSites(clout, each)
   );
   // A machine keeps data on its own disk, although it uses no directory.
-  const isStateless = (each: Vertex) =>
-    !hasLocalData(clout, each) &&
-    (hasType(each, "org.khutulun:1.0::Process") || hasTrait(each, "mountsFiles") ||
-      hasTrait(each, "groupsWorkloads"));
+  const isStateless = (each: Vertex) => !hasLocalData(clout, each) && isProcessOrContainer(each);
   return new Set(
     candidates.map((each) => outermost(clout, each).name).filter((node) => {
       const members = withNested(clout, node);

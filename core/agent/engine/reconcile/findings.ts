@@ -1,7 +1,8 @@
 /** Determines the status of each item at the end of a pass. */
 import { type JsonObject, lowerFirst } from "../../../base/mod.ts";
 import type { EndSpec } from "../../../store/mod.ts";
-import { runningPhases, servingPhase } from "../../services/state/service_state.ts";
+import { runningPhases } from "../../services/state/current_status.ts";
+import { servingPhase } from "../../services/state/service_state.ts";
 import { withoutNode } from "../host_plan/released.ts";
 import { type Finding, type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";

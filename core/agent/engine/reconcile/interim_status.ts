@@ -3,6 +3,7 @@ import type { Item } from "../../../plugin/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
+import { isEarlierBoot } from "../../services/state/current_status.ts";
 import { isFailing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 
@@ -11,6 +12,9 @@ const writeEveryMs = 5_000;
 
 /** If the pass ends within this time, its final status replaces the interim write. */
 const passEndsMs = 50;
+
+/** The first pass after a boot usually ends within this time, unless it waits for another host. */
+const confirmAfterMs = 1_000;
 
 /**
  * Writes the host's status while a pass is still running: wait reasons for `khutulun why`, and ready or stopped
@@ -67,6 +71,29 @@ export class InterimStatus {
     }
   }
 
+  /** After a reboot, confirms the ready items that systemd has started, because two hosts may wait for each other's items. */
+  followBootedItems(): void {
+    const { boot, subject: { previousStatus } } = this.#pass;
+    if (!isEarlierBoot(previousStatus?.boot, boot)) return;
+    for (const status of previousStatus!.items) {
+      const built = this.#pass.item(status.id);
+      if (status.phase === "ready" && built?.isAwaitedElsewhere && built.item.want === "running") {
+        this.#followed.push(this.#confirm(status).catch(() => {}));
+      }
+    }
+  }
+
+  async #confirm(status: ObservedItem): Promise<void> {
+    const { context: { clock }, watch } = this.#pass;
+    const { signal } = this.#finished;
+    await clock.sleep(confirmAfterMs, signal);
+    const problem = await watch.wait("start", [status.id], signal);
+    if (problem !== undefined || signal.aborted || watch.touched().includes(status.id)) return;
+    this.#updates.set(status.id, status);
+    await this.#write();
+    this.#pass.notifyStatus();
+  }
+
   /** Publishes the draining replicas immediately, so that their clients can switch to other replicas. */
   async publishDraining(): Promise<void> {
     await this.#write();
@@ -105,12 +132,14 @@ export class InterimStatus {
   }
 
   async #writeStatus(): Promise<void> {
-    const { context: { store, host }, drainer: { entries }, subject } = this.#pass;
+    const { context: { store, host }, boot, drainer: { entries }, slots, subject } = this.#pass;
     const { state, previousStatus: previous } = subject;
     const others = previous?.items.filter((each) => !this.#updates.has(each.id)) ?? [];
     const spec: ObservedSpec = {
       acted: previous?.acted ?? 0,
-      items: [...others, ...this.#updates.values()],
+      boot: previous?.boot ?? boot,
+      ...slots.field,
+      items: [...others, ...this.#updates.values().map((each) => ({ ...each, boot }))],
       removed: previous?.removed ?? [],
       holds: this.#pass.hooks.call("heldData").flat(),
       ...(previous?.letGo && { letGo: previous.letGo }),

@@ -12,6 +12,7 @@ import {
   withRunOutputs,
 } from "../../services/items/run_outputs.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
+import { runningPhases } from "../../services/state/current_status.ts";
 import { hostOfScripts, isOfScripts } from "../../services/state/edge_scripts.ts";
 import { isOpenToConnections, whyClosed } from "../../services/state/open_ports.ts";
 import { checkExternalPort } from "../../services/state/external_ports.ts";
@@ -20,7 +21,6 @@ import {
   observedItem,
   phaseOf,
   readServiceState,
-  runningPhases,
   type ServiceState,
 } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";

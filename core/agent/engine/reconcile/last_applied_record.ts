@@ -1,4 +1,4 @@
-import { type JsonObject, type Problem, sameJson, toProblem } from "../../../base/mod.ts";
+import { type JsonObject, type Problem, sameJson, SlotMap, toProblem } from "../../../base/mod.ts";
 import type { PlacementsSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -22,13 +22,32 @@ export class LastAppliedRecord {
   readonly #open: () => Placements;
   /** The cached content of the file. */
   #written: Pick<PlacementsSpec, "pins" | "items"> | undefined;
+  #slots = new SlotMap();
 
   constructor(open: () => Placements) {
     this.#open = open;
   }
 
-  read(): Promise<PlacementsSpec | undefined> {
-    return this.#open().read();
+  /** Sets the mapping that the ids in later calls belong to. */
+  useSlots(slots: SlotMap): void {
+    this.#slots = slots;
+    this.#written = undefined;
+  }
+
+  async read(): Promise<PlacementsSpec | undefined> {
+    const stored = await this.#open().read();
+    const rename = this.#slots.renamingFrom(new SlotMap(stored?.slots));
+    if (stored === undefined || rename === undefined) return stored;
+    const items = appliedItems(stored).map((each) => ({
+      ...each,
+      item: { ...each.item, id: rename(each.item.id) },
+      needs: each.needs.map(rename),
+    }));
+    return { ...stored, items: asJson(items) };
+  }
+
+  async #write({ slots: _, ...applied }: PlacementsSpec): Promise<void> {
+    await this.#open().write({ ...applied, ...this.#slots.field });
   }
 
   /**
@@ -49,7 +68,7 @@ export class LastAppliedRecord {
     const applied = { pins: { ...pins, ...before?.pins }, items };
     const newest = Math.max(generation ?? 0, before?.generation ?? 0);
     try {
-      await this.#open().write({ ...applied, generation: newest });
+      await this.#write({ ...applied, generation: newest });
     } catch (error) {
       this.#written = undefined;
       const found = toProblem(error, "record the new instances on this host's disk");
@@ -78,7 +97,7 @@ export class LastAppliedRecord {
     if (items.length > 0) {
       const before = this.#written === undefined ? await this.read() : undefined;
       const isUnchanged = before && sameJson({ pins: before.pins, items: before.items }, applied);
-      if (!isUnchanged) await this.#open().write({ generation, pins, items });
+      if (!isUnchanged) await this.#write({ generation, pins, items });
     }
     this.#written = applied;
   }
@@ -87,7 +106,7 @@ export class LastAppliedRecord {
   async removeItems(applied: PlacementsSpec, ids: ReadonlySet<string>): Promise<void> {
     this.#written = undefined;
     const items = asJson(appliedItems(applied).filter(({ item }) => !ids.has(item.id)));
-    await this.#open().write({ ...applied, items });
+    await this.#write({ ...applied, items });
   }
 
   /** Removes the items that own no resources on this host. The other entries are still needed for their removal. */

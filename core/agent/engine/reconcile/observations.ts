@@ -38,6 +38,7 @@ export function buildStatus(
   before: ObservedSpec | undefined,
   now: {
     readonly acted: number;
+    readonly origin?: Pick<ObservedSpec, "boot" | "slots">;
     readonly items: readonly BuiltItem[];
     readonly findings: Findings;
     readonly removed: readonly { readonly id: string; readonly epoch: number }[];
@@ -88,7 +89,14 @@ export function buildStatus(
     });
   }
   const { acted, removed, holds = [], draining } = now;
-  const spec: ObservedSpec = { acted, items, removed, holds, ...draining };
+  const spec: ObservedSpec = {
+    acted,
+    ...(items.length > 0 && now.origin),
+    items,
+    removed,
+    holds,
+    ...draining,
+  };
   const isNews = !before || !sameJson(factsOf(before), factsOf(spec)) ||
     !new Set(spec.letGo).isSubsetOf(new Set(before.letGo));
   return { spec, changed: !sameJson(before, spec), isNews, phases };

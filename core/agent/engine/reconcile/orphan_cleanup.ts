@@ -1,4 +1,5 @@
 import type { Problem, ServiceRef } from "../../../base/mod.ts";
+import { slotsOn } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { freeOrphanedClaims } from "../../services/claims/free_claims.ts";
 import { idleDirectories } from "../../services/data/held_data.ts";
@@ -99,7 +100,12 @@ export class OrphanCleanup {
     if (state.graph === undefined && this.#leaving.length === 0) await this.#record.remove();
     const { fence, host, recorder } = this.#context;
     for (const id of done) await fence.forget(this.#ref, id);
-    await freeOrphanedClaims(this.#context, this.#ref, done);
+    const slots = slotsOn(state.instances, host);
+    await freeOrphanedClaims(
+      this.#context,
+      this.#ref,
+      new Set([...done].map((id) => slots.slotOf(id))),
+    );
     if (done.size > 0) {
       const instances = [...done].filter((id) => !id.includes("."));
       const items = instances.length > 0 ? instances : [...done];

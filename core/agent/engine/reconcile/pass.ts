@@ -48,6 +48,7 @@ export async function runPass(pass: PassState): Promise<PassResult> {
   await provideFiles(pass);
   holdForDependencies(pass);
   markUnhealthy(pass);
+  interimStatus.followBootedItems();
   let round = await runRound(pass, interimStatus);
   for (let count = 1; count < roundsMax && !round.isDone; count++) {
     round = await runRound(pass, interimStatus);

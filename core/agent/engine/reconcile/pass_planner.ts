@@ -2,7 +2,7 @@
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
-import { runningPhases } from "../../services/state/service_state.ts";
+import { runningPhases } from "../../services/state/current_status.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
@@ -53,11 +53,9 @@ async function planWithoutExited(pass: PassState, snapshot: ServiceSnapshot) {
 async function planWithoutDraining(pass: PassState, snapshot: ServiceSnapshot) {
   const { drainer } = pass;
   const planned = await planRollingUpdate(pass, snapshot);
-  // The retries of a failed update are not drained, because each retry would take the old version out of service.
-  const isRetry = (id: string) => pass.isKnown(id) && pass.previous(id)?.serves === true;
   const used = await drainer.stillUsed(
     planned.plan.steps,
-    (id) => pass.isReady(id) && !isRetry(id),
+    (id) => pass.isReady(id) && !pass.retriesUpdate(id),
   );
   if (used.size === 0) return planned;
   pass.hold(pass.rollingUpdate.withUsed(used), planned.items);

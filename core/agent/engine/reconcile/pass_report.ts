@@ -7,6 +7,7 @@ import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import { describeHold } from "../../services/state/held_update.ts";
 import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
+import { completeUpdates } from "../../services/state/surge_progress.ts";
 import { collectFindings, exitOf } from "./findings.ts";
 import { buildStatus, type Findings, type PhaseChange } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
@@ -14,7 +15,6 @@ import type { PassResult } from "./pass_types.ts";
 import type { Observation } from "./readiness.ts";
 import { rememberPass } from "./remember_pass.ts";
 import { rollBackIfFailed } from "./rolling_update/rollback_trigger.ts";
-import { areSurgesObsolete } from "./rolling_update/surge.ts";
 import { finishTombstones } from "./tombstones.ts";
 
 /** The delay before files are rendered again after a phase change. More changes usually follow in this time. */
@@ -44,7 +44,8 @@ export async function reportPass(
     isOutdated: (id) => records.has(id, "outdated"),
   });
   pass.requeueAfter(requeueAfterMs);
-  const current = { acted, items, findings, removed, at, holds, draining };
+  const origin = { boot: pass.boot, ...pass.slots.field };
+  const current = { acted, origin, items, findings, removed, at, holds, draining };
   const status = buildStatus(previousStatus, current);
   // Rendered files still list the replicas as they were at the start of this pass.
   if (status.phases.length > 0 && hasRendered(state.graph!.spec.clout)) {
@@ -88,7 +89,7 @@ export async function reportPass(
   return { problems, isComplete: true, isGone, hasUnreadyItem: hasUnreadyItem(pass) };
 }
 
-/** On the host of a surge replica, removes the surge replicas if the update is complete, and otherwise keeps polling. */
+/** On the host of a surge replica, ends the start-first updates that are complete, and keeps polling for the others. */
 async function finishIfComplete(
   pass: PassState,
   state: ServiceState,
@@ -97,8 +98,9 @@ async function finishIfComplete(
     surge !== undefined && want === "running" && host === pass.context.host
   );
   if (!hasSurge || state.instances.some(({ onHold }) => onHold)) return undefined;
-  if (areSurgesObsolete(state)) return await pass.memory.finishUpdate(pass.generation);
   pass.isWaitingForTurn = true;
+  const { obsolete, promoted } = completeUpdates(state);
+  if (obsolete.size + promoted.size > 0) return await pass.memory.finishUpdate(pass.generation);
 }
 
 /** Whether a local program has loaded its latest configuration, or is not running. */

@@ -1,15 +1,23 @@
-import { type JsonObject, type Problem, sameJson, type WaitReason } from "../../../base/mod.ts";
+import {
+  type JsonObject,
+  type Problem,
+  sameJson,
+  type SlotMap,
+  type WaitReason,
+} from "../../../base/mod.ts";
 import { FlapDamper } from "../../../mesh/mod.ts";
+import { slotsOn } from "../../../plan/mod.ts";
 import type { ObservedItem } from "../../../store/mod.ts";
 import type { Signal } from "../../runtime/context/bus.ts";
 import type { AgentEvent } from "../../runtime/context/events.ts";
+import { shortBootId } from "../../runtime/members/boot_id.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { remoteReplicas } from "../../services/items/external_nodes.ts";
+import { runningPhases } from "../../services/state/current_status.ts";
 import {
   isDraining,
   isUnavailable,
-  runningPhases,
   type ServiceState,
   servingPhase,
   servingPhaseOf,
@@ -29,6 +37,8 @@ import { RollingUpdate } from "./rolling_update/rolling_update.ts";
 /** The state that the stages of one reconcile pass share. */
 export class PassState {
   readonly generation: number;
+  readonly boot: string;
+  readonly slots: SlotMap;
   readonly records = new ItemRecords();
   readonly hooks = new HookChain<PassHooks>();
   /** Observed or predicted attributes by item id, including items on other hosts. */
@@ -56,6 +66,8 @@ export class PassState {
   ) {
     const graph = subject.state.graph!;
     this.generation = graph.generation;
+    this.boot = shortBootId(context.options.boot);
+    this.slots = slotsOn(subject.state.instances, context.host);
     this.predicted = new PredictedAttributes(context.planner);
     this.attributes = new Map(subject.snapshot.attributes);
 
@@ -182,6 +194,11 @@ export class PassState {
   isKnown(id: string): boolean {
     return this.subject.previousStatus?.acted === this.generation &&
       this.previous(id)?.busy === undefined;
+  }
+
+  /** Whether the item's old version still serves after a failed update. Its drain starts only when a retry reaches the restart. */
+  retriesUpdate(id: string): boolean {
+    return this.isKnown(id) && this.previous(id)?.serves === true;
   }
 
   /** Whether an instance is observed as ready, and was ready or degraded in the last status. */

@@ -39,7 +39,7 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
     generation: number,
     failed: { readonly item: string; readonly problem: Problem },
   ) => Promise<Problem | undefined>;
-  /** Removes the surge replicas of a complete update. Returns the error that prevents the removal, if any. */
+  /** Ends the complete start-first updates. Returns the error that prevents this, if any. */
   readonly finishUpdate: (generation: number) => Promise<Problem | undefined>;
   /** Removes the deleted service's items from the last-applied record. */
   readonly pruneLastApplied: () => Promise<void>;

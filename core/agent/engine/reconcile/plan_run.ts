@@ -1,5 +1,5 @@
 /** Executes the plans of a pass, publishes progress, and waits until the started items are ready or have failed. */
-import { type Problem, ProblemError, toProblem } from "../../../base/mod.ts";
+import { type Problem, problem, ProblemError, toProblem, upperFirst } from "../../../base/mod.ts";
 import { type HostPlan, isLongRunning, type Step, stepText } from "../../../plan/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
@@ -36,6 +36,7 @@ export function runPlan(
   return executePlan(context, state.ref, plan, {
     items: pass.items.map(({ item }) => item),
     before: async (step) => {
+      if (pass.retriesUpdate(step.item)) await requireDrain(pass, step);
       await pass.drainer.awaitIdle(step, signal);
       await pass.fenced.admit(step);
       if (step.gate === "start") await checkStart?.(step.item);
@@ -76,6 +77,16 @@ export function runPlan(
       pass.publishProgress({ at, kind: "step", item, step: key, ...details, done, total });
     },
   }, signal).finally(() => watch.forgetCommands());
+}
+
+/** Starts the drain of a replica that a step would stop, and throws so that a later pass runs the step. */
+async function requireDrain(pass: PassState, step: Step): Promise<void> {
+  const used = (await pass.drainer.stillUsed([step], (id) => pass.isReady(id))).get(step.item);
+  if (used === undefined) return;
+  pass.requeueAfter(0);
+  throw new ProblemError(
+    problem("AGENT_STEP_LASTS", { severity: "warning", what: upperFirst(used.why) }),
+  );
 }
 
 /** Whether an item's steps apply a requested change or create a new instance, as opposed to repairing an instance. */

@@ -17,16 +17,19 @@ export function rememberPass(pass: PassState, findings: Findings): void {
 
 /** Drops the in-memory state of removed items and of earlier generations. */
 function forgetOthers({ generation, items, memory }: PassState): void {
-  const { backoff, checkHistory, crashLoops, logs, uptimeChecks, pendingReload } = memory;
-  const ids = new Set(items.map(({ item }) => item.id));
-  for (const id of pendingReload) if (!ids.has(id)) pendingReload.delete(id);
-  for (
-    const tracker of [backoff, checkHistory, crashLoops, logs, memory.provenChecks, uptimeChecks]
-  ) {
-    tracker.keepOnly(ids);
-  }
+  keepMemoryOf(memory, new Set(items.map(({ item }) => item.id)));
   for (const since of [memory.doneSince, memory.unreadySince]) {
     for (const key of since.keys()) if (!key.startsWith(`${generation} `)) since.delete(key);
+  }
+}
+
+/** Drops the in-memory state of all other items. */
+export function keepMemoryOf(memory: PassMemory, ids: ReadonlySet<string>): void {
+  const { backoff, checkHistory, crashLoops, logs, pendingReload, provenChecks, uptimeChecks } =
+    memory;
+  for (const id of pendingReload) if (!ids.has(id)) pendingReload.delete(id);
+  for (const tracker of [backoff, checkHistory, crashLoops, logs, provenChecks, uptimeChecks]) {
+    tracker.keepOnly(ids);
   }
 }
 

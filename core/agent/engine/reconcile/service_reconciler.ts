@@ -1,10 +1,14 @@
-import type { ServiceRef } from "../../../base/mod.ts";
-import { externalNodesIn, followsOf, type Instance } from "../../../plan/mod.ts";
+import { type ServiceRef, SlotMap } from "../../../base/mod.ts";
+import { externalNodesIn, followsOf, type Instance, slotsOn } from "../../../plan/mod.ts";
 import { idleDirectories } from "../../services/data/held_data.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { isOpenToOthers } from "../../services/items/find_callers.ts";
-import { readLocalState, statusDelayMs } from "../../services/state/local_state.ts";
+import {
+  readLocalState,
+  reconcilerPresence,
+  statusDelayMs,
+} from "../../services/state/local_state.ts";
 import { loadRedactor } from "../../services/state/redaction.ts";
 import { secretsNamedIn } from "../../services/state/secrets_read.ts";
 import {
@@ -27,6 +31,7 @@ import { ParentWatch } from "./parent_watch.ts";
 import { runPass, stopForbidden } from "./pass.ts";
 import { PassState } from "./pass_state.ts";
 import type { PassMemory, PassResult } from "./pass_types.ts";
+import { keepMemoryOf } from "./remember_pass.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
 import { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import { ProvenChecks } from "./proven_checks.ts";
@@ -51,6 +56,7 @@ export class ServiceReconciler {
   readonly #orphans: OrphanCleanup;
   /** The other services in the namespace that this service's graph refers to. */
   #others: ReadonlySet<string> = new Set();
+  #slots = new SlotMap();
   #isOpen = false;
   #runsHere = false;
   readonly #parent: ParentWatch;
@@ -165,6 +171,7 @@ export class ServiceReconciler {
     this.#memory.changedUnits.clear();
     const state = await readLocalState(this.#context, this.#ref);
     await hooks.run("verifyState", state);
+    this.#useSlotsOf(state);
     rollouts.track(state);
     await loadRedactor(this.#context, state);
     await this.#context.siteWatcher.track(state);
@@ -236,8 +243,9 @@ export class ServiceReconciler {
     const { hooks, host, membership, own, planner, store } = this.#context;
     const ledger = await own.ledger.of(this.#ref);
     if (![...ledger.values()].some((owned) => owned.length > 0)) return;
-    const state = await readServiceState(store, this.#ref, membership);
+    const state = await readServiceState(store, this.#ref, reconcilerPresence(host, membership));
     await hooks.run("verifyState", state);
+    this.#useSlotsOf(state);
     if (state.graph === undefined) return;
     await loadRedactor(this.#context, state);
     // An instance that was ejected while the host was offline starts unchanged.
@@ -247,7 +255,7 @@ export class ServiceReconciler {
       ...await this.#withoutData(state),
     ].filter((each) => !isSameBoot || each.want !== "stopped" || !isAsWanted(state, each));
     const hasSecrets = secretsNamedIn(state.graph.spec.clout).size > 0;
-    const hasLeftovers = this.#orphans.orphansIn(ledger, state).length > 0;
+    const hasLeftovers = this.#orphans.orphansIn(await own.ledger.of(this.#ref), state).length > 0;
     if (forbidden.length === 0 && !hasSecrets && !hasLeftovers) return;
     const snapshot = await currentSnapshot(this.#context, state);
     if (hasLeftovers) {
@@ -267,6 +275,19 @@ export class ServiceReconciler {
       kind === "instance" && !forbidden.some((each) => each.id === id)
     );
     await hooks.run("provideSecrets", starting);
+  }
+
+  /** Makes this host's records follow the ids of the graph, which change when a surge replica replaces an old replica. */
+  #useSlotsOf({ instances }: ServiceState): void {
+    const slots = slotsOn(instances, this.#context.host);
+    this.#context.own.ledger.useSlots(this.#ref, slots);
+    const rename = slots.renamingFrom(this.#slots);
+    if (rename === undefined) return;
+    this.#slots = slots;
+    this.#lastApplied.useSlots(slots);
+    const unchanged = new Set(instances.map(({ id }) => id).filter((id) => rename(id) === id));
+    keepMemoryOf(this.#memory, unchanged);
+    this.#memory.checks = this.#memory.checks.filter(({ item }) => unchanged.has(item));
   }
 
   /** Returns the instances that would start without their data, for example because a disk is not mounted. */

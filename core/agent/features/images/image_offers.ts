@@ -10,7 +10,7 @@ import type { ImageIndexSpec } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { type ImageNeed, imageNeedOf } from "../../services/images/image_need.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
-import type { ServiceState } from "../../services/state/service_state.ts";
+import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
 import type { BuildElection } from "./build_election.ts";
 import { architectureOf, hasPeers } from "./cluster.ts";
 import { findImage, isExact } from "./image_index.ts";
@@ -60,10 +60,12 @@ export class ImageOffers {
         const isNew = !need.isBuilt && built.item.attributes.image_id === undefined;
         const offer = {
           ...await this.#offerFor(ref, index, need, isNew ? others : []),
+          ...(isNew && restartOffer(snapshot, need.item.id, local)),
           ...(isNew && local.length > 0 &&
             {
               replica: {
                 index: local[0].index,
+                ...(local[0].slot && { slot: local[0].slot }),
                 revision: local[0].imageRevision ?? local[0].revision,
               },
             }),
@@ -165,6 +167,20 @@ export class ImageOffers {
   #needsOf(items: readonly BuiltItem[]): ImageNeed[] {
     return items.flatMap(({ item }) => imageNeedOf(item, architectureOf(this.kernel)) ?? []);
   }
+}
+
+/** A surge replica that performs an explicit restart chooses its image as the old replica would, and gets that replica's resources. */
+function restartOffer(
+  { instances, owned, state }: ServiceSnapshot,
+  id: string,
+  local: readonly Instance[],
+): JsonObject {
+  const surge = instances.find((each) => each.id === id && each.want === "running");
+  const old = local.find((each) => each.id === surge?.replaces);
+  const running = old && state && observedHere(state, old)?.revision;
+  return running && running < (old.imageRevision ?? old.revision)
+    ? { restarts: [...owned.get(old.id)!] }
+    : {};
 }
 
 function buildStepOf(ref: ServiceRef, { key }: ImageNeed): string {

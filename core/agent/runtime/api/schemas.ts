@@ -132,6 +132,8 @@ export const instanceSchema = z.strictObject(
     ).optional(),
     stranded: z.literal(true).optional(),
     surge: z.string().optional(),
+    replaces: z.string().optional(),
+    slot: z.string().optional(),
     onHold: z.literal(true).optional(),
   } satisfies ShapeOf<Instance>,
 ).meta({ id: "Instance" });

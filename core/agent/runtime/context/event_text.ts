@@ -197,7 +197,7 @@ function causeText(cause: GenerationCause, service: string): string {
     case "continue-update":
       return `Continuing the held update of ${service}`;
     case "finish-update":
-      return `Removing the temporary replicas of ${service}`;
+      return `Completing the start-first update of ${service}`;
     case "stop-for-export":
       return `Stopping ${service} for a backup or export`;
     case "start-after-export":

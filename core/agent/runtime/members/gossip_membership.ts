@@ -11,6 +11,7 @@ import type { Endpoint } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { Backoff } from "../controllers/backoff.ts";
 import { type Controller, onStart } from "../controllers/controller.ts";
+import { bootOfProcess } from "./boot_id.ts";
 import { SuspectHostMonitor } from "./suspect_host_monitor.ts";
 import { decodeHint, encodeHint } from "./hint_text.ts";
 import { decideLiveness, isAway } from "./liveness.ts";
@@ -49,10 +50,11 @@ export class GossipMembership implements Membership {
   readonly #gossipLiveness = new Map<string, Liveness>();
   /** Hosts known from the state or from gossip that gossip does not report as alive. */
   readonly #suspects: SuspectHostMonitor;
-  readonly #notified = new Map<string, Liveness>();
+  readonly #notified = new Map<string, { readonly liveness: Liveness; readonly boot?: string }>();
+  readonly #boots = new Map<string, string>();
   readonly #apis = new Map<string, Endpoint>();
   /** The decoded metadata of the other gossip members. */
-  readonly #facts = new Map<string, ReturnType<typeof factsOf>>();
+  readonly #facts = new Map<string, Pick<MemberFacts, "api" | "version">>();
   readonly #changes = new Emitter<readonly string[]>();
   readonly #moves = new Emitter<string>();
   readonly #receivedHints = new Emitter<Hint>();
@@ -151,6 +153,12 @@ export class GossipMembership implements Membership {
     return host === this.options.host ? this.#api : this.#apis.get(host);
   }
 
+  boot(host: string): string | undefined {
+    if (host === this.options.host) return bootOfProcess(this.options.processId);
+    // A host may have rebooted behind a partition, so only its heartbeat is current then.
+    return this.#isUnconfirmed(host) ? this.#suspects.bootOf(host) : this.#boots.get(host);
+  }
+
   away(): readonly string[] {
     return [...this.#suspects.hosts].filter((host) => isAway(this.liveness(host)));
   }
@@ -201,9 +209,10 @@ export class GossipMembership implements Membership {
   }
 
   #meta(): Uint8Array {
-    const { version } = this.options;
+    const { host, version } = this.options;
+    const boot = this.boot(host);
     const api = this.#api && formatEndpoint(this.#api);
-    return new TextEncoder().encode(JSON.stringify({ version, ...(api && { api }) }));
+    return new TextEncoder().encode(JSON.stringify({ version, boot, ...(api && { api }) }));
   }
 
   #onNotification(notification: Notification): void {
@@ -231,7 +240,9 @@ export class GossipMembership implements Membership {
     // Expiry of a gossip entry does not change the host's liveness.
     if (kind === "forgotten") this.#facts.delete(name);
     else {
-      const facts = factsOf(member);
+      const { boot, ...facts } = factsOf(member);
+      if (boot === undefined) this.#boots.delete(name);
+      else this.#boots.set(name, boot);
       this.#facts.set(name, facts);
       this.#gossipLiveness.set(name, liveness);
       this.#recordApi(name, facts.api);
@@ -325,6 +336,7 @@ export class GossipMembership implements Membership {
       this.#gossipLiveness.delete(host);
       this.#notified.delete(host);
       this.#apis.delete(host);
+      this.#boots.delete(host);
       this.#suspects.remove(host);
     }
   }
@@ -334,14 +346,14 @@ export class GossipMembership implements Membership {
     return this.#gossipLiveness.get(host) === undefined || isAway(this.liveness(host));
   }
 
-  /** Notifies subscribers of the hosts whose liveness changed since the last notification. */
+  /** Notifies subscribers of the hosts whose liveness or boot has changed since the last notification. */
   #notifyChanges(hosts: Iterable<string>): void {
     const changed: string[] = [];
     for (const id of hosts) {
-      const now = this.liveness(id);
-      if (this.#notified.get(id) === now) continue;
-      this.#notified.set(id, now);
-      changed.push(id);
+      const before = this.#notified.get(id);
+      const [liveness, boot = before?.boot] = [this.liveness(id), this.boot(id)];
+      this.#notified.set(id, { liveness, boot });
+      if (before?.liveness !== liveness || (before.boot ?? boot) !== boot) changed.push(id);
     }
     if (changed.length > 0) this.#changes.emit(changed);
   }
@@ -351,11 +363,17 @@ function includesKey(keys: readonly Uint8Array[], key: Uint8Array): boolean {
   return keys.some((each) => each.toHex() === key.toHex());
 }
 
-function factsOf(member: MemberView): Pick<MemberFacts, "api" | "version"> {
+function factsOf(
+  member: MemberView,
+): Pick<MemberFacts, "api" | "version"> & { readonly boot?: string } {
   try {
-    const { api, version } = JSON.parse(new TextDecoder().decode(member.meta));
+    const { api, boot, version } = JSON.parse(new TextDecoder().decode(member.meta));
     const endpoint = typeof api === "string" ? parseEndpoint(api) : undefined;
-    return { ...(endpoint && { api: endpoint }), ...(typeof version === "string" && { version }) };
+    return {
+      ...(endpoint && { api: endpoint }),
+      ...(typeof version === "string" && { version }),
+      ...(typeof boot === "string" && { boot }),
+    };
   } catch {
     return {};
   }

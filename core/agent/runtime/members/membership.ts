@@ -39,13 +39,15 @@ export interface Membership {
   list(): readonly MemberFacts[];
   /** The host's last announced API endpoint. If the endpoint changes, the host's address may have changed too. */
   api(host: string): Endpoint | undefined;
+  /** The host's current boot (see `shortBootId`), if its gossip or its heartbeat shows the boot. */
+  boot(host: string): string | undefined;
   /** Returns the ids of hosts that are dead or have left. The cost does not grow with the number of live hosts. */
   away(): readonly string[];
   /** How long the host's heartbeat has been unchanged, or 0 if the host is not watched. */
   stillMs(host: string): number;
   /** Rereads a watched host's heartbeat to refresh its liveness. */
   look(host: string): Promise<void>;
-  /** Subscribes to liveness changes. Returns the function that unsubscribes. */
+  /** Subscribes to liveness changes and reboots. Returns the function that unsubscribes. */
   onChange(callback: (hosts: readonly string[]) => void): () => void;
   /** Subscribes to changes of hosts' API endpoints. Returns the function that unsubscribes. */
   onMoved(callback: (host: string) => void): () => void;

@@ -2,6 +2,7 @@ import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { type Controller, onStart } from "../controllers/controller.ts";
 import { WorkQueue } from "../controllers/work_queue.ts";
+import { bootOfProcess } from "./boot_id.ts";
 import { HeartbeatWatch } from "./heartbeat_watch.ts";
 import { announcesRestart } from "./heartbeat_words.ts";
 
@@ -48,6 +49,10 @@ export class SuspectHostMonitor {
 
   hasAnnouncedRestart(host: string): boolean {
     return announcesRestart(this.#heartbeats.last(host));
+  }
+
+  bootOf(host: string): string | undefined {
+    return bootOfProcess(this.#heartbeats.last(host));
   }
 
   /** Starts the next round of heartbeat reads immediately, unless a round is running. */

@@ -1,5 +1,5 @@
 import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
-import type { Claim, Instance } from "../../../plan/mod.ts";
+import { type Claim, type Instance, slotOf } from "../../../plan/mod.ts";
 import type { ClaimHolder } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { instancesOf, type ServiceState } from "../state/service_state.ts";
@@ -16,13 +16,13 @@ export interface TakenClaim extends Pick<Claim, "kind" | "key"> {
 /** A claim, with the instance that has or had the claim. */
 export interface InstanceClaim {
   readonly claim: Claim;
-  readonly holder: Pick<Instance, "id" | "epoch">;
+  readonly holder: { readonly slot: string; readonly epoch: number };
 }
 
 /** Returns the claims of the instances on a host, including the claims of tombstones. */
 export function claimsOn(instances: readonly Instance[], host: string): InstanceClaim[] {
-  return instances.filter((each) => each.host === host).flatMap(({ id, epoch, claims }) =>
-    claims.map((claim) => ({ claim, holder: { id, epoch } }))
+  return instances.filter((each) => each.host === host).flatMap((each) =>
+    each.claims.map((claim) => ({ claim, holder: { slot: slotOf(each), epoch: each.epoch } }))
   );
 }
 
@@ -44,10 +44,10 @@ export async function freeReplacedClaims(
   const held = await store.claims(host).list();
   const isNewest = (await store.graph(ref).newest())?.generation === graph?.generation;
   if (!isNewest || isDeploying(ref)) return false;
-  for (const { claim: { kind, key }, holder: { id, epoch } } of old) {
+  for (const { claim: { kind, key }, holder: { slot, epoch } } of old) {
     const attempt = held.find((each) => each.kind === kind && each.key === key)?.holder.attempt;
     if (attempt === undefined) continue;
-    await store.claims(host).free(kind, key, { ...ref, instance: id, epoch, attempt });
+    await store.claims(host).free(kind, key, { ...ref, instance: slot, epoch, attempt });
   }
   return true;
 }
@@ -76,10 +76,10 @@ export async function freeRemovedClaims(
     want !== "absent"
   );
   const held = claimNames(wanted);
-  for (const { id, epoch, claims } of removed) {
+  for (const { id, slot = id, epoch, claims } of removed) {
     for (const { kind, key } of claims) {
       if (held.has(nameOf(host, { kind, key }))) continue;
-      await store.claims(host).free(kind, key, { ...ref, instance: id, epoch });
+      await store.claims(host).free(kind, key, { ...ref, instance: slot, epoch });
     }
   }
 }
@@ -88,13 +88,13 @@ export async function freeRemovedClaims(
 export async function freeOrphanedClaims(
   { host, store }: AgentContext,
   { namespace, service }: ServiceRef,
-  instances: ReadonlySet<string>,
+  slots: ReadonlySet<string>,
 ): Promise<void> {
-  if (instances.size === 0) return;
+  if (slots.size === 0) return;
   const claims = store.claims(host);
   for (const { kind, key, holder } of await claims.list()) {
     const isOurs = holder.namespace === namespace && holder.service === service;
-    if (isOurs && instances.has(holder.instance)) await claims.free(kind, key, holder);
+    if (isOurs && slots.has(holder.instance)) await claims.free(kind, key, holder);
   }
 }
 

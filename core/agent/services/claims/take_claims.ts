@@ -5,7 +5,7 @@ import {
   ProblemError,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import type { Claim, Instance } from "../../../plan/mod.ts";
+import { type Claim, type Instance, slotOf } from "../../../plan/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 import { instancesOf, type ServiceState } from "../state/service_state.ts";
@@ -35,7 +35,7 @@ export async function takeClaims(
     if (instance.want === "absent") continue;
     const { host } = instance;
     for (const { kind, key } of instance.claims) {
-      const wanted = { ...ref, instance: instance.id, epoch: instance.epoch };
+      const wanted = { ...ref, instance: slotOf(instance), epoch: instance.epoch };
       const at = formatRfc3339(clock.nowMs());
       const options = {
         isPlaced: placed.has(nameOf(host, { kind, key })),
@@ -97,7 +97,7 @@ export async function takeMissingClaims(
   // `instances` may come from a cached graph.
   for (const { claim, holder } of missingOf(instancesOf(await store.graph(ref).newest()))) {
     const at = formatRfc3339(clock.nowMs());
-    const wanted = { ...ref, instance: holder.id, epoch: holder.epoch, at };
+    const wanted = { ...ref, instance: holder.slot, epoch: holder.epoch, at };
     await store.claims(host).take(claim.kind, claim.key, wanted, { isPlaced: true });
   }
 }

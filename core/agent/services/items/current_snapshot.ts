@@ -1,3 +1,4 @@
+import { slotsOn } from "../../../plan/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
@@ -18,7 +19,7 @@ export async function currentSnapshot(
     instances,
     state,
     attributes: observedAttributes(state),
-    owned: await own.ledger.of(ref),
+    owned: await own.ledger.of(ref, slotsOn(instances, context.host)),
     resolver: await catalog.pinned(ref.namespace, request?.spec.plugins ?? {}),
     artifacts: await snapshots.withSubstitutes(
       request ? await snapshots.artifactsOf(request.spec.template) : new Map(),

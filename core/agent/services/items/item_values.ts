@@ -14,6 +14,7 @@ import {
   isVisibleTo,
   isWorkload,
   partsOfInstanceId,
+  slotOf,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import type { HostFacts, Item, ItemArtifact, Relation, SeenInstance } from "../../../plugin/mod.ts";
@@ -91,7 +92,7 @@ export class ItemValues {
     const { ref, nameOf } = this.snapshot;
     return {
       id,
-      name: nameOf(id),
+      name: nameOf(id === instance.id ? slotOf(instance) : id),
       namespace: ref.namespace,
       service: ref.service,
       epoch: instance.epoch,
@@ -229,12 +230,12 @@ export class ItemValues {
   /** Returns the directory of an instance's certificates. */
   trustedPlace(instance: Instance): TrustedPlace {
     const { snapshot, vertex } = this.parts(instance);
-    const named = { name: snapshot.nameOf(instance.id), types: vertex?.types ?? [] };
+    const named = { name: snapshot.nameOf(slotOf(instance)), types: vertex?.types ?? [] };
     return trustedPlaceOf(this.host.paths.data, named);
   }
 
   #hostPath(instance: Instance, name: string, artifact: Artifact): string {
-    const folder = `${this.host.paths.data}/${this.snapshot.nameOf(instance.id)}`;
+    const folder = `${this.host.paths.data}/${this.snapshot.nameOf(slotOf(instance))}`;
     const stored = isUnpacked(artifact)
       ? this.snapshot.artifact(indexKeyOf(name, artifact))
       : undefined;

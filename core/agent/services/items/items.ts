@@ -7,6 +7,7 @@ import {
   ruledProperties,
   runsAtDeploy,
   scheduleOf,
+  slotOf,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import {
@@ -158,7 +159,7 @@ function outdatedPlugin({ name, realises, version }: Manifest): Obstacle {
  */
 function visiblePaths(
   { host: { paths: { data } }, snapshot }: ItemValues,
-  { id }: Instance,
+  { id, slot = id }: Instance,
   properties: JsonObject,
   hasCertificates: boolean,
 ): string[] {
@@ -166,10 +167,10 @@ function visiblePaths(
   const isMentioned = (path: string): boolean =>
     text.split(JSON.stringify(path).slice(1, -1)).slice(1).some((rest) => !/^[\w-]/.test(rest));
   const paths = snapshot.instances.flatMap((each) => {
-    const path = `${data}/${snapshot.nameOf(each.id)}`;
+    const path = `${data}/${snapshot.nameOf(slotOf(each))}`;
     return each.id === id || isMentioned(path) ? [path] : [];
   });
-  const certificates = hasCertificates ? [trustedDirectory(data, snapshot.nameOf(id))] : [];
+  const certificates = hasCertificates ? [trustedDirectory(data, snapshot.nameOf(slot))] : [];
   return [...new Set([...paths, ...certificates])];
 }
 
@@ -186,7 +187,7 @@ function withSecrets(
   const hasValues = secretsOf(item, "secret_values").length > 0;
   if (wanted.length === 0 && !hasValues) return properties;
   const pathOf = (file: string) =>
-    secretPath(known.host.paths.runtime, known.snapshot.nameOf(instance.id), file);
+    secretPath(known.host.paths.runtime, known.snapshot.nameOf(slotOf(instance)), file);
   const paths = wanted.map(([variable, name]) => [variable, pathOf(name)]);
   const environment = properties.environment as JsonObject | undefined;
   return {
@@ -226,11 +227,11 @@ function socketOf(known: ItemValues, instance: Instance): MeshSocket | undefined
   if (!wantsMeshSocket(known, instance)) return undefined;
   const { runtime } = known.host.paths;
   const { nameOf } = known.snapshot;
-  if (isContainer(known, instance)) return socketInContainer(runtime, nameOf(instance.id));
+  if (isContainer(known, instance)) return socketInContainer(runtime, nameOf(slotOf(instance)));
   const around = known.outgoing(instance).find(({ edge }) => isInside(edge))?.target;
-  if (around === undefined) return socketOnHost(runtime, nameOf(instance.id));
+  if (around === undefined) return socketOnHost(runtime, nameOf(slotOf(instance)));
   return isContainer(known, around) && wantsMeshSocket(known, around)
-    ? socketInContainer(runtime, nameOf(around.id), instance.id)
+    ? socketInContainer(runtime, nameOf(slotOf(around)), instance.id)
     : undefined;
 }
 

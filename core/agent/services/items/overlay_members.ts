@@ -1,11 +1,11 @@
 /** Describes the other hosts of an elastic network to the network's plugin. */
 import type { JsonObject } from "../../../base/mod.ts";
 import { type Instance, partsOfInstanceId, subnetClaim } from "../../../plan/mod.ts";
+import { runningPhases } from "../state/current_status.ts";
 import {
   isRemoved,
   isUnprovenSurge,
   observedHere,
-  runningPhases,
   servingPhaseOf,
 } from "../state/service_state.ts";
 import type { ItemValues } from "./item_values.ts";

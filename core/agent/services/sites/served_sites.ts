@@ -17,7 +17,7 @@ import type { ServiceState } from "../state/service_state.ts";
  * 1. the replicas that are ready after flap damping
  * 2. the replicas that are ready, because damping must not prolong an outage
  * 3. the replicas that have served but now fail their health check, because the check may be wrong
- * 4. the replicas that were ready when their host became unreachable, because only the host's agent may have stopped
+ * 4. the replicas that were ready when their host became unreachable or rebooted, because they run without the host's agent
  */
 export function servedSitesOf(
   state: ServiceState,
@@ -33,7 +33,7 @@ export function servedSitesOf(
     damped.filter(({ doubtful }) => !doubtful),
     undamped.filter(({ doubtful }) => !doubtful),
     undamped.filter(({ phase }) => phase === "degraded"),
-    undamped.filter((each) => each.phase === "lost" && wasServing(state, service, each)),
+    undamped.filter((each) => wasServing(state, service, each)),
   ];
   const routes = new Map<string, Pick<ServedSite, "backend" | "to">>();
   const routeOf = (site: ServiceSite): Pick<ServedSite, "backend" | "to"> => {
@@ -64,7 +64,8 @@ function wasServing(state: ServiceState, service: ObservedService, replica: Repl
     id === replica.instance && host === replica.host
   )!;
   const seen = state.observed.get(replica.host)?.items.find(({ id }) => id === replica.instance);
-  return seen?.phase === "ready" && seen.epoch >= instance.epoch && !service.isEnding?.(instance);
+  const phase = seen?.phaseBeforeBoot ?? (replica.phase === "lost" ? seen?.phase : undefined);
+  return phase === "ready" && seen!.epoch >= instance.epoch && !service.isEnding?.(instance);
 }
 
 /** Returns a replica with the site's port, or `undefined` if the replica lacks that port or its firewall does not admit the front yet. */

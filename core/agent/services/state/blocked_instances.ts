@@ -1,4 +1,5 @@
 import { type Instance, stoppedBy } from "../../../plan/mod.ts";
+import { runningPhases } from "./current_status.ts";
 import {
   haveActed,
   isAsWanted,
@@ -6,7 +7,6 @@ import {
   isStranded,
   isUnavailable,
   phaseOf,
-  runningPhases,
   type ServiceState,
   whyOutdated,
 } from "./service_state.ts";

@@ -4,21 +4,17 @@
  */
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { Clout, Vertex } from "../../../clout/mod.ts";
-import {
-  hasOperations,
-  type Instance,
-  isDirectoryNode,
-  isOpenToServices,
-  isProgram,
-  isSitePort,
-  scheduleOf,
-  spansHosts,
-} from "../../../plan/mod.ts";
+import { hasOperations, type Instance, isProgram } from "../../../plan/mod.ts";
 import { localPlugins } from "../../../plugin/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { hasRendered } from "../items/artifact_names.ts";
-import { isOpenToConnections } from "./open_ports.ts";
-import { readDesiredState, type ServiceState, withStatuses } from "./service_state.ts";
+import { involvesOtherHosts } from "./locality.ts";
+import {
+  type Presence,
+  readDesiredState,
+  type ServiceState,
+  withStatuses,
+} from "./service_state.ts";
 import { wire } from "./wiring.ts";
 
 /** With up to this many hosts, reading all statuses is cheaper and quicker than waiting for a rollout summary. */
@@ -32,13 +28,22 @@ interface PlacedGraph {
   readonly instances: readonly Instance[];
 }
 
+/** A host compares its observations with its last status, so it reads that status unchanged even after a reboot. */
+export function reconcilerPresence(self: string, membership: Presence): Presence {
+  return {
+    liveness: (host) => membership.liveness(host),
+    api: (host) => membership.api?.(host),
+    boot: (host) => host === self ? undefined : membership.boot?.(host),
+  };
+}
+
 /** @param planned The graph of a deploy that has not been written yet. */
 export async function readLocalState(
   { host, membership, store }: Pick<AgentContext, "host" | "membership" | "store">,
   ref: ServiceRef,
   planned?: PlacedGraph,
 ): Promise<ServiceState> {
-  const desired = await readDesiredState(store, ref, membership);
+  const desired = await readDesiredState(store, ref, reconcilerPresence(host, membership));
   const { graph, instances } = desired;
   const graphs = [graph && { clout: graph.spec.clout, instances }, planned].filter((it) => !!it);
   const isLocal = graphs.length > 0 &&
@@ -89,13 +94,6 @@ function remoteClientsOf({ clout, instances }: PlacedGraph): Instance[] {
 /** Returns how long a reader of so many statuses collects notifications, instead of reading all statuses for each notification. */
 export function statusDelayMs(hosts: number): number {
   return hosts <= fewHostsMax ? 0 : Math.min(hosts * delayPerHostMs, delayMaxMs);
-}
-
-function involvesOtherHosts(node: Vertex): boolean {
-  return isDirectoryNode(node) || spansHosts(node) || isSitePort(node) || isOpenToServices(node) ||
-    isOpenToConnections(node) || scheduleOf(node) !== undefined ||
-    (node.properties.get("mesh") ?? false) !== false ||
-    node.edges.some(({ types }) => types.some((type) => !type.startsWith("org.khutulun:")));
 }
 
 /** The old and the new host of a moving instance wait for each other. */

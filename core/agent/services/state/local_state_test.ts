@@ -1,8 +1,10 @@
-import { equal } from "node:assert/strict";
+import { deepEqual, equal } from "node:assert/strict";
 import type { JsonObject } from "../../../base/mod.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import { hasIndependentReplicas, isIndependentRemoval } from "./local_state.ts";
+import confinement from "../../../../profiles/confinement.json" with { type: "json" };
+import locality from "../../../../profiles/locality.json" with { type: "json" };
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 const edge = {
@@ -50,6 +52,8 @@ Deno.test("replicas are independent only if nothing links them to another host",
     "data": { port: { metadata: { "khutulun.follows": "host" } } },
     "a network across hosts": { port: { properties: { across_hosts: true } } },
     "a port for connections": { port: { properties: { open_to: ["connections"] } } },
+    "an unclassified property": { web: { properties: { novelty: 1 } } },
+    "an unclassified type": { port: { types: typed("Novelty", "Port") } },
     "a schedule": { web: { properties: { schedule: "daily" } } },
     "the mesh": { web: { properties: { mesh: true } } },
     "a custom relationship": { web: { edges: [{ ...edge, types: ["Custom"] }] } },
@@ -59,4 +63,15 @@ Deno.test("replicas are independent only if nothing links them to another host",
   for (const [name, variant] of Object.entries(linked)) {
     for (const want of ["running", "absent"]) equal(isIndependent(variant, want), false, name);
   }
+});
+
+// The confinement tests prove that `confinement.json` lists all types and properties of the profiles.
+Deno.test("profiles/locality.json classifies each type, and each property of a local node type", () => {
+  const { localProperties, localTypes, otherProperties, otherTypes } = locality;
+  const types = Object.keys({ ...confinement.node, ...confinement.relationship });
+  deepEqual([...localTypes, ...otherTypes].sort(), types.sort());
+  const properties = Object.entries(confinement.node).flatMap(([type, rules]) =>
+    localTypes.includes(type) && "properties" in rules ? Object.keys(rules.properties) : []
+  );
+  deepEqual([...localProperties, ...otherProperties].sort(), [...new Set(properties)].sort());
 });

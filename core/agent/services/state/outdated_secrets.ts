@@ -78,8 +78,10 @@ function restartCommand(ref: ServiceRef, ids: readonly string[]): string {
 /** Returns the ids of the instances whose processes are among the recorded `readers` of a secret. */
 export function outdatedIn(state: ServiceState, secret: string, readers: Readers): string[] {
   const { service } = state.ref;
-  const recorded = new Set(Object.hasOwn(readers, service) ? readers[service] : []);
-  return processesOf(state, secret).filter((each) => recorded.has(each))
+  // A surge replica changes its id without a restart.
+  const withoutId = (process: string): string => process.slice(process.indexOf(" "));
+  const recorded = new Set(Object.hasOwn(readers, service) ? readers[service].map(withoutId) : []);
+  return processesOf(state, secret).filter((each) => recorded.has(withoutId(each)))
     .map((each) => each.split(" ")[0]);
 }
 

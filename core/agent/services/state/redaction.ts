@@ -5,7 +5,7 @@
  * stored beside the instance's secrets, so that they are still redacted after the agent restarts.
  */
 import type { Redactor } from "../../../base/mod.ts";
-import { resourceName } from "../../../plan/mod.ts";
+import { resourceName, slotOf } from "../../../plan/mod.ts";
 import { type Files, ifMissing } from "../../../ports/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { readSecretInputs, secretInputsOf } from "./secret_inputs.ts";
@@ -30,7 +30,9 @@ export async function loadRedactor(context: Context, state: ServiceState): Promi
   const inputs = `inputs ${asked?.generation} ${asked?.spec.asked.at} ${graph?.generation}`;
   if (secretInputsOf(state).length > 0) await load(inputs, () => readSecretInputs(store, state));
   const items = new Set(
-    state.instances.filter((each) => each.host === host).map(({ id }) => resourceName(ref, id)),
+    state.instances.filter((each) => each.host === host).map((each) =>
+      resourceName(ref, slotOf(each))
+    ),
   );
   for (const item of graph && secretsNamedIn(graph.spec.clout).size > 0 ? items : []) {
     await load(item, () => readProvidedValues(files, options.paths.runtime, item));

@@ -3,7 +3,13 @@
  * folder derive phases, relationships, health and API views from that state.
  */
 import { fail, formatServiceRef, mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
-import { type Instance, isDirectoryNode, isProgram, scheduleOf } from "../../../plan/mod.ts";
+import {
+  type Instance,
+  isDirectoryNode,
+  isProgram,
+  scheduleOf,
+  slotsOn,
+} from "../../../plan/mod.ts";
 import type {
   GraphSpec,
   ObservedItem,
@@ -14,6 +20,7 @@ import type {
 } from "../../../store/mod.ts";
 import type { Membership } from "../../runtime/members/membership.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
+import { instanceOfDrainEntry, withCurrentIds, withoutEarlierBoot } from "./current_status.ts";
 
 /** The stored state of one service: request, graph and host statuses. The views in this folder derive from it. */
 export interface ServiceState {
@@ -33,13 +40,15 @@ export interface ServiceState {
   readonly away: ReadonlySet<string>;
   /** Returns a host's address, if gossip knows the address. */
   readonly addressOf?: (host: string) => string | undefined;
+  /** Returns a host's current boot, if it is known. */
+  readonly bootOf?: (host: string) => string | undefined;
 }
 
 /** The part of the membership that is needed to read a service. */
-export type Presence = Pick<Membership, "liveness"> & Partial<Pick<Membership, "api">>;
+export type Presence = Pick<Membership, "liveness"> & Partial<Pick<Membership, "api" | "boot">>;
 
 /** Treats every host as alive, for callers that need only the stored documents. */
-const allAlive: Presence = { liveness: () => "alive" };
+export const allAlive: Presence = { liveness: () => "alive" };
 
 /** `listed` may return stale documents from a cached directory listing. Use `newest` before making a decision. */
 export type Reading = "listed" | "newest";
@@ -68,7 +77,17 @@ export async function withStatuses(
   hosts: readonly string[],
 ): Promise<ServiceState> {
   const specs = await Promise.all(hosts.map((host) => store.observed(desired.ref, host).read()));
-  const observed = new Map(specs.flatMap((spec, at) => spec ? [[hosts[at], spec] as const] : []));
+  const { bootOf, graph, instances } = desired;
+  const slotted = instances.filter(({ slot }) => slot !== undefined);
+  const isJob = (id: string): boolean =>
+    instances.some((each) =>
+      each.id === id && scheduleOf(graph?.spec.clout.vertexes.get(each.vertex)) !== undefined
+    );
+  const observed = new Map<string, ObservedSpec>();
+  for (const [at, host] of hosts.entries()) {
+    const status = specs[at] && withCurrentIds(specs[at], slotsOn(slotted, host));
+    if (status) observed.set(host, withoutEarlierBoot(status, bootOf?.(host), isJob));
+  }
   return { ...desired, observed };
 }
 
@@ -89,7 +108,8 @@ export async function readDesiredState(
   const instances = instancesOf(graph);
   const away = awayAmong([...new Set(instances.map((each) => each.host))], presence);
   const addressOf = (host: string) => presence.api?.(host)?.host;
-  return { ref, ...requests, graph, instances, away: new Set(away), addressOf };
+  const bootOf = (host: string) => presence.boot?.(host);
+  return { ref, ...requests, graph, instances, away: new Set(away), addressOf, bootOf };
 }
 
 /** A deletion takes effect when its graph is written. Until then, the previous request stays in effect. */
@@ -219,8 +239,6 @@ export function haveActed(
   );
 }
 
-export const runningPhases: ReadonlySet<string> = new Set(["starting", "ready", "degraded"]);
-
 /** Whether an instance has reached its desired state in the newest generation. */
 export function isAsWanted(state: ServiceState, instance: Instance): boolean {
   if (whyOutdated(state, instance) !== undefined) return false;
@@ -262,11 +280,6 @@ export function whyOutdated(state: ServiceState, instance: Instance): string | u
 /** Whether an instance is being drained before a stop or restart. */
 export function isDraining({ observed }: ServiceState, { id, host }: Instance): boolean {
   return observed.get(host)?.ending?.some((each) => instanceOfDrainEntry(each) === id) ?? false;
-}
-
-/** Returns the instance id in an entry of `ObservedSpec.ending`. */
-export function instanceOfDrainEntry(ending: string): string {
-  return ending.slice(0, ending.lastIndexOf("@"));
 }
 
 /** Whether the current update has changed an instance that has not passed the minimum-uptime check yet. */

@@ -2,6 +2,7 @@ import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
 import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
+import { isEarlierBoot } from "./current_status.ts";
 import type { CachedSummary, ServiceSummary, SummaryCache } from "./summary_cache.ts";
 import { viewService } from "./make_views.ts";
 import { metricsPorts } from "./metrics_ports.ts";
@@ -96,6 +97,9 @@ export class ServiceSummaries {
 
   #isSame(before: CachedSummary | undefined, stamp: string | undefined): boolean {
     return before !== undefined && before.stamp === stamp &&
+      Object.entries(before.boots).every(([host, boot]) =>
+        !isEarlierBoot(boot, this.presence.boot?.(host))
+      ) &&
       before.away === awayAmong(before.summary.hosts.map(({ host }) => host), this.presence).join();
   }
 
@@ -106,11 +110,16 @@ export class ServiceSummaries {
   ): ServiceSummary {
     const summary = summaryOf(state);
     const key = formatServiceRef(state.ref);
-    if (stamp === undefined) known.delete(key);
+    const statuses = [...state.observed];
+    const isRebooting = statuses.some(([, { items }]) =>
+      items.some((each) => each.phaseBeforeBoot)
+    );
+    if (stamp === undefined || isRebooting) known.delete(key);
     else {
       const away = summary.hosts.map(({ host }) => host).filter((host) => state.away.has(host));
       const concerned = concernedHosts(state);
-      known.set(key, { stamp, away: away.join(), ...(concerned && { concerned }), summary });
+      const boots = Object.fromEntries(statuses.map(([host, { boot }]) => [host, boot]));
+      known.set(key, { stamp, away: away.join(), boots, ...(concerned && { concerned }), summary });
       this.#unsavedCount++;
     }
     return summary;

@@ -10,13 +10,15 @@ export interface CachedSummary {
   readonly stamp: string;
   /** The service's hosts that were down. */
   readonly away: string;
+  /** The boot in each host's status. */
+  readonly boots: Readonly<Record<string, string | undefined>>;
   /** The result of `concernedHosts`. */
   readonly concerned?: readonly string[];
   readonly summary: ServiceSummary;
 }
 
 /** Increment this when the summary format changes, because all agents that run from a checkout have the same version. */
-const formatVersion = 4;
+const formatVersion = 5;
 
 /**
  * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that

@@ -6,7 +6,8 @@ import {
   placedServiceOf,
   qualifiedName,
 } from "../../../services/items/replica_clients.ts";
-import { instanceOfDrainEntry, type ServiceState } from "../../../services/state/service_state.ts";
+import { instanceOfDrainEntry } from "../../../services/state/current_status.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
 
 /** The state of the clients on this host at the end of a pass. */
 export interface LocalClients {

@@ -164,6 +164,9 @@ export class RollingUpdate {
       return { ...local, isReady: isReadyHere(each.id) };
     };
     const waiting = new Map<string, WaitReason>();
+    const replaced = new Set(
+      this.#state.instances.map(({ replaces, want }) => want === "running" && replaces),
+    );
     const peersByNode = new Map<string, readonly UpdatePeer[]>();
     for (const id of changing) {
       const rule = this.ruleOf(id);
@@ -188,7 +191,13 @@ export class RollingUpdate {
           this.#replicasOf(self).map((each) => {
             const { isDone, isReady, leftMs = 0 } = progressOf(each, rule);
             this.#longestWaitMs = Math.max(this.#longestWaitMs, leftMs);
-            return { id: each.id, index: each.index, isReady, isDone };
+            // The replica that a surge replica replaces needs no turn.
+            return {
+              id: each.id,
+              index: each.index,
+              isReady,
+              isDone: isDone || replaced.has(each.id),
+            };
           }),
       );
       const why = rollingUpdateWait(id, peers, rule);

@@ -2,23 +2,23 @@
  * The order of a start-first update.
  *
  * 1. The surge replica starts with the new version, and passes its health check and its minimum-uptime check.
- * 2. The other replicas are drained and updated, as in any rolling update.
- * 3. The surge replica's host writes a generation without the surge replica, which is then drained and removed.
+ * 2. The other replicas are drained and updated, as in any rolling update, except for the replica that the surge replica replaces.
+ * 3. The surge replica's host writes a generation in which the surge replica has that replica's id, and the old replica is drained
+ *    and removed. A surge replica that replaces no replica is removed instead.
  *
  * Each decision uses the published status, from which the clients' files are rendered too.
  */
 import type { Problem, ServiceRef, WaitReason } from "../../../../base/mod.ts";
-import { type Instance, isProgram, outermost, surgeNodesOf } from "../../../../plan/mod.ts";
+import type { Instance } from "../../../../plan/mod.ts";
 import {
-  haveActed,
   isDraining,
-  isOnTrial,
   isUnprovenSurge,
   phaseOf,
   type ServiceState,
   servingPhaseOf,
   whyOutdated,
 } from "../../../services/state/service_state.ts";
+import { programsOf, rootOf } from "../../../services/state/surge_progress.ts";
 import type { Deployer } from "../../deploy/deployer.ts";
 
 /** The findings of the current pass about this host's instances. */
@@ -55,30 +55,17 @@ export function surgeWait(
   const awaited = programs.find((each) =>
     each.surge && (!serves(each) || isOutdated(each) || isUnprovenSurge(state, each))
   );
+  const successor = programs.find(({ replaces }) => replaces === self.id);
+  if (successor && !awaited) {
+    return { code: "WAIT_SUCCESSOR", why: `it keeps running until ${successor.id} replaces it` };
+  }
   return awaited && {
     code: "WAIT_SUCCESSOR",
     why: `it keeps running until ${awaited.id} is ready with the new version`,
   };
 }
 
-/**
- * Whether the update no longer needs its surge replicas: no replica waits for its update or is being updated, and a replica
- * of each node serves. A replica that has failed or is lost does not keep the surge replicas forever.
- */
-export function areSurgesObsolete(state: ServiceState): boolean {
-  if (!haveActed(state, state.graph!.generation)) return false;
-  return [...surgeNodesOf(state.instances)].every((node) => {
-    const replicas = programsOf(state, node).filter(({ surge }) => !surge);
-    const live = replicas.filter((each) => !["failed", "lost"].includes(phaseOf(state, each)));
-    const ready = live.filter((each) => phaseOf(state, each) === "ready");
-    const isUpdating = (each: Instance) =>
-      whyOutdated(state, each) !== undefined || isOnTrial(state, each) || isDraining(state, each);
-    return !live.some(isUpdating) &&
-      replicas.every(({ vertex }) => ready.some((each) => each.vertex === vertex));
-  });
-}
-
-/** Removes the surge replicas, unless `generation` has been replaced. Returns the error that prevents the removal, if any. */
+/** Ends the complete start-first updates, unless `generation` has been replaced. Returns the error that prevents this, if any. */
 export async function finishUpdate(
   deployer: Pick<Deployer, "change">,
   ref: ServiceRef,
@@ -88,16 +75,4 @@ export async function finishUpdate(
     graph?.generation === generation ? { updateAction: "finish" } as const : undefined;
   const { problems } = await deployer.change(ref, { action: "finish-update" }, finish);
   return problems.find(({ severity }) => severity === "error");
-}
-
-/** Returns the programs that should run, of a node and of the nodes inside it. */
-function programsOf(state: ServiceState, node: string): Instance[] {
-  return state.instances.filter((each) => each.want === "running" && rootOf(state, each) === node);
-}
-
-/** Returns the outermost node of a program, or `undefined` for a resource such as a port. */
-function rootOf({ graph }: ServiceState, { vertex }: Instance): string | undefined {
-  const { clout } = graph!.spec;
-  const node = clout.vertexes.get(vertex);
-  return isProgram(node) ? outermost(clout, node!).name : undefined;
 }

@@ -10,6 +10,7 @@ import {
   onStart,
 } from "../../../runtime/controllers/controller.ts";
 import { leaderRank, liveHosts } from "../../../runtime/controllers/leader_order.ts";
+import { shortBootId } from "../../../runtime/members/boot_id.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 
 /** The number of live hosts that try to record an absence, one after the other. */
@@ -154,14 +155,11 @@ async function recordOwnReturn(
 ): Promise<void> {
   const { host, options } = context;
   // A heartbeat starts with the boot id. The same boot id means that only the agent restarted.
-  if (heartbeat === undefined || heartbeat.startsWith(options.boot.slice(0, bootIdPrefixLength))) {
+  if (heartbeat === undefined || heartbeat.startsWith(shortBootId(options.boot))) {
     return await recordHostBack(context, host);
   }
   await recordReturn(context, host, heartbeat);
 }
-
-/** The length of the boot id prefix in the id of an agent process. */
-export const bootIdPrefixLength = 8;
 
 async function recordReturn(
   context: EngineContext,

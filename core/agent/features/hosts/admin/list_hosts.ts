@@ -5,6 +5,7 @@ import {
   formatServiceRef,
   mapConcurrently,
 } from "../../../../base/mod.ts";
+import { replicaOfSlot } from "../../../../plan/mod.ts";
 import type { HostSpec } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostView } from "./views.ts";
@@ -42,7 +43,7 @@ export async function listHosts(
         .reduce((sum, { wanted }) => sum + wanted, 0),
       claims: claims.map(({ kind, key, holder }) => ({
         claim: `${kind}/${key}`,
-        holder: `${formatServiceRef(holder)}/${holder.instance}`,
+        holder: `${formatServiceRef(holder)}/${replicaOfSlot(holder.instance)}`,
       })),
       labels: wanted?.labels ?? {},
       cordoned: wanted?.cordoned ?? false,

@@ -11,6 +11,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { AttachCommand, ExecOptions } from "../../../runtime/members/attach.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import { logSlots } from "./log_slots.ts";
 import { findRemoteCommands } from "./remote_commands.ts";
 
 /** Returns the command line that executes `argv` inside an instance. */
@@ -45,8 +46,10 @@ export async function findLocalCommands(
   const { store, planner, host } = context;
   const state = await requireService(store, ref, context.membership);
   const snapshot = await currentSnapshot(context, state);
+  const slots = verb === "logs" ? logSlots(state, host) : undefined;
   const items = planner.items(snapshot).filter(({ item }) =>
-    item.kind === "instance" && (instance === undefined || item.id === instance)
+    item.kind === "instance" &&
+    (instance === undefined ? !slots?.merged.has(item.id) : item.id === instance)
   );
   if (items.length === 0) failUnknownInstance(state, instance, host);
   const violation = items.map(({ confinement }) => confinement?.violation).find(Boolean);
@@ -61,7 +64,9 @@ export async function findLocalCommands(
     ? items.map((each) => ({ asked: [each], options: options(each.item.id) }))
     : [{ asked: items, options }];
   const results = await Promise.all(
-    requests.map(({ asked, options }) => planner.ask(verb, snapshot.resolver, asked, options)),
+    requests.map(({ asked, options }) =>
+      planner.ask(verb, snapshot.resolver, asked, { ...options, ...slots?.options })
+    ),
   );
   const responses = new Map(results.flatMap((each) => [...each.responses]));
   const commands = items.flatMap(({ item }) => commandOf(item.id, responses.get(item.id)));

@@ -129,6 +129,8 @@ function describeDeviations(state: ServiceState, instance: Instance): string[] {
   return [
     ...instance.surge === undefined || instance.want === "absent"
       ? []
+      : instance.replaces
+      ? [`${id} becomes ${instance.replaces} when the update of "${instance.surge}" is complete`]
       : [`${id} is temporary: it is removed when the update of "${instance.surge}" is complete`],
     ...Object.entries(idle ?? {}).map(([limit, why]) =>
       `The limit "${limit}" has no effect on host "${host}": ${why}`

@@ -1,0 +1,61 @@
+/** Decides from the hosts' statuses which start-first updates are complete. */
+import { type Instance, isProgram, outermost, surgeNodesOf } from "../../../plan/mod.ts";
+import {
+  haveActed,
+  isDraining,
+  isOnTrial,
+  isUnprovenSurge,
+  phaseOf,
+  type ServiceState,
+  whyOutdated,
+} from "./service_state.ts";
+
+/** The nodes whose update is complete. */
+export interface CompleteUpdates {
+  /** The surge replica replaces the last old replica. */
+  readonly promoted: ReadonlySet<string>;
+  /** The other replicas have the new version, so the surge replica is removed. */
+  readonly obsolete: ReadonlySet<string>;
+}
+
+/** Each node completes separately, because the update of another node may wait for it. A failed or lost replica is not waited for. */
+export function completeUpdates(state: ServiceState): CompleteUpdates {
+  const complete = { promoted: new Set<string>(), obsolete: new Set<string>() };
+  if (!haveActed(state, state.graph!.generation)) return complete;
+  const isUpdating = (each: Instance): boolean =>
+    !["failed", "lost"].includes(phaseOf(state, each)) &&
+    (whyOutdated(state, each) !== undefined || isOnTrial(state, each) || isDraining(state, each));
+  for (const node of surgeNodesOf(state.instances)) {
+    const programs = programsOf(state, node);
+    const [surges, replicas] = [
+      programs.filter(({ surge }) => surge),
+      programs.filter(({ surge }) => !surge),
+    ];
+    const updating = replicas.filter(isUpdating);
+    if (updating.length === 0) {
+      const ready = replicas.filter((each) => phaseOf(state, each) === "ready");
+      if (replicas.every(({ vertex }) => ready.some((each) => each.vertex === vertex))) {
+        complete.obsolete.add(node);
+      }
+      continue;
+    }
+    const isReplaced = (old: Instance): boolean =>
+      whyOutdated(state, old) !== undefined && surges.some(({ replaces }) => replaces === old.id);
+    const isProven = (surge: Instance): boolean =>
+      !isUnprovenSurge(state, surge) && !isUpdating(surge);
+    if (updating.every(isReplaced) && surges.every(isProven)) complete.promoted.add(node);
+  }
+  return complete;
+}
+
+/** Returns the programs that should run, of a node and of the nodes inside it. */
+export function programsOf(state: ServiceState, node: string): Instance[] {
+  return state.instances.filter((each) => each.want === "running" && rootOf(state, each) === node);
+}
+
+/** Returns the outermost node of a program, or `undefined` for a resource such as a port. */
+export function rootOf({ graph }: ServiceState, { vertex }: Instance): string | undefined {
+  const { clout } = graph!.spec;
+  const node = clout.vertexes.get(vertex);
+  return isProgram(node) ? outermost(clout, node!).name : undefined;
+}
