@@ -22,7 +22,7 @@ const { values } = readArguments({
       conflictsWith: ["explore", "seed", "seeds", "from", "lives", "rehearse", "hosts"],
     },
     explore: {
-      about: "starts from a random seed; without --hosts or --lives, simulates hosts and clusters",
+      about: "starts from a random seed; by default, simulates hosts, clusters and releases",
       conflictsWith: ["seed", "from"],
     },
     seed: {
@@ -47,6 +47,10 @@ const { values } = readArguments({
       oneOf: ["lose", "drain"],
       about: "compares the preview of losing or draining a host with the real outcome",
       conflictsWith: ["hosts", "lives", "jobs"],
+    },
+    releases: {
+      about: "simulates the releases of an application in two namespaces, on 4 or 12 hosts",
+      conflictsWith: ["hosts", "lives", "regression", "rehearse"],
     },
     hosts: { value: "N", about: "simulates clusters of N hosts", range: [1, 1_000] },
     minutes: {
@@ -90,7 +94,10 @@ function selectSeeds(): string[] {
 
 function simulationsOf(seed: string): Simulation[] {
   const { lives = defaults.lives, hosts = defaults.hosts, minutes = defaults.minutes } = values;
+  if (values.releases) return [{ seed, releases: true }];
   if (values.hosts !== undefined) return [{ seed, hosts, minutes }];
-  const isBoth = values.explore && values.lives === undefined;
-  return isBoth ? [{ seed, hosts, minutes }, { seed, lives }] : [{ seed, lives }];
+  const isAll = values.explore && values.lives === undefined;
+  return isAll
+    ? [{ seed, hosts, minutes }, { seed, releases: true }, { seed, lives }]
+    : [{ seed, lives }];
 }

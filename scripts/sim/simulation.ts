@@ -1,7 +1,8 @@
 /** Describes one seeded simulation and its result. */
 
-/** One host whose agent starts `lives` times, or a cluster that suffers faults for `minutes` of virtual time. */
+/** One host whose agent starts `lives` times, a cluster that suffers faults for `minutes` of virtual time, or the releases of an application. */
 export type Simulation =
+  | { readonly seed: string; readonly releases: true }
   | { readonly seed: string; readonly lives: number }
   | { readonly seed: string; readonly hosts: number; readonly minutes: number };
 
@@ -21,7 +22,9 @@ export type SimulationResult = SimulationReport | { readonly failure: string };
 export const defaults = { lives: 6, hosts: 5, minutes: 10 } as const;
 
 export function replayCommand(simulation: Simulation): string {
-  const size = "lives" in simulation
+  const size = "releases" in simulation
+    ? "--releases"
+    : "lives" in simulation
     ? `--lives ${simulation.lives}`
     : `--hosts ${simulation.hosts} --minutes ${simulation.minutes}`;
   return `deno task sim --seed ${simulation.seed} ${size}`;

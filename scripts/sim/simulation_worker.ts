@@ -2,6 +2,7 @@
 /// <reference lib="deno.worker" />
 import { createHash } from "node:crypto";
 import { runClusterSimulation } from "../../tests/support/cluster/cluster_simulation.ts";
+import { runReleaseSimulation } from "../../tests/support/cluster/release_simulation.ts";
 import { runHostSimulation } from "../../tests/support/simulation/host_simulation.ts";
 import type { Simulation, SimulationResult } from "./simulation.ts";
 
@@ -19,7 +20,9 @@ async function simulate({ simulation, isVerbose }: SimulationRequest): Promise<S
   // Stack traces of the many injected faults would cost a tenth of the time.
   if (!isVerbose) Error.stackTraceLimit = 0;
   try {
-    const report = "lives" in simulation
+    const report = "releases" in simulation
+      ? await runReleaseSimulation(simulation.seed)
+      : "lives" in simulation
       ? await runHostSimulation(simulation)
       : await runClusterSimulation(simulation);
     const trace = createHash("sha256").update(report.lines.join("\n")).digest("hex");

@@ -33,7 +33,7 @@ import type { ChangeLog } from "./mesh_programs.ts";
 import { MeshSimulation } from "./mesh_simulation.ts";
 import { ScriptChecker } from "./script_checker.ts";
 import { StateWitness } from "./state_witness.ts";
-import { injectFault } from "./faults.ts";
+import { FaultSchedule } from "./fault_schedule.ts";
 
 export interface ClusterSimulationOptions {
   readonly seed: string;
@@ -143,7 +143,6 @@ class ClusterSimulation {
   readonly #random: SeededRandom;
   readonly #changes: Change[] = [];
   readonly #bugs: string[] = [];
-  readonly #ends = new Set<() => void>();
   /** Maps each pending change to a function that checks whether the agent handling the change is still running. */
   readonly #unanswered = new Map<Change, () => boolean>();
   /** Number of changes requested so far. */
@@ -163,7 +162,7 @@ class ClusterSimulation {
   readonly #meshed: string | undefined;
   #mesh?: MeshSimulation;
   #dependent?: DependentServices;
-  #isOver = false;
+  #faults!: FaultSchedule;
 
   constructor(options: ClusterSimulationOptions) {
     this.#options = options;
@@ -188,6 +187,7 @@ class ClusterSimulation {
       nfs: nfsOf(seed),
     });
     this.#cluster = cluster;
+    this.#faults = new FaultSchedule(cluster, this.#random, (line) => this.#log(line));
     this.#witness = new StateWitness(cluster.shared, () => cluster.clock.monotonicMs());
     this.#processChecker = new ProcessChecker(cluster);
     this.#incarnations = new IncarnationChecker(cluster, cluster.id);
@@ -212,7 +212,7 @@ class ClusterSimulation {
     this.#scheduleChange();
     this.#scheduleHostChange();
     this.#scheduleDataRequest();
-    this.#scheduleFault();
+    this.#faults.start();
     this.#scheduleClockSetback();
     await cluster.clock.advance(minutes * 60_000);
     this.#endAll();
@@ -274,12 +274,6 @@ class ClusterSimulation {
     this.lines.push(`${seconds} ${line}`);
   }
 
-  #later(minMs: number, maxMs: number, act: () => void): void {
-    this.#cluster.clock.schedule(this.#random.integer(minMs, maxMs), () => {
-      if (!this.#isOver) act();
-    });
-  }
-
   /** Schedules a backward clock jump on a random host, so that every run has at least one. */
   #scheduleClockSetback(): void {
     const random = new SeededRandom(this.#options.seed).stream("clocks");
@@ -292,33 +286,11 @@ class ClusterSimulation {
     });
   }
 
-  #scheduleFault(): void {
-    this.#later(500, 30_000, () => {
-      const trouble = injectFault(this.#cluster, this.#random);
-      if (trouble) {
-        this.#log(trouble.what);
-        const end = () => {
-          if (!this.#ends.delete(end)) return;
-          this.#log(`no more: ${trouble.what}`);
-          trouble.end();
-        };
-        this.#ends.add(end);
-        // Most faults end before a host is declared dead; some last long enough for exclusive instances to fail over.
-        const [minMs, maxMs] = this.#random.chance(0.2) ? [90_000, 240_000] : [1_000, 90_000];
-        this.#later(minMs, maxMs, end);
-      }
-      this.#scheduleFault();
-    });
-  }
-
   /** Ends all faults. In some runs, one host stays down permanently. */
   #endAll(): void {
-    for (const end of [...this.#ends]) end();
-    for (const host of this.#cluster.hosts) host.cancelCrashes();
-    this.#isOver = true;
+    this.#faults.end();
     this.#mesh?.end();
     this.#dependent?.end();
-    this.#log("the faults stop");
     if (!this.#random.chance(0.3)) return;
     const host = this.#random.pick(this.#cluster.hosts);
     host.powerOff();
@@ -326,14 +298,14 @@ class ClusterSimulation {
   }
 
   #scheduleChange(): void {
-    this.#later(100, 40_000, () => {
+    this.#faults.later(100, 40_000, () => {
       this.#requestChange();
       this.#scheduleChange();
     });
   }
 
   #scheduleHostChange(): void {
-    this.#later(20_000, 200_000, () => {
+    this.#faults.later(20_000, 200_000, () => {
       void this.#administer();
       this.#scheduleHostChange();
     });
@@ -362,7 +334,7 @@ class ClusterSimulation {
 
   #scheduleDataRequest(): void {
     if (this.#contents.size === 0) return;
-    this.#later(10_000, 90_000, () => {
+    this.#faults.later(10_000, 90_000, () => {
       void this.#requestDataChange();
       this.#scheduleDataRequest();
     });

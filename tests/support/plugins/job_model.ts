@@ -18,7 +18,7 @@ async function answerJob(item: Item, request: Request, host: ModelHost): Promise
   const { paths } = request.host;
   const pidPath = `${paths.runtime}/${name}.pid`;
   const file = await host("read_file", { path: pidPath });
-  const [pid, ticks] = file.exists ? file.text!.trim().split(" ") : [];
+  const [pid, ticks, revision] = file.exists ? file.text!.trim().split(" ") : [];
   const stat = pid === undefined
     ? undefined
     : await host("read_file", { path: `/proc/${pid}/stat` });
@@ -43,13 +43,14 @@ async function answerJob(item: Item, request: Request, host: ModelHost): Promise
       env: {},
       logPath: `${paths.logs}/${name}.log`,
       pidPath,
-      revision: "job",
+      // A job with the argument "fails" exits with 1.
+      revision: (properties.command as string[]).includes("fails") ? "fails" : "job",
     });
   }
   const run = {
     running,
     ...(pid && { id: `${pid}.${ticks}` }),
-    ...(pid && !running && { exit: 0 }),
+    ...(pid && !running && { exit: Number(revision === "fails") }),
   };
   return { id, phase: "ready", attributes: { run }, owned };
 }

@@ -252,13 +252,17 @@ export function directoriesOf({ owned }: Item): string[] {
     .map((each) => each.slice("directory:".length));
 }
 
-async function makeDirectory({ id }: Item, path: string, host: ModelHost): Promise<void> {
+async function makeDirectory(
+  { id, properties }: Item,
+  path: string,
+  host: ModelHost,
+): Promise<void> {
   await host("exec", {
     step: {
       key: `make directory ${path}`,
       item: id,
       why: `make the directory "${path}"`,
-      owns: [`directory:${path}`],
+      owns: [`${properties.keep ? "other:kept-" : ""}directory:${path}`],
     },
     argv: ["mkdir", "-p", "-m", "0755", "--", path],
   });

@@ -16,6 +16,7 @@ import { runningPhases } from "../../services/state/current_status.ts";
 import { hostOfScripts, isOfScripts } from "../../services/state/edge_scripts.ts";
 import { isOpenToConnections, whyClosed } from "../../services/state/open_ports.ts";
 import { checkExternalPort } from "../../services/state/external_ports.ts";
+import { isOnceJob } from "../../services/state/pending_changes.ts";
 import {
   isDegradedButUsable,
   observedItem,
@@ -58,6 +59,7 @@ export class ItemWatch {
   readonly #lastOutput = new Map<string, readonly string[]>();
   #items: ReadonlyMap<string, BuiltItem> = new Map();
   #state: ServiceState;
+  readonly #generation: number;
   #stateReadMs: number;
   #steps = 0;
   #commands: CommandCache;
@@ -77,6 +79,7 @@ export class ItemWatch {
     this.#memory = memory;
     this.#resolver = snapshot.resolver;
     this.#state = state;
+    this.#generation = state.graph!.generation;
     this.#stateReadMs = context.clock.monotonicMs();
     this.#commands = new CommandCache(context.clock);
     this.health = new ItemHealth(context, subject, memory, records, (id) => this.#items.get(id));
@@ -333,6 +336,12 @@ export class ItemWatch {
     const owner = instance ??
       this.#state.instances.find((each) => each.want !== "absent" && isPartOf(id, each.id));
     if (found === undefined || found.epoch < (owner?.epoch ?? 0)) return undefined;
+    // The success of a later version of a job says nothing about the version that this pass waits for.
+    const isLater = instance && this.#state.observed.get(instance.host)!.acted > this.#generation;
+    if (isLater && isOnceJob(this.#state.graph!.spec.clout, instance)) {
+      const busy = "Its host has a newer version of the service";
+      return { phase: "starting", why: busy, busy, attributes: found.attributes, runs: false };
+    }
     // A port on another host is not ready for this host until its firewall is open.
     const vertex = instance && this.#state.graph?.spec.clout.vertexes.get(instance.vertex);
     const closed = instance && isOpenToConnections(vertex)
