@@ -26,14 +26,22 @@ export function attachThrough(
 function showLogs(
   client: Client,
   { host, ref, instance }: RemoteAttachRequest,
-  { lines, since, follow, run, after }: LogOptions,
+  { lines, since, follow, run, own, after }: LogOptions,
 ): AttachedProcess {
   const stop = new AbortController();
   const outputs = { stdout: new Output(), stderr: new Output() };
   const exit = (async () => {
     const path = { namespace: ref.namespace, name: ref.service };
     const show = async (since?: string, after?: string) => {
-      const query = { instance, lines, since, follow, here: true, ...(run && { run }) };
+      const query = {
+        instance,
+        lines,
+        since,
+        follow,
+        here: true,
+        ...(run && { run }),
+        ...(own && { own }),
+      };
       const input = { path, query: { ...query, ...(after !== undefined && { after }) } };
       for await (const { id, value } of client.streamWithIds("logs", input, stop.signal)) {
         if (value === undefined) continue;

@@ -95,3 +95,10 @@ export { type WaitCode, waitCodes, type WaitReason } from "./wait_reason.ts";
 export { SharedRuns } from "./shared_runs.ts";
 export { sourceVersion, versionFile } from "./version.ts";
 export { SlotMap } from "./slot_map.ts";
+export {
+  fixInComposeTerms,
+  generatedName,
+  inComposeTerms,
+  isCompose,
+  problemInComposeTerms,
+} from "./compose_terms.ts";

@@ -266,7 +266,7 @@ Deno.test("service output distinguishes an output that has no value yet from an 
 });
 
 Deno.test("service deploy shows progress and then the result", async () => {
-  const ready = await run("service deploy hello tiny");
+  const ready = await run("service deploy hello tiny --verbose");
   assert.match(
     ready.stdout,
     /^"hello" is ready \(generation 2, .*\)\n {2}url: http:.*\n {2}ports: \[1,2\]\n$/,
@@ -281,7 +281,7 @@ Deno.test("service deploy shows progress and then the result", async () => {
 });
 
 Deno.test("progress on a terminal is redrawn on one line and erased at the end", async () => {
-  const { stderr } = await run("service deploy hello tiny", {}, { isTerminal: true });
+  const { stderr } = await run("service deploy hello tiny --verbose", {}, { isTerminal: true });
   assert.equal(stderr, "\r\x1b[K\x1b[2m[1/2] start web-0\x1b[0m\r\x1b[K");
 });
 
@@ -598,8 +598,8 @@ Deno.test("host drain waits until the host is empty, and lists the remaining ins
 
 Deno.test("service history lists earlier requests, and service rollback redeploys one", async () => {
   const { stdout } = await run("service history hello");
-  assert.match(stdout, /^REQUEST +CURRENT +ASKED +BY +TEMPLATE +DIGEST +CHANGES\n1 /);
-  assert.match(stdout, /\n2 +yes +.*0123456789ab +input greeting: "hi" → "hello"\n\nRUN /);
+  assert.match(stdout, /^REQUEST +CURRENT +ASKED +BY +COMMIT +CHANGES\n1 /);
+  assert.match(stdout, /\n2 +yes +.* +input greeting: "hi" → "hello"\n\nRUN /);
   assert.match(stdout, /\n0a1b2c3d +admin.backup +done +1\/1 +\w+ +root +-\n$/);
   assert.equal((await run("service history hello -o name")).stdout, "1\n2\n");
   const { agent, code, stdout: done, stderr } = await run("service rollback hello --to 1");

@@ -64,6 +64,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/engine/reconcile/pass_report.ts",
       "core/agent/features/status/inspect/follow.ts",
       "core/agent/features/status/inspect/found_service.ts",
+      "core/agent/features/status/inspect/release_rows.ts",
       "core/agent/features/tasks/runs/run_progress.ts",
       "core/agent/features/tasks/runs/run_controller.ts",
       "core/agent/features/security/trust/audit_trail.ts",

@@ -191,3 +191,40 @@ Deno.test("a replica with an open connection keeps running and keeps its port un
     await stop();
   });
 });
+
+Deno.test("a failed update is retried without a drain, and the retry that succeeds drains the replica first", async () => {
+  await IncludedPluginsHost.with(async (seeded) => {
+    const host = await seeded();
+    host.surroundings = { renderer };
+    const { agent: { handlers }, faults, processes, stop } = await host.start();
+    const deploy = async (VERSION: string) => {
+      const request = { ...requestOf(2, { environment: { VERSION } }), turns: { rollback: false } };
+      return await follow(handlers, (await handlers.services.deploy(request)).generation);
+    };
+    const file = () =>
+      Object.entries(host.files()).find(([path]) => path.endsWith("balancer-0/web.cfg"))![1];
+    await host.clock.run(deploy("one"));
+    const endFault = faults.add({
+      operations: ["writeNew", "rename"],
+      subject: /systemd.*(web-0|tmp)|web-0.*env/,
+      fault: { fail: "EIO" },
+    });
+    assert.equal((await host.clock.run(deploy("two")))?.kind, "failed");
+    await host.clock.advance(5_000);
+    for (let ms = 0; ms < 15_000; ms += 100) {
+      await host.clock.advance(100);
+      assert.equal(file(), "web-0\nweb-1\n");
+    }
+    endFault();
+    for (
+      let ms = 0;
+      !processes.commandLines.some((line) => / restart .*web-0/.test(line));
+      ms += 50
+    ) {
+      assert.ok(ms < 120_000, "the update is retried");
+      await host.clock.advance(50);
+    }
+    assert.equal(file(), "web-1\n");
+    await stop();
+  });
+});

@@ -43,3 +43,40 @@ Deno.test("only a restart of its own service gives an instance the image that an
     deepEqual([...podman.images, ...podman.unnamed], []);
   });
 });
+
+Deno.test("the new replica of a start-first update keeps the old replica's image, except in a restart", async () => {
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    const podman = hosts.podman("alpha");
+    const units = () =>
+      Object.entries(cli.host.machine.disk.texts("/etc/containers/systemd")).filter(([path]) =>
+        path.includes(".store.")
+      )
+        .map(([path, text]) =>
+          `${path.split(".")[2]} ${podman.contents.get(/^Image=(.*)$/m.exec(text)![1])}`
+        );
+    cli.files["store/compose.yaml"] = project("missing").replace(
+      "replicas: 2",
+      "update_config: { order: start-first }",
+    );
+    cli.files["trial/compose.yaml"] = project("always");
+    podman.registry.set(image, "old");
+    await cli.succeed("service deploy store store");
+    podman.registry.set(image, "new");
+    await cli.succeed("service deploy trial trial");
+    for (
+      const [command, expected] of [
+        ["deploy store store -i V=2", "db-0b old"],
+        ["deploy store store -i V=3", "db-0 old"],
+        ["restart store", "db-0b new"],
+        ["deploy store store -i V=4", "db-0 new"],
+      ]
+    ) {
+      await cli.succeed(`service ${command}`);
+      deepEqual(units(), [expected], command);
+    }
+    deepEqual(cli.host.machine.started.filter(({ unit }) => unit?.includes(".store.")).length, 5);
+    await cli.succeed("service delete store");
+    await cli.succeed("service delete trial");
+    deepEqual([...podman.images, ...podman.unnamed], []);
+  });
+});

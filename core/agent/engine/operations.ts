@@ -44,6 +44,7 @@ import {
   generationView,
   hostPlan,
   planView,
+  releaseNote,
   restartOptions,
   type RollbackOptions,
   rollbackOptions,
@@ -135,6 +136,7 @@ export const engineOperations = {
     body: deployBody.extend({
       plan: savedPlan.optional(),
       confirm: z.boolean().optional(),
+      note: releaseNote.optional(),
     }),
     ...changesService,
     async handle(agent, { path, body }, call) {

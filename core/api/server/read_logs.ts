@@ -62,7 +62,7 @@ export async function* readLogs(
 function findCommands(
   agent: ApiHandlers,
   ref: ServiceRef,
-  { instance, lines, since, follow = false, run, here }: Query,
+  { instance, lines, since, follow = false, run, own, here }: Query,
   after: LogPositions | undefined,
 ): Promise<AttachCommand[]> {
   return agent.services.logs(ref, instance, {
@@ -70,6 +70,7 @@ function findCommands(
     since,
     follow,
     ...(run !== undefined && { run }),
+    ...(own && { own }),
     ...(after && { after }),
     here,
   });

@@ -15,6 +15,7 @@ import type { ImageFlags, InputFlags } from "../parser/flags.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "../files/upload.ts";
 import { readYamlFile } from "../files/user_files.ts";
+import { type GitState, gitStateOf } from "./release_note.ts";
 import { type AgentFlags, withAgent } from "./with_agent.ts";
 
 /** A deploy request, with the local files that it uploads. */
@@ -24,6 +25,7 @@ export interface SourcedRequest {
   readonly source?: SourceUpload;
   /** Set if the template was generated from a compose project. */
   readonly compose?: ComposeReview;
+  readonly git?: GitState;
 }
 
 /** Builds a deploy request from the template argument and the input flags. */
@@ -40,7 +42,8 @@ export async function buildRequest(
       fix: "Add --with-images",
     });
   }
-  const request = await requestWithoutImages(env, ref, template, flags);
+  const built = await requestWithoutImages(env, ref, template, flags);
+  const request = built.source ? { ...built, git: await gitStateOf(env, template!) } : built;
   // An unsupported compose setting ends the command, so nothing is built for it.
   if (!withImages || hasErrors(request.compose?.problems ?? [])) return request;
   if (request.source === undefined) {

@@ -1,4 +1,4 @@
-import type { Progress } from "../../api/mod.ts";
+import type { DeployAnswer, Progress } from "../../api/mod.ts";
 import {
   fail,
   formatDurationMs,
@@ -8,13 +8,14 @@ import {
   ProblemError,
   type ServiceRef,
 } from "../../base/mod.ts";
-import type { WaitFlags } from "../parser/flags.ts";
+import type { VerboseFlags, WaitFlags } from "../parser/flags.ts";
 import { type Attempt, connectionReporter, withReconnect } from "./reconnect.ts";
 import { printProblems } from "../render/problems.ts";
 import { ProgressView } from "../render/terminal/progress.ts";
 import type { ServiceFlags } from "../parser/service_flags.ts";
 import type { CliEnvironment } from "../environment.ts";
-import type { AgentFlags } from "./with_agent.ts";
+import { ReleaseProgress } from "./release_progress.ts";
+import { type AgentFlags, isUnknownField } from "./with_agent.ts";
 
 /**
  * Shows progress until a generation has settled or is held, or until the remaining work waits for a host or a stopped instance.
@@ -24,31 +25,49 @@ export async function followChange(
   env: CliEnvironment,
   flags: ServiceFlags & WaitFlags,
   ref: ServiceRef,
-  { generation, problems }: { readonly generation: number; readonly problems: Problem[] },
+  { generation, problems, planned }: {
+    readonly generation: number;
+    readonly problems: Problem[];
+    /** The instances that a release changes. If absent, the steps are shown. */
+    readonly planned?: ReadonlySet<string>;
+  },
   toLocalPaths: (problem: Problem) => Problem = (found) => found,
 ): Promise<"settled" | "waiting" | "held" | "interrupted"> {
-  const input = { path: { namespace: ref.namespace, name: ref.service }, query: { generation } };
+  const path = { namespace: ref.namespace, name: ref.service };
+  let release = planned && new ReleaseProgress(env, ref, planned);
   let last: Progress | undefined;
-  const end = await showProgress(
-    env,
-    flags,
-    async ({ client, signal, markConnected: answered }, view) => {
-      for await (const progress of client.stream("follow", input, signal, answered)) {
-        last = progress;
-        const { problem: found } = progress;
-        if (found?.code === "AGENT_DATA_UNKEPT") {
-          if (problems.some(({ what }) => what === found.what)) continue;
-          const warning = toLocalPaths(found);
-          problems.push(warning);
-          view.clear();
-          await printProblems(env, [warning]);
-          continue;
-        }
-        if (progress.kind === "step" || progress.kind === "phase") view.show(progress);
-        if (progress.kind === "failed") throw notReady(ref, progress);
+  const follow = async (attempt: Attempt, view: ProgressView): Promise<void> => {
+    const { client, signal, markConnected } = attempt;
+    const query = { generation, ...(release && { rows: true }) };
+    for await (const progress of client.stream("follow", { path, query }, signal, markConnected)) {
+      if (progress.kind !== "rows") last = progress;
+      const { problem: found } = progress;
+      if (found?.code === "AGENT_DATA_UNKEPT") {
+        if (problems.some(({ what }) => what === found.what)) continue;
+        const warning = toLocalPaths(found);
+        problems.push(warning);
+        view.clear();
+        await release?.pause();
+        await printProblems(env, [warning]);
+        continue;
       }
-    },
-  );
+      if (release) await release.show(progress, attempt);
+      else if (progress.kind === "step" || progress.kind === "phase") view.show(progress);
+      if (progress.kind === "failed") throw notReady(ref, progress);
+    }
+  };
+  const end = await showProgress(env, flags, async (attempt, view) => {
+    try {
+      await follow(attempt, view);
+    } catch (error) {
+      // An agent of version 0.1.0 reports only steps.
+      if (!release || !isUnknownField(error)) throw error;
+      release = undefined;
+      await follow(attempt, view);
+    } finally {
+      await release?.pause();
+    }
+  });
   if (end === "interrupted") return "interrupted";
   if (end === "done") {
     const isHeld = last?.phase === "held";
@@ -63,6 +82,15 @@ export async function followChange(
     why: last ? `Last progress: ${last.message}` : undefined,
     fix: `See: khutulun why ${formatServiceRef(ref)}. The work continues in the agent`,
   });
+}
+
+/** Returns the instances whose rows a release shows, or `undefined` if the user wants to see the steps. */
+export function plannedRows(
+  { plan }: Pick<DeployAnswer, "plan">,
+  { verbose }: VerboseFlags,
+): ReadonlySet<string> | undefined {
+  const changes = plan?.service.changes.filter(({ change }) => change !== "unchanged");
+  return verbose ? undefined : new Set(changes?.map(({ id }) => id));
 }
 
 function notReady(ref: ServiceRef, progress: Progress): ProblemError {

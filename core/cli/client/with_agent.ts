@@ -105,14 +105,18 @@ export async function untilInterrupted(
 export function explainOldAgent(action: string): (error: unknown) => never {
   return (error) => {
     const [problem] = error instanceof ProblemsError ? error.problems : [];
-    // A validation error on the whole body or query means that the request has a field that the agent does not know.
-    const isWhole = problem?.where?.path === "body" || problem?.where?.path === "query";
-    const isUnknown = problem?.code === "API_BAD_REQUEST" && isWhole;
-    if (!isUnknown && problem?.code !== "API_NOT_FOUND") throw error;
+    if (!isUnknownField(error) && problem?.code !== "API_NOT_FOUND") throw error;
     fail("API_NOT_FOUND", {
       what: `The agent cannot ${action}`,
       why: "The agent runs an older version of Khutulun",
       fix: "Upgrade it: khutulun install",
     });
   };
+}
+
+/** Whether the agent has rejected a request because it does not know a field. Such an error names the whole body or query. */
+export function isUnknownField(error: unknown): boolean {
+  const [problem] = error instanceof ProblemsError ? error.problems : [];
+  return problem?.code === "API_BAD_REQUEST" &&
+    (problem.where?.path === "body" || problem.where?.path === "query");
 }

@@ -1,10 +1,7 @@
-import { joinPath, normalPath } from "../../base/mod.ts";
+import { generatedName, joinPath, normalPath } from "../../base/mod.ts";
 import type { SourceFiles } from "../../tosca/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { importFileAccess } from "../files/import_access.ts";
-
-/** The name of a generated template in uploads and in the compiler's problems. No such file is written. */
-export const generatedName = "generated-template.yaml";
 
 /** Returns the compiler's view of a generated template, and of the artifacts around its absolute `folder`. */
 export function generatedSources(

@@ -1,4 +1,10 @@
-import { type Problem, ProblemError, shellLine, type Where } from "../../base/mod.ts";
+import {
+  inComposeTerms,
+  type Problem,
+  ProblemError,
+  shellLine,
+  type Where,
+} from "../../base/mod.ts";
 import type { ImportResult, SourceLine } from "../../import/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { displayPath } from "../files/import_access.ts";
@@ -23,10 +29,7 @@ export function locateInSources(
   ]);
   return function locate(original, file): Problem {
     const fix = composeFixes[original.code] ??
-      original.fix?.replace(
-        /"order: ([\w-]+)" in an Update policy/,
-        '"deploy.update_config.order: $1"',
-      );
+      (original.fix && inComposeTerms(original.fix));
     const problem = { ...original, ...(fix !== undefined && { fix }) };
     const cause = problem.cause && { cause: locate(problem.cause, file) };
     const { position, path: _, ...where } = problem.where ?? {};

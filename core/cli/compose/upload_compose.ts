@@ -1,6 +1,7 @@
 import { type Client, type DeployRequest, toProblems } from "../../api/mod.ts";
 import {
   defaultNamespace,
+  generatedName,
   joinPath,
   type JsonObject,
   normalPath,
@@ -11,7 +12,6 @@ import { type SourceUpload, uploadGenerated } from "../files/upload.ts";
 import type { ComposeFlags } from "../parser/compose_flags.ts";
 import { convertCompose } from "./convert.ts";
 import { type ComposeReview, type IgnoreSyntax, reviewNotes } from "./differences.ts";
-import { generatedName } from "./generated_sources.ts";
 
 interface ComposeRequest {
   readonly ref: ServiceRef;

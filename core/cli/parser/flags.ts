@@ -20,6 +20,10 @@ export interface WaitFlags {
   readonly timeout: number;
 }
 
+export interface VerboseFlags {
+  readonly verbose?: boolean;
+}
+
 export interface InputFlags {
   readonly input?: readonly string[];
   readonly inputs?: string;
@@ -180,3 +184,7 @@ export const imageFlags = {
   withImages: switchFlag("Send each container's image from the local podman or Docker"),
   platform: platformFlag,
 } as const;
+
+export const verboseFlag = switchFlag(
+  "Print each step, instead of one line for each build, job and replica",
+);

@@ -11,7 +11,10 @@ import {
   parsePositive,
   rootFlag,
   switchFlag,
+  textFlag,
   timeoutFlag,
+  verboseFlag,
+  type VerboseFlags,
   waitFlag,
   type WaitFlags,
   watchFlag,
@@ -22,12 +25,13 @@ import type { AgentFlags } from "../client/with_agent.ts";
 export type ServiceFlags = AgentFlags & NamespaceFlags;
 
 /** Options that control a rolling update. */
-export interface RolloutFlags {
+export interface RolloutFlags extends VerboseFlags {
   readonly parallel?: number;
   readonly pause?: number;
   readonly minUptime?: number;
   readonly rollback?: boolean;
   readonly hold?: boolean;
+  readonly message?: string;
 }
 
 /** The options of commands that change a service and wait for the change. */
@@ -102,6 +106,8 @@ export const rolloutFlags = {
   hold: switchFlag(
     "Pause after the first new replica, until service deploy --continue or service rollback",
   ),
+  message: textFlag("TEXT", "Describe the change in the service's history"),
+  verbose: verboseFlag,
 } as const;
 export const serviceAliases = { n: "namespace" } as const;
 export const serviceOutputAliases = { n: "namespace", o: "output" } as const;

@@ -28,6 +28,16 @@ export interface ObservedSpec {
    * service starts with that service's name: `shop/web-2@81234`.
    */
   readonly letGo?: readonly string[];
+  /** The latest image build of each node on this host. Only shown to users. */
+  readonly builds?: readonly BuildSpec[];
+}
+
+export interface BuildSpec {
+  readonly node: string;
+  /** The graph generation that last needed the build. */
+  readonly generation: number;
+  /** Absent while the build runs. */
+  readonly result?: { readonly isSuccess: boolean; readonly tookMs: number };
 }
 
 /**

@@ -46,6 +46,11 @@ export interface AskedSpec {
   readonly by: string;
   /** The reason that the requesting instance gave. */
   readonly why?: string;
+  readonly note?: ReleaseNoteSpec;
+  /** The names of the parts that differ from the graph that ran before. */
+  readonly changed?: Readonly<
+    Partial<Record<"added" | "removed" | "images" | "variables" | "settings", readonly string[]>>
+  >;
   /** A program of a service made the request. */
   readonly isProposed?: true;
   /** For a rollback, the generation of the request that was restored. */
@@ -64,6 +69,14 @@ export interface AskedSpec {
   readonly replacedSecrets?: Readonly<Record<string, number>>;
   /** The recent changes of each input that instances may change, oldest first. */
   readonly inputs?: Readonly<Record<string, readonly InputChange[]>>;
+}
+
+/** The client's description of a request. */
+export interface ReleaseNoteSpec {
+  readonly message?: string;
+  /** The Git commit of the deployed files, and whether their work tree differed from it. */
+  readonly commit?: string;
+  readonly isModified?: boolean;
 }
 
 /**

@@ -118,12 +118,16 @@ export class Deployer {
   }
 
   deploy(
-    request: DeployRequest & Pick<PlannedChange, "plan"> & Confirmation & RequestedBy,
+    request:
+      & DeployRequest
+      & Pick<PlannedChange, "plan">
+      & Confirmation
+      & Pick<RequestOrigin, "by" | "note">,
   ): Promise<DeployAnswer> {
-    const { plan, by, confirm, ...asked } = request;
+    const { plan, by, confirm, note, ...asked } = request;
     const { turns } = asked;
     const wanted = plan ? { ...plan.request, ...(turns && { turns }) } : asked;
-    return this.#transact(request.ref, () => this.#deployOnce(wanted, { plan, by, confirm }));
+    return this.#transact(request.ref, () => this.#deployOnce(wanted, { plan, by, confirm, note }));
   }
 
   /** Restarts instances by incrementing their revisions. A stopped instance is started only if it is named. */

@@ -19,6 +19,7 @@ import { proposedInputNames } from "./proposed_inputs.ts";
 import type { GenerationView } from "./requests.ts";
 
 const digestShown = 12;
+const updateSettingsChange = "update settings";
 const whyUnknownRequest =
   "There is no such request to deploy: it never existed, is a deletion, or was pruned (the history keeps " +
   "the newest 20 requests, all requests of the last hour, and 10 older requests by users)";
@@ -33,7 +34,12 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
   for (const generation of await generationsOf(store, ref)) {
     const spec = (await store.asked(ref).at(generation))?.spec;
     if (spec === undefined) continue; // pruned since it was listed
-    const { at, by, why } = spec.asked;
+    const { at, by, note, why } = spec.asked;
+    const changes = before === undefined ? [] : [
+      ...changesOf(before, spec, secret),
+      ...Object.keys(spec.asked.replacedSecrets ?? {}).map((name) => `secret ${name}: changed`),
+      ...spec.asked.lastComplete ? ["replaces an incomplete update"] : [],
+    ];
     views.push({
       generation,
       at,
@@ -41,11 +47,9 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
       ...(why !== undefined && { why }),
       template: { name: spec.template.name, digest: spec.template.digest },
       inputs: maskInputs(spec.inputs, secret),
-      changes: before === undefined ? [] : [
-        ...changesOf(before, spec, secret),
-        ...Object.keys(spec.asked.replacedSecrets ?? {}).map((name) => `secret ${name}: changed`),
-        ...spec.asked.lastComplete ? ["replaces an incomplete update"] : [],
-      ],
+      changes,
+      summary: summaryOf(spec, before, changes),
+      ...note,
       isCurrent: generation === current,
       ...(spec.deleting && { deleting: true }),
     });
@@ -56,8 +60,35 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
 
 /** Keeps the names of a request's inputs and of its changed inputs, but not their values. */
 export function hideHistoryInputs(view: GenerationView): GenerationView {
-  const changes = view.changes.map((line) => line.replace(/^(input [^:]*):.*/s, "$1: changed"));
-  return { ...view, inputs: hideValues(view.inputs), changes };
+  const hide = (line: string): string => line.replace(/^(input [^:]*):.*/s, "$1: changed");
+  const { changes, inputs, summary } = view;
+  return {
+    ...view,
+    inputs: hideValues(inputs),
+    changes: changes.map(hide),
+    ...(summary && { summary: summary.map(hide) }),
+  };
+}
+
+/** Replaces the change of the template's digest, which is the first change, with the names that the request has recorded. */
+function summaryOf(
+  { asked: { changed = {}, rollbackTo }, template }: ServiceSpec,
+  before: ServiceSpec | undefined,
+  changes: readonly string[],
+): string[] {
+  const kinds = ["added", "removed", "images", "variables", "settings"] as const;
+  const named = kinds.flatMap((kind) =>
+    changed[kind] ? `${kind}: ${changed[kind].join(", ")}` : []
+  );
+  const hasDigest = before?.template.name === template.name &&
+    before.template.digest !== template.digest;
+  const others = changes.slice(hasDigest && named.length > 0 ? 1 : 0);
+  const all = [
+    ...rollbackTo === undefined ? [] : [`rollback to request ${rollbackTo}`],
+    ...named,
+    ...others,
+  ];
+  return all.length > 1 ? all.filter((line) => line !== updateSettingsChange) : all;
 }
 
 /** Whether a user has made a request after the given generation. */
@@ -176,7 +207,7 @@ function changesOf(
   if (!before.deleting && after.deleting) changes.push("deleted");
   if (!before.rolledBack && after.rolledBack) changes.push("a failed update was rolled back");
   if (!sameJson((before.update ?? null) as Json, (after.update ?? null) as Json)) {
-    changes.push("update settings");
+    changes.push(updateSettingsChange);
   }
   return changes;
 }

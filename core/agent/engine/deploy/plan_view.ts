@@ -1,4 +1,11 @@
-import { fail, formatServiceRef, type Problem, Redactor } from "../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  isCompose,
+  type Problem,
+  problemInComposeTerms,
+  Redactor,
+} from "../../../base/mod.ts";
 import { secretInputNames } from "../../../clout/mod.ts";
 import {
   type HostPlan,
@@ -23,20 +30,26 @@ import { withUpdateOrder } from "./start_first.ts";
 
 type Shown =
   & Pick<Draft, "service" | "hosts" | "problems" | "clout" | "redactor">
-  & Partial<Pick<Draft, "state" | "settings" | "secrets" | "restarting">>;
+  & Partial<Pick<Draft, "state" | "settings" | "secrets" | "restarting" | "template">>;
 
 /**
  * Converts a draft to the plan that clients see, with secret inputs redacted. The `SavedPlan` for applying it later
  * repeats the client's own request, and contains no stored input.
  */
 export function toPlanView(request: DeployRequest, draft: Shown): PlanView {
-  const { service, hosts, problems } = draft;
+  const { service, hosts } = draft;
+  const reworded = (problems: readonly Problem[]): readonly Problem[] =>
+    isCompose(draft.template) ? problems.map(problemInComposeTerms) : problems;
   const { ref } = request;
   const digest = planDigest({ service, hosts });
   const saved = { ref, baseGeneration: service.baseGeneration, request, digest };
-  const shown = hosts.map(withFiles);
+  const shown = hosts.map((each) => withFiles({ ...each, problems: reworded(each.problems) }));
   const hasSecretInputs = secretInputNames(draft.clout).length > 0;
-  const view = { service: { ...service, changes: changesOf(draft) }, hosts: shown, problems };
+  const view = {
+    service: { ...service, changes: changesOf(draft), problems: reworded(service.problems) },
+    hosts: shown,
+    problems: reworded(draft.problems),
+  };
   const secrets = draft.secrets?.changes.map(({ name, change }) => ({ name, change })) ?? [];
   return {
     ...draft.redactor.view(view),

@@ -46,6 +46,17 @@ const requestFields = {
   secrets: z.record(dnsLabel, secretValue).optional(),
 };
 
+const messageLengthMax = 10_000;
+
+/** Describes a deploy in the service's history. */
+export const releaseNote = z.strictObject({
+  message: z.string().max(messageLengthMax).optional(),
+  /** The Git commit of the deployed files. */
+  commit: z.string().regex(/^[0-9a-f]{7,64}$/).optional(),
+  /** Whether the work tree differed from the commit. */
+  isModified: z.boolean().optional(),
+});
+
 export const deployBody = z.strictObject(requestFields);
 
 export const deployRequest = z.strictObject({ ref: serviceRef, ...requestFields });
@@ -285,6 +296,9 @@ export const generationView = z.strictObject({
   inputs: jsonObject,
   /** Differences from the previous generation, one sentence each. */
   changes: texts,
+  /** Like `changes`, but names the changed images, variables and nodes instead of the template's digest. */
+  summary: texts.optional(),
+  ...releaseNote.shape,
   isCurrent: z.boolean(),
   deleting: z.boolean().optional(),
 }).meta({ id: "Generation", description: "A request for a service" });

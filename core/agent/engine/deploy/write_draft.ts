@@ -24,6 +24,7 @@ import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
+import { describeRelease } from "./describe_release.ts";
 import type { Draft } from "./draft.ts";
 import { inputChangesOf, withNewChanges } from "./proposed_inputs.ts";
 import { isSameRequest } from "./same_request.ts";
@@ -60,7 +61,10 @@ export async function writeDraft(
   };
   const asked = isSameRequest(state.asked?.spec, spec) && !spec.asked.replacedSecrets
     ? state.asked!
-    : await writeRequest(context, state, spec);
+    : await writeRequest(context, state, {
+      ...spec,
+      asked: { ...spec.asked, ...await describeRelease(context, draft, origin) },
+    });
   const { instances } = service;
   const planned = { state, clout: draft.clout!, instances, secrets: draft.secrets?.changes ?? [] };
   const hasNewTemplate = state.asked?.spec.template.digest !== spec.template.digest ||
@@ -124,7 +128,7 @@ async function checkRequestIsCurrent(
   });
 }
 
-export interface RequestOrigin extends RequestedBy {
+export interface RequestOrigin extends RequestedBy, Pick<AskedSpec, "note"> {
   readonly why?: string;
   /** The request comes from an instance, not from a user. */
   readonly isProposed?: boolean;

@@ -22,6 +22,7 @@ import type { Recorder } from "../../runtime/context/recorder.ts";
 import type { Redactors } from "../../runtime/context/redactors.ts";
 import { foldersNamedIn } from "../../services/items/artifact_names.ts";
 import type { PluginResponseCache } from "../host_plan/response_cache.ts";
+import { BuildLog } from "./build_log.ts";
 import type { HostFolders } from "./host_folders.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
@@ -100,6 +101,7 @@ interface Requester extends CommandRequester {
  * The commands outlive the agent. A restarted agent reattaches to them before it starts or stops any command.
  */
 export class BackgroundCommandTracker {
+  readonly builds = new BuildLog();
   readonly #clock: Clock;
   readonly #services: Services;
   readonly #runs = new Set<Run>();
@@ -129,6 +131,7 @@ export class BackgroundCommandTracker {
     const items = new Set([...run.requesters.get(key)?.items ?? [], ...itemsOf(step)]);
     const self: Requester = { ...requester, items, isWaiting: true };
     run.requesters.set(key, self);
+    this.#recordBuild(run);
     for (let endMs = -Infinity; endMs < run.foregroundEndMs;) {
       endMs = run.foregroundEndMs;
       await this.#waitFor(run, endMs - this.#clock.monotonicMs(), signal);
@@ -251,6 +254,7 @@ export class BackgroundCommandTracker {
         if (result === undefined) return over.resolve();
         void releaseFolders?.();
         run.outcome = { result, atMs: this.#clock.monotonicMs() };
+        this.#recordBuild(run);
         if (run.requesters.size === 0) this.#runs.delete(run);
         over.resolve();
         for (const { isWaiting, ref } of run.requesters.values()) {
@@ -260,6 +264,19 @@ export class BackgroundCommandTracker {
         }
       });
     return run;
+  }
+
+  #recordBuild({ outcome, requesters, startedMs, step }: Run): void {
+    const result = outcome &&
+      { isSuccess: outcome.result.exit === 0, tookMs: Math.round(outcome.atMs - startedMs) };
+    for (const { progress, ref } of requesters.values()) {
+      if (progress) {
+        this.builds.record(ref, step, {
+          generation: progress.generation,
+          ...(result && { result }),
+        });
+      }
+    }
   }
 
   #leave(run: Run, requester: string): void {

@@ -139,6 +139,7 @@ export class InterimStatus {
       acted: previous?.acted ?? 0,
       boot: previous?.boot ?? boot,
       ...slots.field,
+      ...this.#pass.builds(),
       items: [...others, ...this.#updates.values().map((each) => ({ ...each, boot }))],
       removed: previous?.removed ?? [],
       holds: this.#pass.hooks.call("heldData").flat(),

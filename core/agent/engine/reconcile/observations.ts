@@ -38,7 +38,7 @@ export function buildStatus(
   before: ObservedSpec | undefined,
   now: {
     readonly acted: number;
-    readonly origin?: Pick<ObservedSpec, "boot" | "slots">;
+    readonly hostFacts?: Pick<ObservedSpec, "boot" | "builds" | "slots">;
     readonly items: readonly BuiltItem[];
     readonly findings: Findings;
     readonly removed: readonly { readonly id: string; readonly epoch: number }[];
@@ -91,7 +91,7 @@ export function buildStatus(
   const { acted, removed, holds = [], draining } = now;
   const spec: ObservedSpec = {
     acted,
-    ...(items.length > 0 && now.origin),
+    ...(items.length > 0 && now.hostFacts),
     items,
     removed,
     holds,

@@ -44,8 +44,8 @@ export async function reportPass(
     isOutdated: (id) => records.has(id, "outdated"),
   });
   pass.requeueAfter(requeueAfterMs);
-  const origin = { boot: pass.boot, ...pass.slots.field };
-  const current = { acted, origin, items, findings, removed, at, holds, draining };
+  const hostFacts = { boot: pass.boot, ...pass.slots.field, ...pass.builds() };
+  const current = { acted, hostFacts, items, findings, removed, at, holds, draining };
   const status = buildStatus(previousStatus, current);
   // Rendered files still list the replicas as they were at the start of this pass.
   if (status.phases.length > 0 && hasRendered(state.graph!.spec.clout)) {

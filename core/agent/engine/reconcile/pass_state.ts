@@ -7,7 +7,7 @@ import {
 } from "../../../base/mod.ts";
 import { FlapDamper } from "../../../mesh/mod.ts";
 import { slotsOn } from "../../../plan/mod.ts";
-import type { ObservedItem } from "../../../store/mod.ts";
+import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { Signal } from "../../runtime/context/bus.ts";
 import type { AgentEvent } from "../../runtime/context/events.ts";
 import { shortBootId } from "../../runtime/members/boot_id.ts";
@@ -48,6 +48,7 @@ export class PassState {
   readonly drainer: ConnectionDrainer;
   readonly fenced: FencedInstances;
   readonly predicted: PredictedAttributes;
+  #builds: ObservedSpec["builds"];
   #failed: ReadonlySet<string> | undefined;
   #flapDamper: FlapDamper | undefined;
   #remoteReplicas: ServiceSnapshot["elsewhere"];
@@ -235,6 +236,18 @@ export class PassState {
       callers !== undefined && !sameJson(callers, known.get(id))
     );
     return new Set(opened.map(({ id }) => id));
+  }
+
+  /** Returns the field `builds` for this host's next status. */
+  builds(): Pick<ObservedSpec, "builds"> {
+    const { previousStatus, state: { ref } } = this.subject;
+    const known = this.#builds ?? previousStatus?.builds ?? [];
+    this.#builds = this.context.backgroundCommands.builds.take(
+      ref,
+      known,
+      this.items.map(({ item }) => item.id),
+    );
+    return this.#builds.length > 0 ? { builds: this.#builds } : {};
   }
 
   /** Requests another pass after a delay. The shortest requested delay wins. */

@@ -96,8 +96,12 @@ export function statusHandlers(
   const { deployer, isolation, store, summaries } = kernel;
   return {
     services: {
-      follow: (ref: ServiceRef, generation: number, signal: AbortSignal): AsyncIterable<Progress> =>
-        follow(kernel, loop, { ref, generation }, signal),
+      follow: (
+        ref: ServiceRef,
+        generation: number,
+        signal: AbortSignal,
+        withRows?: boolean,
+      ): AsyncIterable<Progress> => follow(kernel, loop, { ref, generation, withRows }, signal),
       ...isolation.guardAll({
         get: (ref: ServiceRef) => showService(kernel, ref),
         outputs: (ref: ServiceRef) => readOutputs(kernel, ref),
@@ -263,10 +267,14 @@ export const statusOperations = {
   follow: operation({
     access: { role: "viewer", scope: "namespace" },
     path: servicePath,
-    query: z.strictObject({ generation: z.coerce.number().int().min(0) }),
+    query: z.strictObject({
+      generation: z.coerce.number().int().min(0),
+      /** Also sends the progress of each build, job and replica. */
+      rows: z.stringbool().optional(),
+    }),
     response: progress,
     stream: (agent, { path, query }, signal) =>
-      agent.services.follow(refOf(path), query.generation, signal),
+      agent.services.follow(refOf(path), query.generation, signal, query.rows),
   }),
   logs: operation({
     access: { role: "viewer", scope: "namespace" },
@@ -277,6 +285,8 @@ export const statusOperations = {
       since: z.iso.datetime({ offset: true }).optional(),
       follow: z.stringbool().optional(),
       run: z.coerce.number().int().min(1).optional(),
+      /** Omits the messages of systemd and podman. */
+      own: z.stringbool().optional(),
       here: z.stringbool().optional(),
       after: z.string().max(16_384).optional(),
     }),

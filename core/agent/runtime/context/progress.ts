@@ -1,9 +1,28 @@
 import * as z from "zod";
 import { type Infer, problem } from "../api/schemas.ts";
 
+const releaseRow = z.strictObject({
+  /** Identifies the row in later events. */
+  key: z.string(),
+  kind: z.enum(["build", "job", "replica"]),
+  /** The node of a build, or else the instance. */
+  name: z.string(),
+  host: z.string(),
+  /** `blocked` is a wait that a user may want to end. `idle` means that no change has been seen. */
+  state: z.enum(["idle", "working", "blocked", "done", "failed"]),
+  text: z.string(),
+  /** The duration of a build or run that has ended. */
+  tookMs: z.number().optional(),
+  /** The number of a job's run. */
+  run: z.number().optional(),
+}).meta({ id: "ReleaseRow", description: "The progress of one build, job or replica" });
+export type ReleaseRow = Infer<typeof releaseRow>;
+
 export const progress = z.strictObject({
   at: z.string(),
-  kind: z.enum(["step", "phase", "settled", "failed"]),
+  kind: z.enum(["step", "phase", "settled", "failed", "rows"]),
+  /** With the kind `rows`, which a client must request: the rows that have changed. */
+  rows: z.array(releaseRow).optional(),
   item: z.string().optional(),
   step: z.string().optional(),
   phase: z.string().optional(),

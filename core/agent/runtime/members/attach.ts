@@ -10,6 +10,8 @@ export interface LogOptions extends ReachOptions {
   readonly follow: boolean;
   /** Only the lines of this run of a job. */
   readonly run?: number;
+  /** Only the program's own output. */
+  readonly own?: boolean;
   /** Resume after these positions. Overrides the other options. */
   readonly after?: LogPositions;
 }

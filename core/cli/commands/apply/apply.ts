@@ -31,6 +31,7 @@ export type ApplyFlags = AgentFlags & OutputFlags & {
   readonly watch?: boolean;
   readonly every: number;
   readonly timeout: number;
+  readonly verbose?: boolean;
 };
 
 export async function apply(env: CliEnvironment, flags: ApplyFlags, path: string): Promise<number> {

@@ -1,9 +1,10 @@
 import { type Client, type DeployAnswer, ProblemsError, toProblems } from "../../../api/mod.ts";
 import { formatServiceRef, hasErrors, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import { deployWithNote } from "../../client/release_note.ts";
 import { needsConfirm } from "./confirm_plan.ts";
 import type { RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
-import { followChange } from "../../client/follow_change.ts";
+import { followChange, plannedRows } from "../../client/follow_change.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
@@ -12,6 +13,7 @@ export interface ApplyOptions extends AgentFlags {
   readonly confirm?: boolean;
   /** Timeout for each service, in milliseconds. */
   readonly timeout: number;
+  readonly verbose?: boolean;
   /** Stops the apply after the current request. */
   readonly signal: AbortSignal;
 }
@@ -108,22 +110,23 @@ class Applier implements ApplyResult {
     const isConfirmed = this.#options.confirm &&
       plan?.problems.some(needsConfirm);
     const answer = request
-      ? await this.#client.call("deploy", {
-        path,
-        body: { ...request.body, ...(isConfirmed && { confirm: true }) },
+      ? await deployWithNote(this.#client, request, {
+        ...request.body,
+        ...(isConfirmed && { confirm: true }),
       })
       : await this.#client.call("delete", { path, query: {} });
     if (hasErrors(answer.problems)) throw new ProblemsError(answer.problems);
     return answer;
   }
 
-  async #await({ ref, request }: PlannedService, { generation }: DeployAnswer): Promise<void> {
+  async #await({ ref, request }: PlannedService, answer: DeployAnswer): Promise<void> {
+    const { generation } = answer;
     const flags = { ...this.#options, wait: true };
     const ended = await followChange(
       this.#env,
       flags,
       ref,
-      { generation, problems: [] },
+      { generation, problems: [], planned: request && plannedRows(answer, flags) },
       request?.source?.toLocalPaths,
     );
     if (ended === "interrupted") return;

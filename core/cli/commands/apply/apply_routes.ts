@@ -1,6 +1,13 @@
 import { command } from "../../parser/command.ts";
 import type { ApplyFlags } from "./apply.ts";
-import { outputFlag, parseTimeout, rootFlag, switchFlag, timeoutFlag } from "../../parser/flags.ts";
+import {
+  outputFlag,
+  parseTimeout,
+  rootFlag,
+  switchFlag,
+  timeoutFlag,
+  verboseFlag,
+} from "../../parser/flags.ts";
 import { dryRunFlag } from "../../parser/service_flags.ts";
 
 export const applyCommand = command<ApplyFlags, [string]>({
@@ -35,6 +42,7 @@ export const applyCommand = command<ApplyFlags, [string]>({
         brief: "With --watch: check the folder at this interval",
       },
       timeout: timeoutFlag,
+      verbose: verboseFlag,
     },
     aliases: { o: "output", y: "yes", w: "watch" },
     positional: {

@@ -1,6 +1,7 @@
 import { type Client, type FolderView, type PlanView, toProblems } from "../../../api/mod.ts";
 import { fail, mapConcurrently, type Problem, type ServiceRef } from "../../../base/mod.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
+import { type GitState, gitStateOf } from "../../client/release_note.ts";
 import { composeRequest, dataFolderOf } from "../../compose/upload_compose.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type SourceUpload, uploadLibraryTemplate, uploadTemplate } from "../../files/upload.ts";
@@ -134,6 +135,9 @@ async function buildRequests(
 ): Promise<ReadonlyMap<DesiredService, SourcedRequest>> {
   const sources = new Map<string, SourceUpload>();
   const requests = new Map<DesiredService, SourcedRequest>();
+  const gitStates = new Map<string, Promise<GitState>>();
+  const gitOf = (path: string): Promise<GitState> =>
+    gitStates.getOrInsertComputed(path, () => gitStateOf(env, path));
   const inputFiles = [...new Set(wanted.map(({ position }) => position.file))];
   for (const each of wanted) {
     const { ref, template, isRegistered, builtIn, compose, inputs: variables, scale } = each;
@@ -146,7 +150,11 @@ async function buildRequests(
       };
       const request = await composeRequest(env, ref, template, options, "key");
       if (sendsFiles) await sendPreUploads(env, client, request.source, ref.namespace);
-      requests.set(each, { ...request, body: { ...request.body, scale } });
+      requests.set(each, {
+        ...request,
+        git: await gitOf(template),
+        body: { ...request.body, scale },
+      });
       continue;
     }
     if (!isRegistered && !sources.has(template)) {
@@ -157,7 +165,8 @@ async function buildRequests(
     }
     const source = sources.get(template);
     if (sendsFiles && source) await sendPreUploads(env, client, source, ref.namespace);
-    requests.set(each, deployRequest(each, source));
+    const git = source && !builtIn ? await gitOf(template) : undefined;
+    requests.set(each, { ...deployRequest(each, source), git });
   }
   return requests;
 }

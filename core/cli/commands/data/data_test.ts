@@ -113,7 +113,7 @@ Deno.test("data restore waits until the service is ready again", async () => {
   const { code, stdout, stderr, asked } = await run("data restore hello data-0 --copy 7f3c");
   assert.deepEqual(asked, [
     ["data.restore", ref, { directory: "data-0", copy: "7f3c" }],
-    ["services.follow", ref, 3],
+    ["services.follow", ref, 3, undefined],
   ]);
   assert.deepEqual([code, stderr], [0, "[1/2] start web-0\n"]);
   assert.match(stdout, /^Restored the data of "hello" \(generation 3, .*\)\n$/);

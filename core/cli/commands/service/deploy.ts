@@ -1,12 +1,19 @@
 import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { type DeployAnswer, ProblemsError, type SavedPlan, toProblems } from "../../../api/mod.ts";
+import { deployWithNote } from "../../client/release_note.ts";
 import { reportSetAsideData } from "../data/data.ts";
 import { printDryRun } from "./dry_run.ts";
 import { fetchPlan, printPlan, reviewCompose } from "./plan.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { type ComposeFlags, rejectComposeFlags } from "../../parser/compose_flags.ts";
-import type { ImageFlags, InputFlags, OutputFlags, WaitFlags } from "../../parser/flags.ts";
-import { followChange } from "../../client/follow_change.ts";
+import type {
+  ImageFlags,
+  InputFlags,
+  OutputFlags,
+  VerboseFlags,
+  WaitFlags,
+} from "../../parser/flags.ts";
+import { followChange, plannedRows } from "../../client/follow_change.ts";
 import { formatValue, printData } from "../../render/output.ts";
 import { formatSecretChanges } from "../../render/plan.ts";
 import { printProblems } from "../../render/problems.ts";
@@ -83,7 +90,7 @@ async function continueUpdate(
   const { dryRun, hold, input, inputs, plan } = flags;
   const service = formatServiceRef(ref);
   if (
-    template !== undefined || input || inputs || plan || hold ||
+    template !== undefined || input || inputs || plan || hold || flags.message ||
     Object.keys(rolloutOptions(flags)).length > 0
   ) {
     fail("CLI_USAGE", {
@@ -99,6 +106,7 @@ async function continueUpdate(
   const answer = await awaitResponse(env, ref, response);
   return await reportChange(env, flags, ref, answer, {
     unchanged: `No changes: "${service}" has no held update`,
+    isRelease: true,
     undo: answer.changed ? undoCommand(ref, answer) : undefined,
   });
 }
@@ -120,7 +128,6 @@ async function sendDeploy(
     return await printPlan(env, flags, await fetchPlan(env, flags, request), request);
   }
   await reviewCompose(env, request);
-  const path = { namespace: ref.namespace, name: ref.service };
   const body = { ...request.body, ...(plan && { plan }), ...confirmField(flags) };
   const answer = await awaitResponse(
     env,
@@ -130,7 +137,7 @@ async function sendDeploy(
       flags,
       { source, ref },
       (client) =>
-        whilePlanning(env, ref, client.call("deploy", { path, body })).catch(
+        whilePlanning(env, ref, deployWithNote(client, request, body, flags.message)).catch(
           explainRejectedSecrets(body),
         ),
     ),
@@ -151,6 +158,7 @@ async function sendDeploy(
       formatServiceRef(ref)
     }" is up to date (generation ${answer.generation})`,
     continues: "The deploy continues in the agent",
+    isRelease: true,
     undo: undoCommand(ref, answer),
     toLocalPaths: source?.toLocalPaths,
   }).catch((error) => {
@@ -194,11 +202,13 @@ export async function updateService(
       env,
       flags,
       request,
-      (client) => whilePlanning(env, ref, client.call("deploy", { path, body: confirmed })),
+      (client) =>
+        whilePlanning(env, ref, deployWithNote(client, request, confirmed, flags.message)),
     ),
   );
   return await reportChange(env, flags, ref, answer, {
     ...request,
+    isRelease: true,
     undo: undoCommand(ref, answer),
   });
 }
@@ -225,7 +235,7 @@ function rolloutOptions({ parallel, pause, minUptime, rollback }: RolloutFlags) 
 
 export async function scaleService(
   env: CliEnvironment,
-  flags: PlannedFlags,
+  flags: PlannedFlags & VerboseFlags,
   name: string,
   ...counts: readonly string[]
 ): Promise<number> {
@@ -245,12 +255,12 @@ export async function scaleService(
       (client) => whilePlanning(env, ref, client.call("deploy", { path, body: { scale } })),
     ),
   );
-  return await reportChange(env, flags, ref, answer);
+  return await reportChange(env, flags, ref, answer, { isRelease: true });
 }
 
 export async function restartService(
   env: CliEnvironment,
-  flags: PlannedFlags,
+  flags: PlannedFlags & VerboseFlags,
   name: string,
   ...instances: readonly string[]
 ): Promise<number> {
@@ -260,7 +270,9 @@ export async function restartService(
   const body = { instances: [...instances], ...(dryRun && { dryRun }) };
   const response = withAgent(env, flags, (client) => client.call("restart", { path, body }));
   if (dryRun) return await printDryRun(env, flags, ref, response);
-  return await reportChange(env, flags, ref, await awaitResponse(env, ref, response));
+  return await reportChange(env, flags, ref, await awaitResponse(env, ref, response), {
+    isRelease: true,
+  });
 }
 
 /** Returns the command that undoes a deploy: delete for a new service, rollback for a changed one, else `undefined`. */
@@ -275,15 +287,18 @@ export function undoCommand(
 /** Prints the problems of a service change, then waits for the change to complete. */
 export async function reportChange(
   env: CliEnvironment,
-  flags: ServiceFlags & OutputFlags & WaitFlags,
+  flags: ServiceFlags & OutputFlags & VerboseFlags & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
-  { source, undo, done, unchanged }: Partial<Pick<SourcedRequest, "source">> & {
-    readonly undo?: string;
-    /** Override the messages for a completed change and for no change. */
-    readonly done?: string;
-    readonly unchanged?: string;
-  } = {},
+  { source, undo, done, unchanged, isRelease }:
+    & Partial<Pick<SourcedRequest, "source">>
+    & Pick<ChangeMessages, "isRelease">
+    & {
+      readonly undo?: string;
+      /** Override the messages for a completed change and for no change. */
+      readonly done?: string;
+      readonly unchanged?: string;
+    } = {},
 ): Promise<number> {
   const { problems, generation } = answer;
   await printProblems(env, problems.map((each) => source ? source.toLocalPaths(each) : each));
@@ -291,6 +306,7 @@ export async function reportChange(
     unchanged: unchanged ??
       `No changes: "${formatServiceRef(ref)}" is up to date (generation ${generation})`,
     continues: "The change continues in the agents",
+    isRelease,
     toLocalPaths: source?.toLocalPaths,
     ...(done !== undefined && { done }),
     ...(undo !== undefined && { undo }),
@@ -341,6 +357,8 @@ interface ChangeMessages {
   /** The success message. By default, it states whether the service is ready. */
   readonly done?: string;
   readonly continues: string;
+  /** Shows one line for each build, job and replica, unless the user passes `--verbose`. */
+  readonly isRelease?: boolean;
   readonly undo?: string;
   /** Adapts the warnings that arrive during the change to the user's files. */
   readonly toLocalPaths?: NonNullable<SourcedRequest["source"]>["toLocalPaths"];
@@ -349,14 +367,15 @@ interface ChangeMessages {
 /** Waits for a service change to complete (unless `--no-wait`), prints the result and returns the exit code. */
 export async function awaitChange(
   env: CliEnvironment,
-  flags: ServiceFlags & OutputFlags & WaitFlags,
+  flags: ServiceFlags & OutputFlags & VerboseFlags & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
   messages: ChangeMessages,
 ): Promise<number> {
   const problems = [...answer.problems];
+  const planned = messages.isRelease ? plannedRows(answer, flags) : undefined;
   const ended = flags.wait
-    ? await followChange(env, flags, ref, { ...answer, problems }, messages.toLocalPaths)
+    ? await followChange(env, flags, ref, { ...answer, problems, planned }, messages.toLocalPaths)
     : "not waited";
   const log = (text: string) => env.stderr.write(`${text}\n`);
   if (ended === "interrupted") {

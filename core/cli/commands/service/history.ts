@@ -2,7 +2,7 @@ import type { GenerationView } from "../../../api/mod.ts";
 import { confirmField, reportChange, undoCommand } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
 import { runListing } from "./run.ts";
-import type { OutputFlags, WatchFlags } from "../../parser/flags.ts";
+import type { OutputFlags, VerboseFlags, WatchFlags } from "../../parser/flags.ts";
 import { printRows } from "../../render/output.ts";
 import { ago } from "../../render/times.ts";
 import type { PlannedFlags, ServiceFlags } from "../../parser/service_flags.ts";
@@ -11,13 +11,14 @@ import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 
-export type RollbackFlags = PlannedFlags & {
+export type RollbackFlags = PlannedFlags & VerboseFlags & {
   readonly to?: number;
   readonly confirm?: boolean;
   readonly restoreSecrets?: boolean;
 };
 
 const digestShown = 12;
+const commitShown = 8;
 
 /** Lists a service's deploy requests, oldest first. Table output also lists its operation and workflow runs. */
 export async function showHistory(
@@ -36,8 +37,9 @@ export async function showHistory(
       { title: "ASKED", of: (row) => ago(row.at, env.nowMs()) },
       { title: "AT", wide: true, of: (row) => row.at },
       { title: "BY", of: (row) => row.by },
-      { title: "TEMPLATE", of: (row) => row.template.name },
-      { title: "DIGEST", of: shortDigest },
+      { title: "COMMIT", of: formatCommit },
+      { title: "TEMPLATE", wide: true, of: (row) => row.template.name },
+      { title: "DIGEST", wide: true, of: shortDigest },
       { title: "INPUTS", wide: true, of: (row) => JSON.stringify(row.inputs) },
       { title: "CHANGES", of: formatChanges },
     ],
@@ -75,11 +77,19 @@ export async function rollbackService(
   if (isTable && answer.changed && answer.request !== undefined) {
     env.stderr.write(`Rolling back to request ${answer.request}\n`);
   }
-  return await reportChange(env, flags, ref, answer, { undo: undoCommand(ref, answer) });
+  return await reportChange(env, flags, ref, answer, {
+    undo: undoCommand(ref, answer),
+    isRelease: true,
+  });
 }
 
-function formatChanges({ changes, why }: GenerationView): string {
-  const all = changes.join("; ");
+function formatCommit({ commit = "", isModified }: GenerationView): string {
+  return commit.slice(0, commitShown) + (isModified ? "-modified" : "");
+}
+
+function formatChanges({ changes, message, summary = changes, why }: GenerationView): string {
+  const title = message === undefined ? [] : [`"${message.trim().split("\n")[0]}"`];
+  const all = [...title, ...summary].join("; ");
   return why === undefined ? all : all === "" ? `(${why})` : `${all} (${why})`;
 }
 

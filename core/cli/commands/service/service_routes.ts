@@ -31,6 +31,8 @@ import {
   switchFlag,
   textFlag,
   timeoutFlag,
+  verboseFlag,
+  type VerboseFlags,
   waitFlag,
   watchFlag,
   type WatchFlags,
@@ -131,13 +133,13 @@ const update = command<UpdateFlags, [string, string?]>({
   },
 });
 
-const scale = command<PlannedFlags, [string, ...string[]]>({
+const scale = command<PlannedFlags & VerboseFlags, [string, ...string[]]>({
   brief: "Set the number of instances for each node",
   usage: ["NAME NODE=COUNT..."],
   details: "The counts stay until you deploy the service from a template again.",
   load: async () => (await import("./deploy.ts")).scaleService,
   parameters: {
-    flags: plannedFlags,
+    flags: { ...plannedFlags, verbose: verboseFlag },
     aliases: serviceOutputAliases,
     positional: {
       kind: "array",
@@ -166,6 +168,7 @@ const rollback = command<RollbackFlags, [string]>({
         brief: "Deploy the request with this number (see service history)",
       },
       restoreSecrets: switchFlag("Also restore the secrets with which that request was deployed"),
+      verbose: verboseFlag,
       confirm: confirmEmptyFlag,
       dryRun: dryRunFlag,
       wait: waitFlag,
@@ -279,12 +282,12 @@ const instancesParameter = {
   },
 } as const;
 
-const restart = command<PlannedFlags, [string, ...string[]]>({
+const restart = command<PlannedFlags & VerboseFlags, [string, ...string[]]>({
   brief: "Restart instances, one at a time for each node",
   usage: ["NAME [INSTANCE...]"],
   load: async () => (await import("./deploy.ts")).restartService,
   parameters: {
-    flags: plannedFlags,
+    flags: { ...plannedFlags, verbose: verboseFlag },
     aliases: serviceOutputAliases,
     positional: instancesParameter,
   },

@@ -3,6 +3,7 @@ import {
   didYouMean,
   fail,
   formatPosition,
+  generatedName,
   joinPath,
   normalPath,
   parentOf,
@@ -14,7 +15,7 @@ import { type LocatedInputs, readInputs, readLocatedInputs } from "../../client/
 import { convertCompose } from "../../compose/convert.ts";
 import { type ComposeReview, reviewNotes } from "../../compose/differences.ts";
 import { isCompose } from "../../compose/find_compose.ts";
-import { generatedName, generatedSources } from "../../compose/generated_sources.ts";
+import { generatedSources } from "../../compose/generated_sources.ts";
 import { librarySources } from "./library_sources.ts";
 import { builtInProfiles, withProfiles } from "./registered_profiles.ts";
 import type { CliEnvironment } from "../../environment.ts";

@@ -1,4 +1,4 @@
-import type { CliEnvironment } from "../../environment.ts";
+import type { CliEnvironment, TextOutput } from "../../environment.ts";
 import { formatCount } from "../count.ts";
 import { widthOf } from "../table/fit_widths.ts";
 import { lineWidth } from "./style.ts";
@@ -9,28 +9,30 @@ const colour = /\x1b\[[\d;]*m/g;
 /** A block of terminal text that is redrawn in place when it changes. Earlier output stays above the block. */
 export class LiveText {
   readonly #env: CliEnvironment;
+  readonly #output: TextOutput;
   #drawn: readonly string[] = [];
 
-  constructor(env: CliEnvironment) {
+  constructor(env: CliEnvironment, output: TextOutput = env.stdout) {
     this.#env = env;
+    this.#output = output;
   }
 
   /** Whether the whole text fits on the screen. */
   fits(text: string): boolean {
-    const { stdout } = this.#env;
-    return heightOf(linesOf(text), lineWidth(this.#env, stdout)) <= stdout.rows() - 1;
+    const output = this.#output;
+    return heightOf(linesOf(text), lineWidth(this.#env, output)) <= output.rows() - 1;
   }
 
   show(text: string): void {
-    const { stdout } = this.#env;
-    const columns = lineWidth(this.#env, stdout);
-    const lines = truncate(linesOf(text), columns, stdout.rows() - 1);
+    const output = this.#output;
+    const columns = lineWidth(this.#env, output);
+    const lines = truncate(linesOf(text), columns, output.rows() - 1);
     if (lines.join("\n") === this.#drawn.join("\n")) return;
     // Recompute the height, because a terminal that was narrowed has rewrapped its lines.
     const up = heightOf(this.#drawn, columns);
     // Write bytes, because `write` escapes control sequences.
-    stdout.writeBytes(new TextEncoder().encode(`${up > 0 ? `\x1b[${up}A` : ""}\r\x1b[J`));
-    stdout.write(lines.map((line) => `${line}\n`).join(""));
+    output.writeBytes(new TextEncoder().encode(`${up > 0 ? `\x1b[${up}A` : ""}\r\x1b[J`));
+    output.write(lines.map((line) => `${line}\n`).join(""));
     this.#drawn = lines;
   }
 }

@@ -13,6 +13,8 @@ import { whyStopped } from "../../../services/state/make_views.ts";
 import {
   isAsWanted,
   isOnTrial,
+  observedHere,
+  phaseOf,
   type ServiceState,
   whyOutdated,
 } from "../../../services/state/service_state.ts";
@@ -173,6 +175,9 @@ function suggestFix(
     }
     return `Wait; or check that host "${unreachableHost}" is off, then: ` +
       `khutulun host lost ${unreachableHost} --confirm`;
+  }
+  if (observedHere(state, instance)?.busy !== undefined && phaseOf(state, instance) !== "failed") {
+    return "Wait: the agent continues automatically";
   }
   if (reported.code === "AGENT_UNHEALTHY") {
     const update = state.graph?.spec.clout.service.inputs.size

@@ -1,5 +1,12 @@
 /** The entry point of `why`. This folder also implements `doctor`, logs, exec, event queries and deploy progress. */
-import { type Problem, Redactor, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  fixInComposeTerms,
+  inComposeTerms,
+  isCompose,
+  type Problem,
+  Redactor,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import { isAbout } from "../../../../plan/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
@@ -90,6 +97,13 @@ async function explainAmong(
     ...(fix !== undefined && { fix }),
     ...(waitsFor.length > 0 && { waitsFor }),
   };
+  if (isCompose(subject.state.asked?.spec.template)) {
+    return {
+      ...explained,
+      lines: lines.map(inComposeTerms),
+      ...(fix && { fix: fixInComposeTerms(fix) }),
+    };
+  }
   if (missing.length === 0) return explained;
   const shown = lines.join().toLowerCase();
   const more = missing.map(describeProblem).filter((each) => !shown.includes(each.toLowerCase()));

@@ -23,7 +23,7 @@ export async function findLogs(
   name: string | undefined,
   { here, ...options }: LogOptions,
 ): Promise<AttachCommand[]> {
-  const { lines, since, follow, run, after } = options;
+  const { lines, since, follow, run, own, after } = options;
   const isJobRun = name !== undefined && run !== undefined;
   const instance = isJobRun ? findJob(await requireService(context.store, ref), name).id : name;
   const remote = here ? [] : await findRemoteCommands(context, ref, instance, { logs: options });
@@ -35,6 +35,7 @@ export async function findLogs(
     lines: lines ?? logLinesDefault,
     follow,
     times: true,
+    ...(own && { own }),
     ...(since !== undefined && isWhole && { sinceMs: Date.parse(since) }),
     ...(isWhole && { all: true }),
     ...(run !== undefined && instance !== undefined &&

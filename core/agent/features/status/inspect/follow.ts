@@ -1,4 +1,11 @@
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  isCompose,
+  type Problem,
+  problem,
+  problemInComposeTerms,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import { type Instance, readUpdateRules, scheduleOf } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
@@ -21,6 +28,7 @@ import { blockedInstances } from "../../../services/state/blocked_instances.ts";
 import { describeHold } from "../../../services/state/held_update.ts";
 import { statusDelayMs } from "../../../services/state/local_state.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
+import { ReleaseRows } from "./release_rows.ts";
 import { remoteFingerprints, remoteProgress } from "./remote_progress.ts";
 import { supersededProblem } from "./superseded.ts";
 
@@ -38,18 +46,28 @@ interface Reconciler {
 export async function* follow(
   context: EngineContext,
   loop: Reconciler,
-  { ref, generation }: { readonly ref: ServiceRef; readonly generation: number },
+  { ref, generation, withRows }: {
+    readonly ref: ServiceRef;
+    readonly generation: number;
+    readonly withRows?: boolean;
+  },
   signal: AbortSignal,
 ): AsyncIterable<Progress> {
-  for await (const progress of untilSettled(context, loop, ref, generation, signal)) {
+  const rows = withRows ? new ReleaseRows(context.store, generation) : undefined;
+  for await (const progress of untilSettled(context, loop, { ref, generation, rows }, signal)) {
     const isEnd = progress.kind === "settled" || progress.kind === "failed";
-    const superseded = isEnd && await supersededProblem(context.store, ref, generation);
+    if (!isEnd) {
+      yield progress;
+      continue;
+    }
+    const superseded = await supersededProblem(context.store, ref, generation);
     if (superseded) {
       return yield { ...progress, kind: "failed", message: superseded.what, problem: superseded };
     }
+    const state = await readServiceState(context.store, ref, context.membership);
+    if (rows) yield await rowsProgress(rows, state, progress);
     if (progress.kind === "settled") {
       // Warn of image volumes that are not persisted. An image's volumes are known only after the pull.
-      const state = await readServiceState(context.store, ref, context.membership);
       const wanted = state.instances.filter(({ want }) => want === "running");
       const found = ephemeralVolumeWarnings(
         wanted.map((each) => [each.id, observedHere(state, each)?.attributes]),
@@ -58,15 +76,29 @@ export async function* follow(
         yield { ...progress, kind: "phase", message: each.what, problem: each };
       }
     }
-    yield progress;
+    const { problem: cause } = progress;
+    yield cause && isCompose(state.asked?.spec.template)
+      ? { ...progress, problem: problemInComposeTerms(cause) }
+      : progress;
   }
+}
+
+async function rowsProgress(
+  rows: ReleaseRows,
+  state: ServiceState,
+  { at, done, total }: Pick<Progress, "at" | "done" | "total">,
+): Promise<Progress> {
+  return { at, kind: "rows", rows: await rows.update(state), message: "", done, total };
 }
 
 async function* untilSettled(
   context: EngineContext,
   loop: Reconciler,
-  ref: ServiceRef,
-  generation: number,
+  { ref, generation, rows }: {
+    readonly ref: ServiceRef;
+    readonly generation: number;
+    readonly rows?: ReleaseRows;
+  },
   signal: AbortSignal,
 ): AsyncIterable<Progress> {
   const ended = new AbortController();
@@ -74,7 +106,8 @@ async function* untilSettled(
   // With many hosts, the state is polled more often, and status notifications are ignored.
   let delayMs = 0;
   const local = context.bus.stream<Progress | "poll">((each) => {
-    const isStateChange = each.kind === "graph" || each.kind === "observed" && delayMs === 0;
+    const isStateChange = each.kind === "graph" ||
+      (each.kind === "observed" || each.kind === "reported" && rows !== undefined) && delayMs === 0;
     if (isStateChange && formatServiceRef(each.ref) === formatServiceRef(ref)) return "poll";
     const isFollowed = each.kind === "progress" &&
       formatServiceRef(each.ref) === formatServiceRef(ref) &&
@@ -114,6 +147,7 @@ async function* untilSettled(
         !loop.hasReconciled(ref);
       const end = isStale ? undefined : finalProgress(context, state, generation);
       if (end) return yield end;
+      if (rows) yield await rowsProgress(rows, state, { at, done, total });
       if (quietMs > pollIntervalMs) {
         const waits = describeWaits(state);
         const isNew = waits.some(({ message }) => !shownWaits.includes(message));
