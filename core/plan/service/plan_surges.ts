@@ -87,10 +87,13 @@ function canReplace(
   current: CurrentService,
 ): boolean {
   if (old?.want !== "running" || old.moves) return false;
+  // A running surge replica has a slot of the replica for which it was started.
+  const existing = current.instances.get(id);
+  if (existing && existing.replaces !== old.id) return false;
   // Users reach a fixed port on the old replica's host.
   const hasFixedClaim = needs?.get(vertex.id)?.claims.some(({ want }) => "key" in want);
   // After the exchange of ids, epochs must not go back, and no host may have an id twice.
-  const hasMoved = (current.instances.get(id)?.epoch ?? Infinity) <= old.epoch;
+  const hasMoved = (existing?.epoch ?? Infinity) <= old.epoch;
   const isIdTaken = current.tombstones.some((each) =>
     each.id === old.id && each.host === host || each.id === id && each.host === old.host
   );
