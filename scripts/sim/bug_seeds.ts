@@ -5,7 +5,7 @@
  * seed and the test in the commit that fixes the bug.
  */
 
-export type SimulationKind = "cluster" | "host";
+export type SimulationKind = "cluster" | "host" | "releases";
 
 /** A test that sets up the bug's situation on purpose. `file` is relative to the repository's root. */
 interface DirectedTest {
@@ -145,4 +145,7 @@ export const bugSeeds: readonly BugSeeds[] = [
     guard: "unguarded" },
   { kind: "cluster", seeds: [911637], bug: "a pass planned the same steps in every round; cause unknown",
     guard: "unguarded" },
+  { kind: "releases", seeds: [37], bug: "a later migration opened the start gate of a host with a stale graph",
+    guard: { file: "tests/agent/stale_release_test.ts",
+      name: "the success of a later migration does not start a version whose migration has failed" } },
 ];

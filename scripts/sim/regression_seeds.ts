@@ -15,6 +15,7 @@ const featureSeeds: Readonly<Record<SimulationKind, readonly number[]>> = {
     11415, 508734, 36, // NFS 4.2
   ],
   host: [101, 102, 103, 104, 105, 106, 107, 108, 109, 1053],
+  releases: [1, 2, 49], // The last run has 12 hosts.
 };
 
 /** Arbitrary seeds, for breadth. The fast tier runs seeds below these. */
@@ -40,6 +41,7 @@ function simulationsOf(seedsOf: (kind: SimulationKind) => Set<number>): Simulati
   const { lives, hosts, minutes } = defaults;
   return [
     ...[...seedsOf("cluster")].map((seed) => ({ seed: String(seed), hosts, minutes })),
+    ...[...seedsOf("releases")].map((seed) => ({ seed: String(seed), releases: true as const })),
     ...[...seedsOf("host")].map((seed) => ({ seed: String(seed), lives })),
   ];
 }

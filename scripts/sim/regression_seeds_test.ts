@@ -7,6 +7,7 @@ import {
   nfsOf,
   pinnedHostOf,
 } from "../../tests/support/cluster/cluster_simulation.ts";
+import { releaseHostsOf } from "../../tests/support/cluster/release_simulation.ts";
 import { bugSeeds } from "./bug_seeds.ts";
 import { regressionSimulations, releaseSimulations } from "./regression_seeds.ts";
 import { defaults, type Simulation } from "./simulation.ts";
@@ -25,7 +26,9 @@ function featuresOf(seed: string): string[] {
 }
 
 function namesOf(simulations: readonly Simulation[]): string[] {
-  return simulations.map((each) => `${"hosts" in each ? "cluster" : "host"} ${each.seed}`);
+  return simulations.map((each) =>
+    `${"hosts" in each ? "cluster" : "lives" in each ? "host" : "releases"} ${each.seed}`
+  );
 }
 
 Deno.test("the clusters of the merge check cover every feature that a seed can select", () => {
@@ -33,6 +36,8 @@ Deno.test("the clusters of the merge check cover every feature that a seed can s
   const covered = regressionSimulations.filter((each) => "hosts" in each)
     .flatMap(({ seed }) => featuresOf(seed));
   deepEqual([...new Set(possible).difference(new Set(covered))], []);
+  const releases = regressionSimulations.filter((each) => "releases" in each);
+  deepEqual(new Set(releases.map(({ seed }) => releaseHostsOf(seed))), new Set([4, 12]));
 });
 
 Deno.test("each bug seed runs in exactly one tier, and an unguarded seed runs in the merge check", () => {
