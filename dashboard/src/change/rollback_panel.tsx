@@ -35,7 +35,7 @@ export function RollbackPanel({ serviceRef, onPlans }: {
       )}
       <fieldset class="requests">
         <legend class="visually-hidden">Earlier generations</legend>
-        {earlier.map(({ generation, at, by, changes }) => (
+        {earlier.map(({ generation, at, by, changes, message, summary = changes }) => (
           <label key={generation} class={to === generation ? "on" : ""}>
             <input
               type="radio"
@@ -46,7 +46,7 @@ export function RollbackPanel({ serviceRef, onPlans }: {
             />
             <span>
               <b>
-                {formatList(changes, 2) ||
+                {message?.trim().split("\n")[0] || formatList(summary, 2) ||
                   (generation === 1 ? "Initial deployment" : `Generation ${generation}`)}
               </b>
               <small>
