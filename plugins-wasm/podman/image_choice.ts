@@ -10,6 +10,7 @@ import { ImageCache } from "./image_facts";
 import { digestLength, localName, nodeName } from "./image_names";
 import { StoredImage, storedImageOf } from "./image_store";
 import { runningMarker } from "./names";
+import { Predecessor } from "./predecessor";
 import { imagePrefix, PulledImages } from "./pulled_images";
 
 /** The number of characters of the template's image name that a pin repeats. A tag may have 128 characters. */
@@ -27,13 +28,16 @@ export class ImageChoice {
 
 /** Returns the name under which the existing unit runs the image `given`. */
 export function nameInUnit(item: Item, given: string, form: ContainerFile): string {
-  const loaded = loadedPrefix(item, given);
-  const pinned = pinPrefix(item, given);
   for (let i = 0; i < item.owned.length; i++) {
     const name = item.owned[i].substring(imagePrefix.length);
-    if ((name.startsWith(loaded) || name.startsWith(pinned)) && form.runs(name)) return name;
+    if (isLocalNameOf(item, given, name) && form.runs(name)) return name;
   }
   return given;
+}
+
+/** Whether `name` is a pin or a stored copy of the image `given`. */
+export function isLocalNameOf(item: Item, given: string, name: string): bool {
+  return name.startsWith(loadedPrefix(item, given)) || name.startsWith(pinPrefix(item, given));
 }
 
 export function chooseImage(
@@ -62,9 +66,16 @@ export function chooseImage(
   }
 
   const local = images.get(given);
-  const restarted = item.properties.objectOr("image_store").textsOr("restarts", []);
-  const isLoaded = restarted.concat([current]).join(" ").includes(loadedPrefix(item, given));
-  if ((isThere || restarted.length > 0) && (isAlways || (local !== null && !isLoaded))) {
+  const old = new Predecessor(item);
+  for (let i = 0; i < old.owned.length; i++) {
+    const name = old.owned[i].substring(imagePrefix.length);
+    const isPin = pin != "" && name.startsWith(pinPrefix(item, given)) &&
+      name.endsWith(`.${revision}`);
+    if (isPin && images.get(name) !== null) return new ImageChoice(name, pin);
+  }
+  const previous = old.isRestart ? old.image : current;
+  const isLoaded = previous.startsWith(loadedPrefix(item, given));
+  if ((isThere || old.isRestart) && (isAlways || (local !== null && !isLoaded))) {
     return new ImageChoice(given, pin);
   }
   const stored = storedImageOf(item);

@@ -36,7 +36,7 @@ import { isPod } from "./pod_members";
 import { rejectUnusablePorts } from "./port_checks";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
 import { findReplaced, Replaced, replacedName } from "./replaced";
-import { imageOf, isPodmanResource, removeAll, volume } from "./resources";
+import { imageOf, inheritedResources, isPodmanResource, removeAll, volume } from "./resources";
 import { relabelOption, selinuxNotices } from "./selinux";
 import { quadletText, serviceText, withRunningPodman } from "./unit_texts";
 import { keepsUserLine, userNotices } from "./user";
@@ -361,7 +361,10 @@ function planUnit(
   desired.container.options.form = "inline";
   unit.setText("inlineText", textOf(item, desired.container, desired.image.unitName, host));
   desired.container.variables.describe(unit);
-  unit.setText("text", text).set("needs", Json.texts(needs)).set("owns", Json.texts(owns))
+  unit.setText("text", text).set("needs", Json.texts(needs)).set(
+    "owns",
+    Json.texts(owns.concat(inheritedResources(item))),
+  )
     .set("image", Json.texts(fetchKeys)).set("artifacts", Json.texts(others))
     .set("readAgain", Json.texts(desired.container.reload.files));
 }
@@ -388,9 +391,11 @@ function removeUnused(
   pulled: PulledImages,
 ): void {
   if (steps.length == 0) return;
+  const inherited = inheritedResources(item);
   const unused: string[] = [];
   for (let i = 0; i < item.owned.length; i++) {
     const each = item.owned[i];
+    if (inherited.includes(each)) continue;
     const image = imageOf(each);
     const isImage = image.length > 0 && !form.runs(nameInUnit(item, image, form)) &&
       !desired.image.uses(image);
@@ -423,9 +428,10 @@ function reportImage(
   request: Request,
   images: ImageCache,
 ): void {
-  const facts = images.get(new Image(item).nameIn(form));
+  const name = new Image(item).nameIn(form);
+  const facts = images.get(name);
   if (facts === null) return;
-  answer.attribute("image_id", Json.text(facts.id));
+  answer.attribute("image_id", Json.text(facts.id)).attribute("podman_image", Json.text(name));
   reportUnpersistedVolumes(answer, item, new Container(item, request.host, ""), facts.volumes);
 }
 

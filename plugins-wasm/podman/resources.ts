@@ -2,7 +2,9 @@
 import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { isBorrowed, restoreName, withImageLock } from "./archive_names";
 import { cachePrefix, removeCache } from "./build_cache";
+import { isLocalNameOf } from "./image_choice";
 import { podPrefix } from "./pod";
+import { Predecessor } from "./predecessor";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
 
 /**
@@ -66,4 +68,17 @@ export function imageOf(resource: string): string {
 export function isPodmanResource(resource: string): bool {
   return imageOf(resource).length > 0 || isBorrowed(resource) || resource.startsWith(volume) ||
     resource.startsWith(podPrefix) || resource.startsWith(cachePrefix);
+}
+
+/** Returns the resources that an item takes over from the replica that it replaces: the running image, for a rollback, and the build cache. */
+export function inheritedResources(item: Item): string[] {
+  const old = new Predecessor(item);
+  const inherited: string[] = [];
+  for (let i = 0; i < old.owned.length; i++) {
+    const image = imageOf(old.owned[i]);
+    const isRunning = image.length > 0 &&
+      (old.image == "" || old.image == image || isLocalNameOf(item, image, old.image));
+    if (isRunning || old.owned[i].startsWith(cachePrefix)) inherited.push(old.owned[i]);
+  }
+  return inherited;
 }

@@ -80,3 +80,28 @@ Deno.test("the new replica of a start-first update keeps the old replica's image
     deepEqual([...podman.images, ...podman.unnamed], []);
   });
 });
+
+Deno.test("a start-first update keeps the previous image for a rollback, and the build cache", async () => {
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    hosts.freeBytes = 0;
+    const podman = hosts.podman("alpha");
+    const rest = `restart: always, network_mode: none,
+      deploy: { update_config: { order: start-first }, placement: { constraints: [node.hostname == alpha] } }`;
+    cli.files["shop/compose.yaml"] =
+      `services:\n  web: { build: app, ${rest} }\n  api: { image: "example.org/api:\${V}", ${rest} }\n`;
+    for (const version of [1, 2, 3]) {
+      cli.files["shop/app/Dockerfile"] = `FROM base:${version}\n`;
+      await cli.succeed(`service deploy shop shop -i V=${version}`);
+    }
+    podman.isOffline = true;
+    await cli.succeed("service rollback shop");
+    deepEqual([/podman build/, /podman pull/, /image prune/].map((each) => hosts.count(each)), [
+      3,
+      3,
+      0,
+    ]);
+    deepEqual([...podman.images].filter((name) => name.startsWith("localhost/")).length, 4);
+    await cli.succeed("service delete shop");
+    deepEqual([...podman.images, ...podman.unnamed], []);
+  });
+});

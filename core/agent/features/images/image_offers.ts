@@ -60,7 +60,7 @@ export class ImageOffers {
         const isNew = !need.isBuilt && built.item.attributes.image_id === undefined;
         const offer = {
           ...await this.#offerFor(ref, index, need, isNew ? others : []),
-          ...(isNew && restartOffer(snapshot, need.item.id, local)),
+          ...predecessorOffer(snapshot, need.item.id, local),
           ...(isNew && local.length > 0 &&
             {
               replica: {
@@ -169,18 +169,19 @@ export class ImageOffers {
   }
 }
 
-/** A surge replica that performs an explicit restart chooses its image as the old replica would, and gets that replica's resources. */
-function restartOffer(
-  { instances, owned, state }: ServiceSnapshot,
+/** Describes the local replica that a surge replica replaces, so that the plugin treats its images as in a restart in place. */
+function predecessorOffer(
+  { attributes, instances, owned, state }: ServiceSnapshot,
   id: string,
   local: readonly Instance[],
 ): JsonObject {
   const surge = instances.find((each) => each.id === id && each.want === "running");
   const old = local.find((each) => each.id === surge?.replaces);
-  const running = old && state && observedHere(state, old)?.revision;
-  return running && running < (old.imageRevision ?? old.revision)
-    ? { restarts: [...owned.get(old.id)!] }
-    : {};
+  if (old === undefined) return {};
+  const running = (state && observedHere(state, old)?.revision) ?? old.revision;
+  const isRestart = running < (old.imageRevision ?? old.revision);
+  const image = attributes.get(old.id)?.podman_image ?? "";
+  return { replaces: { image, owned: [...owned.get(old.id)!], isRestart } };
 }
 
 function buildStepOf(ref: ServiceRef, { key }: ImageNeed): string {
