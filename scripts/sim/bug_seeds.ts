@@ -148,4 +148,7 @@ export const bugSeeds: readonly BugSeeds[] = [
   { kind: "releases", seeds: [37], bug: "a later migration opened the start gate of a host with a stale graph",
     guard: { file: "tests/agent/stale_release_test.ts",
       name: "the success of a later migration does not start a version whose migration has failed" } },
+  { kind: "releases", seeds: [1022], bug: "a redeploy during a deletion restarted a program before its migration",
+    guard: { file: "tests/agent/stale_release_test.ts",
+      name: "a program that still runs when its deleted service is deployed again waits for the migration" } },
 ];

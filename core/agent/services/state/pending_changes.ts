@@ -11,7 +11,8 @@ import {
   scheduleOf,
 } from "../../../plan/mod.ts";
 import type { GraphSpec, ObservedItem } from "../../../store/mod.ts";
-import { observedHere, type ServiceState } from "./service_state.ts";
+import { isRemoved, observedHere, type ServiceState } from "./service_state.ts";
+import { instanceKey } from "./wiring.ts";
 
 export function isOnceJob({ vertexes }: Clout, { vertex }: Instance): boolean {
   return scheduleOf(vertexes.get(vertex)) === "once";
@@ -43,14 +44,20 @@ interface NextGraph {
   readonly hasNewTemplate: boolean;
 }
 
-/** Returns `changedIn` for the next generation. A first deploy has no earlier statuses, and a single program waits for no other. */
+/** Returns `changedIn` for the next generation. A single program waits for no other. */
 export function changedInOf(state: ServiceState, next: NextGraph): Pick<GraphSpec, "changedIn"> {
   const { clout, hasNewTemplate } = next;
   const programs = next.instances.filter(({ vertex, want }) =>
     want === "running" && isProgram(clout.vertexes.get(vertex))
   );
-  if (!state.graph || new Set(programs.map(({ vertex }) => vertex)).size < 2) return {};
-  const { generation, spec: { changedIn } } = state.graph;
+  if (new Set(programs.map(({ vertex }) => vertex)).size < 2) return {};
+  const [generation, changedIn] = [state.graph?.generation ?? 0, state.graph?.spec.changedIn];
+  // An instance that returns to its tombstone may still run its old version.
+  const tombstones = new Set(
+    state.instances.filter((each) => each.want === "absent" && !isRemoved(state, each)).map(
+      instanceKey,
+    ),
+  );
   const changes = new Map(next.changes.map(({ id, change }) => [id, change]));
   const pending = new Set(
     state.instances.filter((each) => hasPendingChange(state, each)).map(({ id }) => id),
@@ -65,7 +72,8 @@ export function changedInOf(state: ServiceState, next: NextGraph): Pick<GraphSpe
     const mayHaveNewFiles = hasNewTemplate && clout.vertexes.get(each.vertex)!.artifacts.size > 0;
     return isOnceJob(clout, each)
       ? changes.get(each.id) !== "unchanged" || mayHaveNewFiles
-      : changes.get(each.id) === "update" || mayHaveNewFiles && isUnplanned(each);
+      : changes.get(each.id) === "update" || tombstones.has(instanceKey(each)) ||
+        generation > 0 && mayHaveNewFiles && isUnplanned(each);
   };
   const entries = programs.flatMap((each) =>
     isChanged(each)
