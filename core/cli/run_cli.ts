@@ -1,13 +1,7 @@
-import {
-  type ApplicationText,
-  type ArgumentScannerError,
-  formatMessageForArgumentScannerError,
-  run,
-  text_en,
-  UnsatisfiedPositionalError,
-} from "@stricli/core";
-import { nearest, problem, toProblem } from "../base/mod.ts";
+import { type ApplicationText, run, text_en, UnsatisfiedPositionalError } from "@stricli/core";
+import { problem, toProblem } from "../base/mod.ts";
 import { toProblems } from "../api/mod.ts";
+import { describeArgumentError } from "./parser/argument_errors.ts";
 import type { CliContext, CommandGroup } from "./parser/command.ts";
 import { exitCodes } from "./exit_codes.ts";
 import { findCommand } from "./parser/find_command.ts";
@@ -107,9 +101,7 @@ function parserMessages(
       ),
     exceptionWhileParsingArguments: (error) =>
       usage(
-        error instanceof Error
-          ? describeArgumentError(error as ArgumentScannerError)
-          : String(error),
+        error instanceof Error ? describeArgumentError(error) : String(error),
         error instanceof UnsatisfiedPositionalError && found !== undefined
           ? `Usage: ${found.usages.map((each) => `khutulun ${each}`).join(", or ")}`
           : seeHelp(found?.words ?? 2),
@@ -131,35 +123,4 @@ function unknownOption(input: string): string {
 /** Replaces the backquotes around the parser's suggestion with double quotes. */
 function quoted(correction: string): string {
   return `"${correction.replaceAll("`", "")}"`;
-}
-
-function describeArgumentError(error: ArgumentScannerError): string {
-  const text = formatMessageForArgumentScannerError(error, {
-    FlagNotFoundError: ({ input, corrections }) => {
-      const name = input.replace(/^--/, "");
-      // Filter the parser's suggestions, which are too loose: any two short names count as similar.
-      const near = nearest(name, corrections.map((each) => each.replace(/^--/, "")));
-      return `There is no option "--${name}"${near ? `: did you mean "--${near}"?` : ""}`;
-    },
-    AliasNotFoundError: ({ input }) => `There is no option "-${input}"`,
-    ArgumentParseError: ({ externalFlagNameOrPlaceholder, exception }) =>
-      `Invalid value for ${
-        // Argument placeholders are upper case; option names are not.
-        /[a-z]/.test(externalFlagNameOrPlaceholder) ? "--" : ""}${externalFlagNameOrPlaceholder}: ${
-        exception instanceof Error ? exception.message : exception
-      }`,
-    EnumValidationError: ({ externalFlagName, input, values }) =>
-      `Invalid value "${input}" for --${externalFlagName}: use one of ${values.join(", ")}`,
-    UnsatisfiedFlagError: ({ externalFlagName }) =>
-      `The option --${externalFlagName} needs a value`,
-    UnexpectedPositionalError: ({ expectedCount, input }) =>
-      `Unexpected argument "${input}": the command takes ${
-        expectedCount === 0 ? "none" : `only ${expectedCount}`
-      }`,
-    UnsatisfiedPositionalError: ({ placeholder }) =>
-      placeholder === "WORD" ? "An argument is missing" : `The argument ${placeholder} is missing`,
-    UnexpectedFlagError: ({ externalFlagName }) =>
-      `The option --${externalFlagName} is given twice`,
-  });
-  return text.trim();
 }
