@@ -44,7 +44,11 @@ export function removeAll(
       : "pod";
     const name = each.substring(each.indexOf(`${kind}:`) + kind.length + 1);
     const argv = ["podman", kind, "rm", name];
-    new Step(`remove ${kind} ${name}`, item.id, `remove the ${kind} "${name}"`).needingAll(needs)
+    // The data of a volume is in a directory of the agent, which this step does not touch.
+    const why = kind == "volume"
+      ? `unregister the volume "${name}" from podman`
+      : `remove the ${kind} "${name}"`;
+    new Step(`remove ${kind} ${name}`, item.id, why).needingAll(needs)
       .sole(each).exec(kind == "image" ? withImageLock(pulled.lock, argv) : argv, [1, 2]);
   }
 }

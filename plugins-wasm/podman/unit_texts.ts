@@ -77,7 +77,9 @@ export function serviceText(item: Item, container: Container, image: string, hos
   } else if (isUsers) lines.push("Type=exec");
   else lines = lines.concat(["Type=notify", "NotifyAccess=all", "Delegate=yes", "KillMode=mixed"]);
   // Older podman versions have no `volume create --ignore`.
-  const unlessThere = 'podman volume exists "$0" || exec "$@"';
+  let unlessThere = 'podman volume exists "$0" || exec "$@"';
+  // The volume's name would look like output of the job.
+  if (isJob(item)) unlessThere += " >/dev/null";
   for (let i = 0; i < container.volumes.length; i++) {
     const shell = quoteAll(["/bin/sh", "-c", unlessThere, container.volumes[i].name]);
     lines.push(`ExecStartPre=${shell} ${createVolumeCommand(container.volumes[i], [])}`);

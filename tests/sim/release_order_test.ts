@@ -60,7 +60,10 @@ for (const host of ["charlie", "bravo"]) {
       ok(hosts.podman("bravo").images.has("example.org/web:2"), "the pull does not wait");
       match((await cli.run("why shop/web-0")).stdout, /waits for migrate-0/);
       await hosts.pass(20_000);
-      match((await cli.succeed("service history shop")).stdout, /rolled back/);
+      match(
+        (await cli.succeed("service history shop")).stdout,
+        /failed at migrate.*\n.*rolled back/,
+      );
       deepEqual(starts(hosts), [2, 1, 1]);
 
       model.exitCode = 0;

@@ -40,3 +40,22 @@ Deno.test("an automatic rollback restores a secret, and a manual rollback restor
     for (const id of ["web-0", "web-1"]) notEqual(cli.pids()[id], second[id]);
   }, () => hasValue("wrong-value") ? { exitsAfterMs: 100, exitCode: 1 } : {});
 });
+
+Deno.test("undoing a held change of a secret leaves the old replica running", async () => {
+  await ComposeHost.with(async (cli) => {
+    cli.files["shop/compose.yaml"] = `services:
+  web: { image: "example.org/web:1", restart: always, environment: { API_TOKEN: "\${API_TOKEN}", V: "\${V}" },
+    deploy: { update_config: { order: start-first } } }
+`;
+    await cli.succeed("service deploy shop shop -i V=1 -i API_TOKEN=first-value");
+    const before = cli.pids();
+    for (const option of [" --restore-secrets", ""]) {
+      const { stdout } = await cli.succeed(
+        "service deploy shop shop -i V=2 -i API_TOKEN=second-value --hold",
+      );
+      await cli.succeed(`service rollback shop${option}`);
+      deepEqual(cli.pids(), before, option);
+      match(stdout, /To undo it: khutulun service rollback shop --restore-secrets/);
+    }
+  });
+});

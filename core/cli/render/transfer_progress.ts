@@ -1,10 +1,10 @@
 import { formatBytes } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
+import { clearLine } from "./terminal/progress.ts";
 
 const barWidth = 20;
 /** Without a terminal, a long transfer prints a line at this interval. */
 const lineEveryMs = 10_000;
-const clearLine = "\r\x1b[K";
 
 /** Shows the progress of a transfer on stderr, below its title: a bar on a terminal, and plain lines otherwise. */
 export class TransferProgress {
@@ -28,7 +28,8 @@ export class TransferProgress {
     const text = `${Math.floor(share * 100)}%, ${formatBytes(this.#doneBytes)}`;
     if (stderr.isTerminal) {
       const bar = "#".repeat(Math.floor(share * barWidth)).padEnd(barWidth, "-");
-      stderr.write(clearLine + `  [${bar}] ${text}`.slice(0, stderr.columns() - 1));
+      stderr.writeBytes(clearLine);
+      stderr.write(`  [${bar}] ${text}`.slice(0, stderr.columns() - 1));
     } else if (env.monotonicMs() - this.#printedMs >= lineEveryMs) {
       this.#printedMs = env.monotonicMs();
       stderr.write(`  ${text}\n`);
@@ -36,6 +37,6 @@ export class TransferProgress {
   }
 
   end(): void {
-    if (this.env.stderr.isTerminal) this.env.stderr.write(clearLine);
+    if (this.env.stderr.isTerminal) this.env.stderr.writeBytes(clearLine);
   }
 }

@@ -123,11 +123,11 @@ export class ComposeHost {
     return this.host.clock.run(request(new Client(serveInMemory(this.agent.handlers))));
   }
 
-  /** Returns the process id of each running container, by instance. */
+  /** Returns the process id of each running container, by slot. */
   pids(): Record<string, number> {
     return Object.fromEntries(
       this.host.machine.running().flatMap(({ unit = "", pid }) => {
-        const instance = /\.([\w-]+-\d+)\.service$/.exec(unit)?.[1];
+        const instance = /\.([\w-]+-\d+b*)\.service$/.exec(unit)?.[1];
         return instance === undefined ? [] : [[instance, pid]];
       }),
     );

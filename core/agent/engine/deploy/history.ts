@@ -7,6 +7,7 @@ import {
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
+import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { isUserRequest, type ServiceSpec, type Store } from "../../../store/mod.ts";
 import { hideValues } from "../../services/state/hidden_inputs.ts";
 import {
@@ -40,6 +41,16 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
       ...Object.keys(spec.asked.replacedSecrets ?? {}).map((name) => `secret ${name}: changed`),
       ...spec.asked.lastComplete ? ["replaces an incomplete update"] : [],
     ];
+    if (
+      spec.rolledBack && !spec.rolledBack.isRestart && before &&
+      spec.rolledBack.from !== before.rolledBack?.from
+    ) {
+      const failed = views.pop()!;
+      views.push({
+        ...failed,
+        summary: [`failed at ${partsOfInstanceId(spec.rolledBack.item).node}`, ...failed.summary!],
+      });
+    }
     views.push({
       generation,
       at,

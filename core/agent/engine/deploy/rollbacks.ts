@@ -111,7 +111,9 @@ export async function rollBackTo(
       rollbackTo: generation,
       updateAction: "release",
     } as const;
-    return { ...request, ...(restoreSecrets && secrets.change) };
+    // The replicas on hold must not restart for a secret that only the canary has tried.
+    const unreached = generation === held && !restoreSecrets && { revisions: notRestarted(state) };
+    return { ...request, ...unreached, ...(restoreSecrets && secrets.change) };
   };
   try {
     const cause = { action: "roll-back", to: generation } as const;

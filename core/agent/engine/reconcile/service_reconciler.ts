@@ -72,7 +72,7 @@ export class ServiceReconciler {
     this.#memory = {
       rollBack: (generation, failed) =>
         rollBackFailedUpdate(context, deployer, ref, generation, failed),
-      finishUpdate: (generation) => finishUpdate(deployer, ref, generation),
+      finishUpdate: (generation) => finishUpdate(context, deployer, ref, generation),
       isDeploying: () => deployer.isUnderway(ref),
       deleteChildren: (state) => deployer.deleteChildren(state),
       pruneLastApplied: async () =>

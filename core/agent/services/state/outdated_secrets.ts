@@ -57,10 +57,12 @@ export async function explainOutdatedSecrets(
 ): Promise<{ readonly lines: readonly string[]; readonly fix?: string }> {
   const lines: string[] = [];
   const all = new Set<string>();
+  // These instances get the new value when the update continues, and a restart would wait for that too.
+  const onHold = new Set(state.instances.filter((each) => each.onHold).map(({ id }) => id));
   for (const name of state.graph ? secretsNamedIn(state.graph.spec.clout).keys() : []) {
     const secret = await store.secret({ namespace: state.ref.namespace, name }).listed();
     const ids = outdatedIn(state, name, secret?.spec.readers ?? {})
-      .filter((id) => only === undefined || id === only);
+      .filter((id) => (only ?? id) === id && !onHold.has(id));
     if (ids.length === 0) continue;
     for (const id of ids) all.add(id);
     lines.push(

@@ -21,7 +21,8 @@ export function whyServiceWaits(state: ServiceState): string | undefined {
   const byData = [...lost.filter((each) => hasData(state, each)), ...lost];
   const reasons = [...inPhase("failed"), ...byData, ...inPhase("degraded")]
     .map((each) => whyNotReady(state, each));
-  return reasons.find((each) => each !== undefined)?.split("\n")[0];
+  // A last sentence with a colon introduces the omitted lines.
+  return reasons.find((each) => each !== undefined)?.split("\n")[0].replace(/\. [^.]*:$/, "");
 }
 
 /** Whether an instance has data on its host. */

@@ -287,7 +287,7 @@ export function undoCommand(
 /** Prints the problems of a service change, then waits for the change to complete. */
 export async function reportChange(
   env: CliEnvironment,
-  flags: ServiceFlags & OutputFlags & VerboseFlags & WaitFlags,
+  flags: ServiceFlags & OutputFlags & Pick<RolloutFlags, "message" | "verbose"> & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
   { source, undo, done, unchanged, isRelease }:
@@ -367,11 +367,14 @@ interface ChangeMessages {
 /** Waits for a service change to complete (unless `--no-wait`), prints the result and returns the exit code. */
 export async function awaitChange(
   env: CliEnvironment,
-  flags: ServiceFlags & OutputFlags & VerboseFlags & WaitFlags,
+  flags: ServiceFlags & OutputFlags & Pick<RolloutFlags, "message" | "verbose"> & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
   messages: ChangeMessages,
 ): Promise<number> {
+  if (flags.message && !answer.changed) {
+    env.stderr.write("The message is not stored, because the request changes nothing\n");
+  }
   const problems = [...answer.problems];
   const planned = messages.isRelease ? plannedRows(answer, flags) : undefined;
   const ended = flags.wait
@@ -395,11 +398,14 @@ export async function awaitChange(
   } else if (flags.output === "name") {
     env.stdout.write(`${formatServiceRef(ref)}\n`);
   } else if (ended === "held") {
+    const hasNewSecret = answer.plan?.secrets?.some(({ change }) => change === "update");
     const service = formatServiceRef(ref);
     env.stdout.write(
       `"${service}" is held (generation ${answer.generation})\n` +
         `To finish the update: khutulun service deploy ${service} --continue\n` +
-        `To undo it: khutulun service rollback ${service}\n`,
+        `To undo it: khutulun service rollback ${service}${
+          hasNewSecret ? " --restore-secrets" : ""
+        }\n`,
     );
   } else if (!answer.changed) env.stdout.write(`${messages.unchanged}\n${urls}`);
   else if (ended === "not waited") env.stdout.write(`${messages.continues}\n${urls}`);

@@ -6,7 +6,7 @@ import { painter } from "./style.ts";
 /**
  * The escape sequence that clears the current line. It is written as bytes, because `write` escapes control sequences.
  */
-const clearLine = new TextEncoder().encode("\r\x1b[K");
+export const clearLine = new TextEncoder().encode("\r\x1b[K");
 
 /** Shows progress on stderr: one line that is redrawn on a terminal, or one line per update in a pipe. */
 export class ProgressView {

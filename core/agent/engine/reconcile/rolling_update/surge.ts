@@ -16,10 +16,12 @@ import {
   phaseOf,
   type ServiceState,
   servingPhaseOf,
+  trialOf,
   whyOutdated,
 } from "../../../services/state/service_state.ts";
-import { programsOf, rootOf } from "../../../services/state/surge_progress.ts";
+import { completeUpdates, programsOf, rootOf } from "../../../services/state/surge_progress.ts";
 import type { Deployer } from "../../deploy/deployer.ts";
+import type { EngineContext } from "../../engine_context.ts";
 
 /** The findings of the current pass about this host's instances. */
 interface LocalInstances {
@@ -67,12 +69,25 @@ export function surgeWait(
 
 /** Ends the complete start-first updates, unless `generation` has been replaced. Returns the error that prevents this, if any. */
 export async function finishUpdate(
+  { recorder }: Pick<EngineContext, "recorder">,
   deployer: Pick<Deployer, "change">,
   ref: ServiceRef,
   generation: number,
 ): Promise<Problem | undefined> {
-  const finish = ({ graph }: ServiceState) =>
-    graph?.generation === generation ? { updateAction: "finish" } as const : undefined;
-  const { problems } = await deployer.change(ref, { action: "finish-update" }, finish);
+  let events: Parameters<typeof recorder.record>[0][] = [];
+  const { changed, problems } = await deployer.change(ref, { action: "finish-update" }, (state) => {
+    if (state.graph?.generation !== generation) return undefined;
+    // A promoted replica has become ready under its earlier id.
+    const ready = {
+      ref,
+      type: "ready",
+      data: { isAgain: true },
+      request: trialOf(state.graph.spec),
+    } as const;
+    events = [...completeUpdates(state).promoted].flatMap((node) => programsOf(state, node))
+      .flatMap(({ replaces: item }) => item === undefined ? [] : { ...ready, item });
+    return { updateAction: "finish" };
+  });
+  if (changed) await Promise.all(events.map((each) => recorder.record(each)));
   return problems.find(({ severity }) => severity === "error");
 }
