@@ -151,4 +151,7 @@ export const bugSeeds: readonly BugSeeds[] = [
   { kind: "releases", seeds: [1022], bug: "a redeploy during a deletion restarted a program before its migration",
     guard: { file: "tests/agent/stale_release_test.ts",
       name: "a program that still runs when its deleted service is deployed again waits for the migration" } },
+  { kind: "releases", seeds: [2047], bug: "a job's previous host recorded the new host's run as interrupted",
+    guard: { file: "tests/agent/stale_release_test.ts",
+      name: "a host that a migration has left does not record the run on the new host as interrupted" } },
 ];

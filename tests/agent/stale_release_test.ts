@@ -32,7 +32,7 @@ async function startCluster() {
     hosts.find(({ name }) => !stale.has(name))!.agentProcess!.agent!.handlers.services;
   const path = `${hosts[0].options.paths.data}/files`;
   return {
-    ...{ clock, services, stale },
+    ...{ clock, hosts, services, stale },
     deploy: (version: string, fault?: Release["fault"]) =>
       clock.run(services().deploy(shopRequest(ref, { version, fault, replicas: 1, path }))),
     /** Lets all hosts see the newest graph, and checks that they have reached a version in order. */
@@ -68,5 +68,25 @@ Deno.test("a program that still runs when its deleted service is deployed again 
   stale.add("h2");
   await clock.run(services().delete(ref, {}));
   await deploy("second");
+  await finish("second");
+});
+
+Deno.test("a host that a migration has left does not record the run on the new host as interrupted", async () => {
+  const { clock, deploy, finish, hosts, stale } = await startCluster();
+  const { plan } = await deploy("first");
+  await clock.advance(20_000);
+  const old = hosts.find(({ name }) =>
+    name === plan!.service.instances.find(({ id }) => id === "migrate-0")!.host
+  )!;
+  stale.add(old.name);
+  old.powerOff();
+  await clock.advance(40_000);
+  await deploy("second");
+  await clock.advance(2_000);
+  stale.clear();
+  old.powerOn();
+  await clock.advance(20_000);
+  const runs = await clock.run(old.agentProcess!.agent!.handlers.jobs.history(ref, "migrate"));
+  deepEqual(runs.map(({ result }) => result), ["succeeded", "succeeded"]);
   await finish("second");
 });

@@ -334,7 +334,9 @@ function toLocalJob(
   const vertex = [...clout.vertexes.values()].find(({ name }) => name === node);
   const schedule = scheduleOf(vertex);
   if (vertex === undefined || schedule === undefined) return undefined;
-  return { item, schedule, version: jobVersion(vertex, (file) => artifact(file)?.digest) };
+  // The attributes under the id of a moved job describe the runs on its new host.
+  const local = item.isMoved ? { ...item, attributes: {} } : item;
+  return { item: local, schedule, version: jobVersion(vertex, (file) => artifact(file)?.digest) };
 }
 
 /**
