@@ -97,7 +97,11 @@ class ReleaseSimulation {
     await this.#releaseAll("repaired");
     const settledMs = clock.monotonicMs() - endedMs;
     await this.#releaseWithoutFaults();
+    const { host } = this.#programs().find(({ env }) =>
+      env.OWNER === shops[0].namespace && env.NODE === "web"
+    )!;
     await this.#deleteAll();
+    await this.#redeployAvoiding(host.name);
     return {
       lines: this.lines,
       virtualMs: clock.monotonicMs(),
@@ -249,6 +253,17 @@ class ReleaseSimulation {
         /\/claims\/tcp\/\d+$/.test(path)
       ),
     ]);
+  }
+
+  /** A redeploy often lands on the host of its volume by chance. With that host cordoned, it must return there or be refused. */
+  async #redeployAvoiding(host: string): Promise<void> {
+    const { clock, hosts } = this.cluster;
+    await clock.run(hosts[0].agentProcess!.agent!.handlers.hosts.change(host, { cordoned: true }));
+    const request = this.#deploy(shops[0], { version: "again", replicas: 1 });
+    if (!await clock.run(this.#send(`deploy again, with ${host} cordoned,`, request))) return;
+    await this.#until(() =>
+      this.#programs().some(({ env }) => env.NODE === "web") ? [] : ["web does not run"]
+    );
   }
 
   #programs() {
