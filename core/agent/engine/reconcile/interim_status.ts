@@ -78,6 +78,7 @@ export class InterimStatus {
     for (const status of previousStatus!.items) {
       const built = this.#pass.item(status.id);
       if (status.phase === "ready" && built?.isAwaitedElsewhere && built.item.want === "running") {
+        // Ignore errors, because the final status of the pass covers the item.
         this.#followed.push(this.#confirm(status).catch(() => {}));
       }
     }

@@ -17,14 +17,14 @@ export function rememberPass(pass: PassState, findings: Findings): void {
 
 /** Drops the in-memory state of removed items and of earlier generations. */
 function forgetOthers({ generation, items, memory }: PassState): void {
-  keepMemoryOf(memory, new Set(items.map(({ item }) => item.id)));
+  pruneItemMemory(memory, new Set(items.map(({ item }) => item.id)));
   for (const since of [memory.doneSince, memory.unreadySince]) {
     for (const key of since.keys()) if (!key.startsWith(`${generation} `)) since.delete(key);
   }
 }
 
-/** Drops the in-memory state of all other items. */
-export function keepMemoryOf(memory: PassMemory, ids: ReadonlySet<string>): void {
+/** Drops the in-memory state of the items that are not in `ids`. */
+export function pruneItemMemory(memory: PassMemory, ids: ReadonlySet<string>): void {
   const { backoff, checkHistory, crashLoops, logs, pendingReload, provenChecks, uptimeChecks } =
     memory;
   for (const id of pendingReload) if (!ids.has(id)) pendingReload.delete(id);

@@ -31,7 +31,7 @@ import { ParentWatch } from "./parent_watch.ts";
 import { runPass, stopForbidden } from "./pass.ts";
 import { PassState } from "./pass_state.ts";
 import type { PassMemory, PassResult } from "./pass_types.ts";
-import { keepMemoryOf } from "./remember_pass.ts";
+import { pruneItemMemory } from "./remember_pass.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
 import { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import { ProvenChecks } from "./proven_checks.ts";
@@ -286,7 +286,7 @@ export class ServiceReconciler {
     this.#slots = slots;
     this.#lastApplied.useSlots(slots);
     const unchanged = new Set(instances.map(({ id }) => id).filter((id) => rename(id) === id));
-    keepMemoryOf(this.#memory, unchanged);
+    pruneItemMemory(this.#memory, unchanged);
     this.#memory.checks = this.#memory.checks.filter(({ item }) => unchanged.has(item));
   }
 

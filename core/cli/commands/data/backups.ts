@@ -13,8 +13,8 @@ import {
   type ServiceRef,
 } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
+import { awaitChange } from "../service/await_change.ts";
 import type { DataFlags } from "./data.ts";
-import { awaitChange } from "../service/deploy.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { WatchFlags } from "../../parser/flags.ts";
 import { printData } from "../../render/output.ts";

@@ -1,8 +1,8 @@
 import type { DeployAnswer, InputOf } from "../../../api/mod.ts";
 import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
+import { awaitChange } from "../service/await_change.ts";
 import { restoreBackup, type RestoreFlags } from "./backups.ts";
-import { awaitChange } from "../service/deploy.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { printProblems } from "../../render/problems.ts";
 import { parseRef } from "../../parser/service_ref.ts";

@@ -1,6 +1,5 @@
 import type { EjectAnswer } from "../../../api/mod.ts";
 import { formatServiceRef } from "../../../base/mod.ts";
-import { reportChange } from "../service/deploy.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
 import { printData } from "../../render/output.ts";
@@ -8,6 +7,7 @@ import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+import { reportChange } from "../service/await_change.ts";
 
 export type EjectFlags = ServiceFlags & OutputFlags & WaitFlags & {
   readonly confirm?: boolean;

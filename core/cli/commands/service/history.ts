@@ -1,5 +1,6 @@
 import type { GenerationView } from "../../../api/mod.ts";
-import { confirmField, reportChange, undoCommand } from "./deploy.ts";
+import { reportChange, undoCommand } from "./await_change.ts";
+import { confirmField } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
 import { runListing } from "./run.ts";
 import type { OutputFlags, VerboseFlags, WatchFlags } from "../../parser/flags.ts";

@@ -1,12 +1,12 @@
 import { fail, formatDurationMs, formatServiceRef } from "../../../base/mod.ts";
 import type { DeployAnswer, EventType } from "../../../api/mod.ts";
-import { reportChange } from "./deploy.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { printProblems } from "../../render/problems.ts";
 import type { ChangeFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+import { reportChange } from "./await_change.ts";
 
 export type MoveFlags = ChangeFlags & {
   readonly to?: string;

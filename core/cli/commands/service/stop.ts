@@ -1,5 +1,5 @@
 import { formatServiceRef } from "../../../base/mod.ts";
-import { reportChange } from "./deploy.ts";
+import { reportChange } from "./await_change.ts";
 import { printDryRun } from "./dry_run.ts";
 import type { PlannedFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
