@@ -14,6 +14,7 @@ const view = {
 const summaries = new Map<string, CachedSummary>([["shop", {
   stamp: "1 2",
   away: "",
+  boots: {},
   summary: { view, hosts: [], standing: { copies: {}, troubles: [] } },
 }]]);
 const place = { own: "/own", version: "1", cluster: "c" };
