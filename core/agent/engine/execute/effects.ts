@@ -18,6 +18,7 @@ import type {
   Step,
   WriteEffect,
 } from "../../../plan/mod.ts";
+import { removalWrappers } from "../../../plugin/mod.ts";
 import {
   type Command,
   type CommandResult,
@@ -271,9 +272,24 @@ async function remove(step: Step, effect: RemoveEffect, ports: EffectPorts): Pro
   const info = await files.stat(effect.path);
   if (info === undefined) return;
   if (info.kind !== "directory") await files.remove(effect.path);
-  else if (effect.recursive) await removeTree(files, effect.path, 0);
+  else if (effect.recursive) await removeRecursively(step, effect.path, ports);
   else await files.removeDirectory(effect.path);
   await files.syncDirectory(directoryOf(effect.path));
+}
+
+/** Files that a rootless container wrote belong to users of its user namespace, and are removed from inside it. */
+async function removeRecursively(step: Step, path: string, ports: EffectPorts): Promise<void> {
+  try {
+    await removeTree(ports.files, path, 0);
+  } catch (error) {
+    if (!(error instanceof FileError) || !["EACCES", "EPERM"].includes(error.code)) throw error;
+    for (const wrapper of removalWrappers) {
+      const argv = [...wrapper, "rm", "-rf", "--one-file-system", "--", path];
+      await ports.processes.run({ argv, timeoutMs: step.timeoutMs });
+      if (!await ports.files.stat(path)) return;
+    }
+    throw error;
+  }
 }
 
 async function removeTree(files: Files, path: string, depth: number): Promise<void> {
