@@ -4,6 +4,7 @@ import {
   haveActed,
   isAsWanted,
   isDegradedButUsable,
+  isOnTrial,
   isStranded,
   isUnavailable,
   phaseOf,
@@ -19,10 +20,12 @@ import { awaitedLinks, instanceKey, wire } from "./wiring.ts";
 export function blockedInstances(state: ServiceState): string[] {
   const { asked, graph, instances, away } = state;
   if (graph === undefined || asked?.spec.deleting || !haveActed(state, graph.generation)) return [];
-  const isCause = (each: Instance) =>
-    isStranded(state, each) || stoppedBy(each) !== undefined ||
-    isDegradedButUsable(state, each, phaseOf(state, each));
-  if (!instances.some(isCause)) return [];
+  const isCause = (each: Instance) => isStranded(state, each) || stoppedBy(each) !== undefined;
+  // Such an instance needs an operator, but its dependents start and are updated.
+  const isUsable = (each: Instance) => isDegradedButUsable(state, each, phaseOf(state, each));
+  if (!instances.some((each) => isCause(each) || isUsable(each))) return [];
+  const isProving = (each: Instance) => phaseOf(state, each) === "ready" && isOnTrial(state, each);
+  if (instances.some(isProving)) return [];
   const { outgoing } = wire(graph.spec.clout, instances);
   const known = new Map<Instance, boolean>();
   const waits = (instance: Instance): boolean => {
@@ -42,7 +45,9 @@ export function blockedInstances(state: ServiceState): string[] {
   );
   const isStopping = (each: Instance) =>
     each.want === "stopped" && runningPhases.has(phaseOf(state, each));
-  return missing.every((each) => each.want !== "absent" && !isStopping(each) && waits(each))
+  return missing.every((each) =>
+      each.want !== "absent" && !isStopping(each) && (waits(each) || isUsable(each) || each.onHold)
+    )
     ? missing.map(({ id }) => id)
     : [];
 }
