@@ -154,4 +154,7 @@ export const bugSeeds: readonly BugSeeds[] = [
   { kind: "releases", seeds: [2047], bug: "a job's previous host recorded the new host's run as interrupted",
     guard: { file: "tests/agent/stale_release_test.ts",
       name: "a host that a migration has left does not record the run on the new host as interrupted" } },
+  { kind: "releases", seeds: [3206], bug: "a concurrent automatic rollback undid a corrective deploy",
+    guard: { file: "tests/agent/rollback_race_test.ts",
+      name: "an automatic rollback waits for a deploy that is being written" } },
 ];

@@ -21,7 +21,14 @@ import { keptSecretProblems, secretsBeforeUpdate, secretsOfRequest } from "./rol
 
 const removedPackageCodes = new Set(["STATE_PACKAGE_MISSING", "AGENT_PACKAGE_UNKNOWN"]);
 
-type RollbackContext = Pick<EngineContext, "clock" | "hooks" | "options" | "recorder" | "store">;
+type RollbackContext = Pick<
+  EngineContext,
+  "clock" | "hooks" | "options" | "recorder" | "shutdown" | "store"
+>;
+
+/** How long an automatic rollback waits for the graph of a newer request. After that, the request counts as interrupted. */
+const newerRequestWaitMs = 10_000;
+const newerRequestPollMs = 1_000;
 
 /**
  * Restores the request and the secrets from before a failed update, or cancels the rest of a failed restart. Returns the problem that reports the
@@ -42,6 +49,9 @@ export async function rollBackFailedUpdate(
   const { changed } = await deployer.change(ref, { action: "roll-back" }, async (state) => {
     const { asked, graph } = state;
     if (graph?.generation !== generation || !asked || asked.spec.deleting) return undefined;
+    const hasNewerRequest = asked.generation > graph.spec.serviceGeneration &&
+      !asked.spec.rolledBack;
+    if (hasNewerRequest && await waitForNewerGraph(context, ref, generation)) return undefined;
     const { previous } = graph.spec;
     if (previous !== undefined) {
       const before = await store.asked(ref).at(previous);
@@ -80,6 +90,19 @@ export async function rollBackFailedUpdate(
   const data = { generation, why: `${found.what}: ${cause.what}` };
   await context.recorder.record({ ref, item, type: "rolled-back", data });
   return found;
+}
+
+/** Returns whether a graph has followed `generation` in time. A deploy that is being written may correct the failure. */
+async function waitForNewerGraph(
+  { clock, shutdown, store }: RollbackContext,
+  ref: ServiceRef,
+  generation: number,
+): Promise<boolean> {
+  for (let waitedMs = 0; waitedMs < newerRequestWaitMs; waitedMs += newerRequestPollMs) {
+    await clock.sleep(newerRequestPollMs, shutdown.signal);
+    if ((await store.graph(ref).newest())?.generation !== generation) return true;
+  }
+  return false;
 }
 
 /** Restores the request of an earlier generation. */

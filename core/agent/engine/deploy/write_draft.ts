@@ -104,10 +104,10 @@ export async function writeDraft(
 /** Writes the next request of a service. Fails with `STATE_CONFLICT` if another request was written since `state` was read. */
 export function writeRequest(
   { store }: Pick<EngineContext, "store">,
-  { ref, asked, interruptedDeletion }: ServiceState,
+  { ref, asked, ineffectiveRequest }: ServiceState,
   spec: ServiceSpec,
 ): Promise<StateDocument<ServiceSpec>> {
-  const newest = interruptedDeletion ?? asked;
+  const newest = ineffectiveRequest ?? asked;
   return store.asked(ref).write(spec, newest?.generation ?? 0, { read: newest });
 }
 

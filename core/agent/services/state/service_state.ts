@@ -27,8 +27,8 @@ export interface ServiceState {
   readonly ref: ServiceRef;
   /** The newest request, apart from an interrupted deletion. */
   readonly asked?: StateDocument<ServiceSpec>;
-  /** The newest request, if it is a deletion without a graph. It has no effect, but uses a generation number. */
-  readonly interruptedDeletion?: StateDocument<ServiceSpec>;
+  /** The newest request, if it is an interrupted deletion or a superseded rollback. It has no effect, but uses a generation number. */
+  readonly ineffectiveRequest?: StateDocument<ServiceSpec>;
   readonly graph?: StateDocument<GraphSpec>;
   /** The graph's instances, including tombstones. */
   readonly instances: readonly Instance[];
@@ -104,7 +104,7 @@ export async function readDesiredState(
   // A request is written before its graph, so a request that is older than the graph comes from a stale listing.
   const isStale = graph !== undefined && (latest?.generation ?? 0) < graph.spec.serviceGeneration;
   const newest = isStale ? await store.asked(ref).newest() : latest;
-  const requests = await separateInterruptedDeletion(store, ref, newest, graph);
+  const requests = await separateIneffectiveRequest(store, ref, newest, graph);
   const instances = instancesOf(graph);
   const away = awayAmong([...new Set(instances.map((each) => each.host))], presence);
   const addressOf = (host: string) => presence.api?.(host)?.host;
@@ -112,19 +112,33 @@ export async function readDesiredState(
   return { ref, ...requests, graph, instances, away: new Set(away), addressOf, bootOf };
 }
 
-/** A deletion takes effect when its graph is written. Until then, the previous request stays in effect. */
-async function separateInterruptedDeletion(
+/**
+ * A deletion takes effect when its graph is written. An automatic rollback applies only to the graph that has failed, so it never
+ * takes effect if another change has written the next graph.
+ */
+function isIneffective(
+  { generation, spec }: StateDocument<ServiceSpec>,
+  graph: NonNullable<ServiceState["graph"]>,
+): boolean {
+  if (generation <= graph.spec.serviceGeneration) return false;
+  const isSuperseded = spec.asked.rollbackTo !== undefined && spec.rolledBack !== undefined &&
+    spec.rolledBack.from < graph.generation;
+  return spec.deleting === true || isSuperseded;
+}
+
+/** Finds the newest request that is in effect, or can still take effect. */
+async function separateIneffectiveRequest(
   store: Store,
   ref: ServiceRef,
   newest: ServiceState["asked"],
   graph: ServiceState["graph"],
-): Promise<Pick<ServiceState, "asked" | "interruptedDeletion">> {
+): Promise<Pick<ServiceState, "asked" | "ineffectiveRequest">> {
   let asked = newest;
-  while (graph && asked?.spec.deleting && asked.generation > graph.spec.serviceGeneration) {
+  while (graph && asked && isIneffective(asked, graph)) {
     asked = await store.asked(ref).at(asked.generation - 1);
   }
-  const isInterrupted = asked !== newest && asked !== undefined && !asked.spec.deleting;
-  return isInterrupted ? { asked, interruptedDeletion: newest } : { asked: newest };
+  const hasEarlier = asked !== newest && asked !== undefined && !asked.spec.deleting;
+  return hasEarlier ? { asked, ineffectiveRequest: newest } : { asked: newest };
 }
 
 export function awayAmong(hosts: readonly string[], presence: Presence): string[] {
