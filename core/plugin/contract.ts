@@ -378,8 +378,9 @@ export interface HostFunctionInputs {
   /**
    * Aborts the call. A message of the form `ITEM_ID: REASON` rejects that item, because its template or its host is
    * unsuitable. Any other message reports a bug in the plugin. `fix` (since contract 2) is advice for the user.
+   * With `unknown` (since version 0.2), the message is why the plugin cannot check the host, and the agent retries later.
    */
-  panic: { message: string; fix?: string };
+  panic: { message: string; fix?: string; unknown?: boolean };
 }
 
 /** The results of the observing host functions. */

@@ -89,6 +89,7 @@ export function readHostCall(
         input: omitUndefined({
           message: readText(map.message, "message"),
           fix: optional(map.fix, "fix", readText),
+          unknown: optional(map.unknown, "unknown", readBoolean),
         }),
       };
   }
@@ -106,7 +107,7 @@ const inputKeys: Record<HostFunctionName, readonly string[]> = {
   lookup: ["service", "node", "type"],
   http: ["method", "url", "headers", "body", "timeoutMs"],
   log: ["level", "message"],
-  panic: ["message"],
+  panic: ["message", "unknown"],
 };
 
 /** The input keys that contract 2 adds. */

@@ -238,7 +238,12 @@ export class HostFunctions {
   }
 
   /** Converts a plugin's panic to an error. A message that begins with an item id (`web-0: …`) rejects that item. */
-  #panicError({ message, fix }: HostFunctionInputs["panic"]): ProblemError {
+  #panicError({ message, fix, unknown }: HostFunctionInputs["panic"]): ProblemError {
+    if (unknown) {
+      const defaultFix =
+        "Check the host's load and disks, and that the command works there. The agent tries again automatically";
+      return new ProblemError(panicProblem("PLUGIN_CANNOT_CHECK", message, fix ?? defaultFix));
+    }
     const [id] = message.split(": ", 1);
     const isRefused = this.invocation.request.items.some((item) => item.id === id);
     if (!isRefused) {

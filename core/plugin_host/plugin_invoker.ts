@@ -223,7 +223,9 @@ function withCallContext(error: unknown, { plugin, request }: Invocation): unkno
   const { name } = plugin.manifest;
   const items = error instanceof ItemProblemError ? `"${error.item}"` : listItems(request);
   const refusal = problem.code === "PLUGIN_REFUSED" ? refusals[request.verb] : undefined;
-  const what = refusal?.(items) ?? `Plugin "${name}" cannot ${request.verb} ${items}`;
+  const what = problem.code === "PLUGIN_CANNOT_CHECK"
+    ? `Cannot check the state of ${items}`
+    : refusal?.(items) ?? `Plugin "${name}" cannot ${request.verb} ${items}`;
   const complete: Problem = {
     ...problem,
     what: problem.what === "" ? what : `${what}: ${lowerFirst(problem.what)}`,

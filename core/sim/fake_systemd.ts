@@ -354,5 +354,5 @@ function ok(stdout: string): CommandResult {
 }
 
 function failed(exit: number, message: string): CommandResult {
-  return { exit, stdout: "", stderr: `${message}\n`, truncated: false };
+  return { exit, stdout: "", stderr: message && `${message}\n`, truncated: false };
 }

@@ -18,7 +18,7 @@ export { ItemPlugin, pending, Plan, ready, SeenHost } from "./items";
 export { Json, JsonKind } from "./json";
 export { parseJson } from "./json_parser";
 export { Answer, Host, Item, Peer, Relation, Request, SeenInstance } from "./messages";
-export { panic } from "./panic";
+export { cannotCheck, panic } from "./panic";
 export { Plugin, serve } from "./plugin";
 export { retrying } from "./retrying";
 export { Step } from "./step";

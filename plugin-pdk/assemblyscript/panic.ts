@@ -17,6 +17,15 @@ export function panic(message: string, fix: string = ""): void {
 }
 
 /**
+ * Aborts the plugin call, because the state of the host is unknown, as after a command's timeout. The agent changes nothing,
+ * and calls the plugin again later. Never returns. Needs an agent of version 0.2.
+ */
+export function cannotCheck(cause: string): void {
+  hostPanic(storeText('{"message":' + quotePlainly(cause) + ',"unknown":true}'));
+  unreachable();
+}
+
+/**
  * The handler that the compiler calls for `assert`, `throw` and runtime checks. Set it with `--use
  * abort=…/panic/abort`.
  */

@@ -274,10 +274,11 @@ export interface LookupOutput {
   instances: SeenInstance[];
 }
 
-/** Aborts the call. A message of the form `ITEM_ID: REASON` rejects that item, because its template or its host is unsuitable. Any other message reports a bug in the plugin. `fix` (since contract 2) is advice for the user. */
+/** Aborts the call. A message of the form `ITEM_ID: REASON` rejects that item, because its template or its host is unsuitable. Any other message reports a bug in the plugin. `fix` (since contract 2) is advice for the user. With `unknown` (since version 0.2), the message is why the plugin cannot check the host, and the agent retries later. */
 export interface PanicInput {
   message: string;
   fix?: string;
+  unknown?: boolean;
 }
 
 /** Another host of the cluster, with its address. */

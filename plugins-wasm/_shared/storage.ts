@@ -1,4 +1,5 @@
-import { exec, Host, Item, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { noSuchPath, probe } from "./probe";
 import { ScriptFolder } from "./script_folder";
 import { checkPath, pathOf, relationsOf } from "./requirements";
 import { Settings, stopScript } from "./texts";
@@ -78,12 +79,12 @@ export class Storage {
 
   /** Checks whether the storage must be created, and returns notices for the user. */
   observe(): string[] {
-    const made = exec(["cat", "--", `${this.directory}/image`]);
+    const made = probe(["cat", "--", `${this.directory}/image`], noSuchPath);
     const isOther = made.isOk && made.stdout != `${this.imageId}\n`;
     this.needsCreation = !made.isOk || isOther && this.isScratch;
     if (this.needsCreation) {
       const isPath = this.image.length > 0 && !this.isArtifact;
-      const isMissing = isPath && exec(["test", "-r", this.image]).exit == 1;
+      const isMissing = isPath && probe(["test", "-r", this.image]).exit == 1;
       return isMissing ? [`Its image "${this.image}" is not on this host`] : [];
     }
     if (!isOther) return [];

@@ -1,13 +1,13 @@
 import {
   Answer,
   callPlugin,
-  exec,
   Item,
   Json,
   panic,
   readFile,
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { MountPoint, mountUnitOf, sourceOf, unitLocation } from "./mount_point";
 import { MountInfo, readMounted } from "./mount_info";
 
@@ -193,7 +193,7 @@ export function findNeeded(item: Item, units: string[], going: string[] = []): s
   const needed: string[] = [];
   const own = item.name.substring(0, item.name.lastIndexOf(".") + 1);
   for (let i = 0; i < units.length; i++) {
-    const result = exec(["systemctl", "show", "--property=RequiredBy", "--", units[i]]);
+    const result = probe(["systemctl", "show", "--property=RequiredBy", "--", units[i]]);
     const line = result.stdout.trim();
     // systemctl quotes unit names that contain escapes.
     const names = line.substring(line.indexOf("=") + 1).split('"').join("");

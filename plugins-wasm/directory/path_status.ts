@@ -1,4 +1,5 @@
-import { exec, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { cannotCheck } from "../../plugin-pdk/assemblyscript/mod";
+import { failProbe, includesAny, noSuchPath, probe } from "../_shared/probe";
 
 /** The result of `stat` for a path. */
 export class PathStatus {
@@ -31,13 +32,24 @@ const directoryType: i32 = 0x4000;
 const linkType: i32 = 0xa000;
 const typeMask: i32 = 0xf000;
 
+/** A step cannot change a path that the agent may not even inspect, and fails with a better message. */
+export const unusablePath = noSuchPath.concat(["Permission denied", "File name too long"]);
+
 /** Runs one `stat` for all paths, without following links. Missing paths are omitted from the result. */
-export function observePaths(paths: string[]): Map<string, PathStatus> {
+export function observePaths(
+  paths: string[],
+  otherMessages: string[] = [],
+): Map<string, PathStatus> {
   const observed = new Map<string, PathStatus>();
   if (paths.length == 0) return observed;
+  const noMessages = unusablePath.concat(otherMessages);
   const argv = ["stat", "-c", "%f %u:%g %U:%G %n", "--"];
-  const result = exec(argv.concat(paths));
-  if (result.failure.length > 0) panic(`cannot run stat: ${result.failure}`);
+  const result = probe(argv.concat(paths), noMessages);
+  if (result.failure.length > 0) failProbe(["stat"], result);
+  const errors = result.stderr.trim().split("\n");
+  for (let i = 0; i < errors.length; i++) {
+    if (errors[i] != "" && !includesAny(errors[i], noMessages)) cannotCheck(errors[i]);
+  }
   const lines = result.stdout.split("\n");
   for (let i = 0; i < lines.length; i++) {
     const words = lines[i].split(" ");
@@ -62,6 +74,6 @@ export function observePaths(paths: string[]): Map<string, PathStatus> {
 
 /** Resolves the symbolic links in a path, which need not exist. */
 export function canonicalPath(path: string): string {
-  const result = exec(["realpath", "--canonicalize-missing", "--", path]);
+  const result = probe(["realpath", "--canonicalize-missing", "--", path]);
   return result.isOk ? result.stdout.slice(0, -1) : path;
 }

@@ -7,7 +7,6 @@
  */
 import {
   Answer,
-  exec,
   Host,
   Item,
   Json,
@@ -17,6 +16,7 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { noSuchPath, probe } from "../_shared/probe";
 import { mountUnitOf, sourceOf } from "./mount_point";
 import {
   findNeeded,
@@ -26,7 +26,7 @@ import {
   mountUnitsOf,
   removeUnit,
 } from "./mounts";
-import { canonicalPath, observePaths, PathStatus } from "./path_status";
+import { canonicalPath, observePaths, PathStatus, unusablePath } from "./path_status";
 
 /** Resource prefix for a directory that this plugin created and removes with its item. */
 const ownedPrefix = "directory:";
@@ -71,7 +71,8 @@ class Directory extends Plugin {
   override remove(request: Request): Answer[] {
     const paths: string[] = [];
     for (let i = 0; i < request.items.length; i++) addOwned(paths, request.items[i]);
-    const observed = observePaths(paths);
+    // A mount whose server is gone can still be unmounted.
+    const observed = observePaths(paths, ["not connected", "Stale file handle"]);
     const foreign = new Set<string>();
     for (let i = 0; i < paths.length; i++) {
       if (observed.has(paths[i]) && isForeign(observed.get(paths[i]), request.host)) {
@@ -122,7 +123,7 @@ function isForeign(found: PathStatus, host: Host): bool {
   if (host.mode != "user" || uid < 0) return false;
   if (found.ids.split(":")[0] != uid.toString()) return true;
   const argv = ["find", found.path, "-maxdepth", "2", "-type", "d", "!", "-uid", uid.toString()];
-  return exec(argv.concat(["-print", "-quit"])).stdout.length > 0;
+  return probe(argv.concat(["-print", "-quit"]), unusablePath).stdout.length > 0;
 }
 
 /**
@@ -213,7 +214,9 @@ function rejectHiddenFiles(item: Item, path: string, mounts: Mounts): void {
     if (!item.owned[i].startsWith(prefix)) continue;
     const written = item.owned[i].substring(prefix.length);
     if (written == path && mounts.isMounted(item)) continue;
-    if (exec(["find", written, "-maxdepth", "0", "!", "-empty"]).stdout.length == 0) continue;
+    if (probe(["find", written, "-maxdepth", "0", "!", "-empty"], noSuchPath).stdout.length == 0) {
+      continue;
+    }
     panic(
       `${item.id}: "${written}" has files that the service wrote before it had a source. ` +
         `Copy the files that the service needs to the source, and move "${written}" away`,

@@ -1,7 +1,6 @@
 /** The distrobox plugin creates a Distrobox container for a user, and a unit that keeps the container running. */
 import {
   Answer,
-  exec,
   Finding,
   Host,
   Item,
@@ -14,6 +13,7 @@ import {
 } from "../../plugin-pdk/assemblyscript/mod";
 import { needsSystemd } from "../_shared/doctor";
 import { durationMs } from "../_shared/duration";
+import { probe, probeExists } from "../_shared/probe";
 import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import { stopInvocationScript } from "../_shared/stop_invocation";
 import {
@@ -101,7 +101,7 @@ class Box extends Machine {
     this.version = digestOf([user, image].concat(options).join("\n"));
     this.needsCreation = this.folder.read("made").trim() != this.version ||
       this.folder.has("start_owed") ||
-      exec(this.folder.run(["exists"])).exit == 1;
+      !probeExists(this.folder.run(["exists"]));
   }
 
   create(after: string[]): string[] {
@@ -140,7 +140,7 @@ function userOf(item: Item): string {
 
 /** Returns the user's uid, or an empty string if it cannot be determined. Rejects a user without lingering enabled. */
 function lingeringUid(item: Item, user: string): string {
-  const found = exec(["id", "-u", "--", user]);
+  const found = probe(["id", "-u", "--", user], ["no such user"]);
   if (found.exit > 0) panic(`${item.id}: this host has no user "${user}"`, "Add the user there");
   const lingering = listDirectory("/var/lib/systemd/linger");
   const uid = found.stdout.trim();

@@ -1,4 +1,6 @@
-import { Answer, exec } from "../../plugin-pdk/assemblyscript/mod";
+import { Answer } from "../../plugin-pdk/assemblyscript/mod";
+import { noPacketFilter } from "../_shared/packet_filter";
+import { probe } from "../_shared/probe";
 import { Port } from "./port";
 
 /**
@@ -22,9 +24,12 @@ export class AdminRules {
   /** The forward chains that accept no redirected connection. */
   private readonly closedForwarding: string[] = [];
 
+  /** Whether iptables drops forwarded traffic by default, as it does beside Docker. */
+  iptablesDrops: bool = false;
+
   /** Reads the chains that have a drop policy. */
   load(): void {
-    const lines = exec(["nft", "list", "chains"]).stdout.split("\n");
+    const lines = probe(["nft", "list", "chains"], noPacketFilter).stdout.split("\n");
     let table = "";
     let chain = "";
     for (let i = 0; i < lines.length; i++) {
@@ -32,16 +37,17 @@ export class AdminRules {
       if (words[0] == "table" && words.length > 2) table = `${words[1]} ${words[2]}`;
       if (words[0] == "chain" && words.length > 1) chain = words[1];
       if (!lines[i].includes("policy drop")) continue;
+      if (chain == "FORWARD") this.iptablesDrops = true;
       const argv = ["nft", "list", "table"].concat(table.split(" "));
       // The podman plugin adds its own rules to the chain FORWARD of iptables.
       const isForward = lines[i].includes(" hook forward ") && chain != "FORWARD" &&
         !table.startsWith("ip6 ") && !table.startsWith("bridge ");
-      if (isForward && !mayForward(exec(argv).stdout, chain)) {
+      if (isForward && !mayForward(probe(argv).stdout, chain)) {
         this.closedForwarding.push(`${table} ${chain}`);
       }
       if (!lines[i].includes(" hook input ")) continue;
       this.chains.push(`${table} ${chain}`);
-      this.rules.push(exec(argv).stdout.split("\n"));
+      this.rules.push(probe(argv).stdout.split("\n"));
     }
   }
 
@@ -105,7 +111,7 @@ function hasNumber(text: string, number: string): bool {
   return false;
 }
 
-function isRedirected(port: Port): bool {
+export function isRedirected(port: Port): bool {
   for (let i = 0; i < port.item.relations.length; i++) {
     const other = port.item.relations[i].other;
     const types = other.at("types").asTexts();

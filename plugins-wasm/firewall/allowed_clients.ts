@@ -1,9 +1,8 @@
 import { Host, Item, JsonKind, panic } from "../../plugin-pdk/assemblyscript/mod";
-import { readAddress } from "./address";
+import { readAddress } from "../_shared/address";
+import { clientGroups, isClient } from "../_shared/packet_filter";
 
 const portType = "org.khutulun:1.0::Port";
-
-const groups = ["all", "cluster", "connections"];
 
 /** The clients that may connect to a port, according to its `open_to` property. */
 export class AllowedClients {
@@ -51,10 +50,12 @@ export function allowedClients(item: Item, host: Host): AllowedClients | null {
   const words: string[] = [];
   for (let i = 0; i < entries.length; i++) {
     const word = entries[i].kind == JsonKind.Text ? entries[i].asText() : "";
-    if (!groups.includes(word) && readAddress(word).length == 0) {
+    if (!isClient(word)) {
       if (!isPort) return null;
       panic(
-        `${item.id}: open_to accepts ${groups.join(", ")}, addresses and subnets, found "${word}"`,
+        `${item.id}: open_to accepts ${
+          clientGroups.join(", ")
+        }, addresses and subnets, found "${word}"`,
       );
     }
     words.push(word);

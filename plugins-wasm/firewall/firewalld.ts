@@ -1,6 +1,7 @@
-import { exec, Request, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { Request, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { probe, probeUnit } from "../_shared/probe";
 import { AddedRules, PendingWork } from "./added_rules";
-import { isIpv6 } from "./address";
+import { isIpv6 } from "../_shared/address";
 import { Port } from "./port";
 
 /**
@@ -38,7 +39,7 @@ class Configuration extends AddedRules {
   }
 
   load(): void {
-    this.listing = exec(this.command.concat(["--list-all"])).stdout;
+    this.listing = probe(this.command.concat(["--list-all"]), ["INVALID_ZONE"]).stdout;
     this.setCurrent(readRules(this.listing));
   }
 
@@ -117,17 +118,17 @@ export class Firewalld {
     }
     const work = new PendingWork(ports, places, desiredRules);
     if (request.host.systemd == "none" || work.isNone) return;
-    this.isActive = exec(["systemctl", "is-active", "--quiet", "firewalld.service"]).isOk;
+    this.isActive = probeUnit(["systemctl", "is-active", "--quiet", "firewalld.service"]).isOk;
     if (this.isActive && work.needsRules(request)) this.load();
     if (!this.isActive && work.hasExtra && request.host.mode == "system") {
-      this.isInstalled = exec(["firewall-offline-cmd", "--version"]).failure.length == 0;
+      this.isInstalled = probe(["firewall-offline-cmd", "--version"]).failure.length == 0;
     }
   }
 
   private load(): void {
     this.zones[0].runtime.load();
     const defaultZone = this.zones[0].runtime.listing.split("\n")[0].split(" ")[0];
-    const lines = exec(["firewall-cmd", "--get-active-zones"]).stdout.split("\n");
+    const lines = probe(["firewall-cmd", "--get-active-zones"]).stdout.split("\n");
     for (let i = 0; i < lines.length; i++) {
       const name = lines[i].split(" ")[0];
       // Podman activates the zone "trusted", which accepts everything.

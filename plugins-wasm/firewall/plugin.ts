@@ -6,7 +6,6 @@
 import {
   Answer,
   callPlugin,
-  exec,
   Item,
   Json,
   Plugin,
@@ -15,8 +14,11 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { noPacketFilter } from "../_shared/packet_filter";
+import { noSuchPath, probe } from "../_shared/probe";
 import { Firewalld } from "./firewalld";
 import { AdminRules } from "./admin_rules";
+import { ForwardRules } from "./forward_rules";
 import { Port } from "./port";
 import { Table, tableMark, tableOf, TableState, unitLocation } from "./table";
 import { Ufw } from "./ufw";
@@ -69,6 +71,7 @@ class PortFirewalls {
   private readonly firewalld: Firewalld;
   private readonly ufw: Ufw;
   private readonly adminRules: AdminRules = new AdminRules();
+  private readonly forwardRules: ForwardRules = new ForwardRules();
   /** The desired nftables table of each port that has an `open_to` allowlist, by item id. */
   private readonly tables: Map<string, Table> = new Map();
   /** Ids of ports whose tables are up to date. */
@@ -98,6 +101,9 @@ class PortFirewalls {
     }
     const isManaged = this.firewalld.isActive || this.ufw.isEnabled;
     if (hasCallers && !isManaged && request.host.mode == "system") this.adminRules.load();
+    if (request.host.mode == "system" && (this.ufw.isEnabled || this.adminRules.iptablesDrops)) {
+      this.forwardRules.load(ports);
+    }
   }
 
   private get hasUnits(): bool {
@@ -117,7 +123,9 @@ class PortFirewalls {
     } else if (port.item.owns(tableMark + tableOf(name))) {
       const hasUnit = this.hasUnits &&
         readFile(`${this.request.host.units}/${name}.service`) !== null;
-      const hasTable = exec(["nft", "list", "table", "inet", tableOf(name)]).isOk;
+      const hasTable =
+        probe(["nft", "list", "table", "inet", tableOf(name)], noSuchPath.concat(noPacketFilter))
+          .isOk;
       if (hasUnit || hasTable) this.former.add(id);
     }
   }
@@ -233,7 +241,7 @@ class PortFirewalls {
         `host "${host}" is blocked, because its address is a DNS name and not an IP address`,
       )
         .fix(`Add the address of host "${host}" to open_to`);
-    } else this.adminRules.report(port, answer);
+    } else if (!this.forwardRules.report(port, answer)) this.adminRules.report(port, answer);
   }
 
   /** Returns the resources that the port owns for its nftables table. */

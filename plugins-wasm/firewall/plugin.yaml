@@ -12,6 +12,7 @@ commands:
   - observe: [firewall-cmd, --get-active-zones]
   - observe: [firewall-cmd, "/--zone=.+/", --list-all]
   - observe: [firewall-cmd, --permanent, "/--zone=.+/", --list-all]
+  - observe: ["/ip6?tables/", -w, -S]
   - observe: [ufw, show, added]
   - change: [nft, "/add table inet khutulun\\..+/"]
   - change: [nft, delete, table, inet, "/khutulun\\.[\\w.\\/-]+/"]

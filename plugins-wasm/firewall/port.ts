@@ -1,5 +1,5 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
-import { isIpv6, readAddress } from "./address";
+import { isIpv6, readAddress } from "../_shared/address";
 import { AllowedClients, allowedClients } from "./allowed_clients";
 
 /** A claimed port and its allowed clients. */

@@ -1,6 +1,7 @@
-import { exec, Host, Json, plainValue } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Json, plainValue } from "../../plugin-pdk/assemblyscript/mod";
+import { noSuchPath, probe } from "../_shared/probe";
 import { slotOf } from "../_shared/slot";
-import { isIpv6, isSubnet } from "./address";
+import { isIpv6, isSubnet } from "../_shared/address";
 import { AllowedClients } from "./allowed_clients";
 import { Port } from "./port";
 
@@ -54,7 +55,10 @@ export class Table {
   }
 
   observe(): TableState {
-    const listed = exec(["nft", "list", "table", "inet", this.name]).stdout.replaceAll('"', "");
+    const listed = probe(["nft", "list", "table", "inet", this.name], noSuchPath).stdout.replaceAll(
+      '"',
+      "",
+    );
     if (listed.includes(`comment ${this.mark}`)) return TableState.Current;
     return listed.includes(`comment ${markStart}`) ? TableState.Outdated : TableState.Missing;
   }

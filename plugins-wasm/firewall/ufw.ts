@@ -1,4 +1,5 @@
-import { exec, readFile, Request, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { readFile, Request, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { AddedRules, PendingWork } from "./added_rules";
 import { Port } from "./port";
 import { without } from "./words";
@@ -31,7 +32,7 @@ export class Ufw {
     if (settings === null) return;
     this.isEnabled = settings.text.split("\n").includes("ENABLED=yes");
     if (!work.needsRules(request)) return;
-    const lines = exec(["ufw", "show", "added"]).stdout.split("\n");
+    const lines = probe(["ufw", "show", "added"]).stdout.split("\n");
     const rules: string[] = [];
     for (let i = 0; i < lines.length; i++) {
       if (lines[i].startsWith("ufw ")) rules.push(lines[i].substring(4).trim());

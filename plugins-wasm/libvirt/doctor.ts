@@ -1,5 +1,6 @@
 import { exec, Finding, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { needsSystemd } from "../_shared/doctor";
+import { probe } from "../_shared/probe";
 
 const check = "virtual machines";
 
@@ -17,9 +18,9 @@ export function checkLibvirt(request: Request): Finding {
       fix,
     );
   }
-  const version = exec(["virsh", "--version"]).stdout.trim();
+  const version = probe(["virsh", "--version"]).stdout.trim();
   const notes = [`Can run, with libvirt ${version}`];
-  if (!exec(["test", "-w", "/dev/kvm"]).isOk) {
+  if (!probe(["test", "-w", "/dev/kvm"]).isOk) {
     notes.push("the agent cannot use /dev/kvm, so machines are emulated and many times slower");
   }
   return new Finding(check, "ok", notes.join("; "));

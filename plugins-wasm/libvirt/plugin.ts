@@ -4,7 +4,6 @@
  */
 import {
   Answer,
-  exec,
   Finding,
   Host,
   Item,
@@ -14,6 +13,7 @@ import {
   Request,
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { checkLibvirt } from "./doctor";
 import { durationMs } from "../_shared/duration";
 import { ScriptFolder } from "../_shared/script_folder";
@@ -125,7 +125,7 @@ class VirtualMachine extends Machine {
     const environment = this.environment;
     const isUsers = this.host.systemd == "user";
     environment.diskFolder = this.storage.directory;
-    environment.hasKvm = exec(["test", "-w", "/dev/kvm"]).isOk;
+    environment.hasKvm = probe(["test", "-w", "/dev/kvm"]).isOk;
     environment.hasDisk = this.storage.image.length > 0 || this.item.properties.has("disk");
     environment.hasSeed = hasSeed(this.item);
     // In system mode, QEMU's user cannot enter the agent's directory, and SELinux requires logs to be in libvirt's

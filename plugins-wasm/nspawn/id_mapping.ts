@@ -1,4 +1,5 @@
-import { exec, Item, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { Item, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { noSuchPath, probe } from "../_shared/probe";
 import { pathOf, relationsOf } from "../_shared/requirements";
 
 /** File systems without id-mapped mounts (mount_setattr(2)). */
@@ -24,7 +25,7 @@ export function rejectUnmappableDirectories(item: Item): void {
 /** Returns the type of the file system on which a path is, or will be created. */
 function fileSystemOf(path: string): string {
   for (let each = path; each != ""; each = each.substring(0, each.lastIndexOf("/"))) {
-    const result = exec(["df", "--output=fstype", "--", each]);
+    const result = probe(["df", "--output=fstype", "--", each], noSuchPath);
     if (result.exit != 1) return result.stdout.substring(result.stdout.indexOf("\n") + 1).trim();
   }
   return "";

@@ -4,7 +4,6 @@
  */
 import {
   Answer,
-  exec,
   Finding,
   Host,
   Item,
@@ -15,6 +14,7 @@ import {
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { isBefore, needsSystemd } from "../_shared/doctor";
+import { probe } from "../_shared/probe";
 import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import {
   directoriesOf,
@@ -100,7 +100,7 @@ class SystemContainer extends Machine {
     const item = this.item;
     if (hasPrivateUsers(item)) rejectUnmappableDirectories(item);
     if (item.properties.objectOr("environment").keys().length > 0) {
-      const version = exec(["systemd-nspawn", "--version"]).stdout.replace("systemd ", "");
+      const version = probe(["systemd-nspawn", "--version"]).stdout.replace("systemd ", "");
       this.canInherit = !isBefore(version, 250, 0);
     }
     const path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

@@ -1,4 +1,5 @@
 import { exec, Host, panic, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { failProbe, hasExited, probe } from "../_shared/probe";
 
 /**
  * Shields a package manager from signals, which would leave packages half-configured. The manager gets its own session, so a stop of
@@ -62,7 +63,12 @@ export class PackageManager {
       ? ["dpkg-query", "--show", "--showformat", "${Package}\\t${db:Status-Status}\\t${Version}\\n"]
       : ["rpm", "--query", "--queryformat", "%{NAME}\\tinstalled\\t%{VERSION}-%{RELEASE}\\n"];
     const result = exec(argv.concat(names));
-    if (result.failure.length > 0) panic(`cannot run ${argv[0]}: ${result.failure}`);
+    if (result.failure == "not-found") panic(`cannot run ${argv[0]}: ${result.failure}`);
+    // rpm exits with the number of missing packages, and also calls a package missing if it cannot read its database.
+    const isKnown = this.isApt
+      ? result.exit == 1 && (result.stderr == "" || result.stderr.includes("no packages found"))
+      : hasExited(result) && !result.stderr.includes("error");
+    if (!result.isOk && !isKnown) failProbe(argv, result);
     const lines = result.stdout.split("\n");
     for (let i = 0; i < lines.length; i++) {
       const fields = lines[i].split("\t");
@@ -80,7 +86,7 @@ export class PackageManager {
   /** Finds providers by scanning the `Provides` field of all packages, because dpkg has no reverse lookup. */
   private findDebianProviders(names: string[]): void {
     const format = "${Package}\\t${db:Status-Status}\\t${Version}\\t${Provides}\\n";
-    const lines = exec(["dpkg-query", "--show", "--showformat", format]).stdout.split("\n");
+    const lines = probe(["dpkg-query", "--show", "--showformat", format]).stdout.split("\n");
     for (let i = 0; i < lines.length; i++) {
       const fields = lines[i].split("\t");
       if (fields.length != 4 || fields[1] != "installed" || fields[3].length == 0) continue;
@@ -95,7 +101,7 @@ export class PackageManager {
   private findRpmProvider(name: string): void {
     const format = "%{NAME}\\t%{VERSION}-%{RELEASE}\\n";
     const argv = ["rpm", "--query", "--queryformat", format, "--whatprovides", name];
-    const fields = exec(argv).stdout.split("\n")[0].split("\t");
+    const fields = probe(argv, ["warning: "]).stdout.split("\n")[0].split("\t");
     if (fields.length == 2) this.provide(name, fields[0], fields[1]);
   }
 
@@ -128,7 +134,7 @@ export class PackageManager {
       if (marks === null || marks.text.includes(`Package: ${names[i]}\n`)) listed.push(names[i]);
     }
     if (listed.length == 0) return [];
-    return exec(["apt-mark", "showauto"].concat(listed)).stdout.split("\n");
+    return probe(["apt-mark", "showauto"].concat(listed)).stdout.split("\n");
   }
 
   /**
@@ -173,7 +179,7 @@ export class PackageManager {
   release(name: string): string[] {
     const installed = this.installedFor(name);
     if (this.isApt) return ["apt-mark", "auto", installed];
-    const isDnf5 = exec(["dnf", "--version"]).stdout.startsWith("dnf5");
+    const isDnf5 = probe(["dnf", "--version"]).stdout.startsWith("dnf5");
     return ["dnf", "--assumeyes", "mark", isDnf5 ? "dependency" : "remove", installed];
   }
 

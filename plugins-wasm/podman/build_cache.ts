@@ -1,4 +1,5 @@
-import { exec, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { podmanRelease } from "./container_file";
 
 /** Resource prefix for the layer cache of a node's builds. The cache is removed with the node's last item on the host. */
@@ -25,7 +26,7 @@ export class BuildCache {
     const options = [`--label=${label}`];
     if (podmanRelease().number >= layerLabelSince) options.push(`--layer-label=${label}`);
     const list = ["podman", "images", "--quiet", "--sort=created", "--filter=dangling=true"];
-    const newestFirst = exec(list.concat([`--filter=label=${label}`])).stdout.trim();
+    const newestFirst = probe(list.concat([`--filter=label=${label}`])).stdout.trim();
     this.options = options;
     this.stages = newestFirst.length == 0 ? [] : newestFirst.split("\n");
   }

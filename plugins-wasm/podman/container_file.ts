@@ -1,5 +1,4 @@
 import {
-  exec,
   Host,
   Item,
   Json,
@@ -9,6 +8,7 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { packagedPodman, podmanPath } from "../_shared/podman_path";
+import { probe } from "../_shared/probe";
 import { isJob } from "./job";
 import { runningMarker } from "./names";
 import { quadletImage } from "./options";
@@ -137,7 +137,7 @@ let release: Release | null = null;
 export function podmanRelease(): Release {
   if (release === null) {
     // The output looks like `podman version 5.4.2`.
-    const words = exec(["podman", "--version"]).stdout.trim().split(" ");
+    const words = probe(["podman", "--version"]).stdout.trim().split(" ");
     release = new Release(words[words.length - 1]);
   }
   return release!;

@@ -10,6 +10,7 @@ import {
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { isBefore, programPath } from "../_shared/doctor";
+import { failProbe, noSuchPath, probe, probeUnit } from "../_shared/probe";
 import { generatorsFolder } from "./container_file";
 import { hasStrictForwardPorts, strictPortsFix, strictPortsWhy } from "./port_checks";
 
@@ -32,6 +33,7 @@ export function checkPodman(request: Request): Finding[] {
     return [new Finding("podman", "warning", message, fix)];
   }
   const result = exec(["podman", "info", "--format", "json"], 30_000);
+  if (result.failure == "timeout") failProbe(["podman", "info"], result);
   if (!result.isOk) {
     const error = lastLine(result.stderr);
     const why = error == "" ? "podman info failed without an error message" : error;
@@ -53,16 +55,18 @@ export function checkPodman(request: Request): Finding[] {
 /** Checks that the host's firewall admits VXLAN packets, if a network on this host spans hosts. */
 function checkOverlay(request: Request): Finding[] {
   if (programPath(request, "ip") == "") return [];
-  if (!exec(["ip", "-brief", "link", "show", "type", "vxlan"]).stdout.includes("vxlan-")) return [];
+  if (!probe(["ip", "-brief", "link", "show", "type", "vxlan"]).stdout.includes("vxlan-")) {
+    return [];
+  }
   const check = "overlay networks";
   const ufw = readFile("/etc/ufw/ufw.conf");
   let fix = "";
   if (ufw !== null && ufw.text.split("\n").includes("ENABLED=yes")) {
-    if (!exec(["ufw", "show", "added"]).stdout.includes("4789")) {
+    if (!probe(["ufw", "show", "added"]).stdout.includes("4789")) {
       fix = "ufw allow proto udp from SUBNET to any port 4789";
     }
   } else if (
-    isFirewalldActive() && !exec(["firewall-cmd", "--list-all-zones"]).stdout.includes("4789")
+    isFirewalldActive() && !probe(["firewall-cmd", "--list-all-zones"]).stdout.includes("4789")
   ) {
     fix = "firewall-cmd --permanent --add-rich-rule='rule family=ipv4 source address=SUBNET " +
       "port port=4789 protocol=udp accept', then the same command without --permanent";
@@ -82,7 +86,7 @@ function isFirewalldActive(): bool {
 }
 
 function firewalldStates(): string {
-  return exec(["systemctl", "is-active", "firewalld", "netavark-firewalld-reload"]).stdout;
+  return probeUnit(["systemctl", "is-active", "firewalld", "netavark-firewalld-reload"]).stdout;
 }
 
 /** 4.6 is the first release whose quadlets have all required settings. */
@@ -118,7 +122,7 @@ function checkIds(mappings: Json): Finding {
   if (uids > 0 && gids > 0) {
     return new Finding(check, "ok", `${min(uids, gids)} of each, for users in containers`);
   }
-  const user = exec(["id", "-un"]).stdout.trim();
+  const user = probe(["id", "-un"]).stdout.trim();
   const first = max(firstFreeId("/etc/subuid"), firstFreeId("/etc/subgid"));
   const range = `${first}-${first + subordinateIds - 1}`;
   const options = (uids > 0 ? "" : `--add-subuids ${range} `) +
@@ -142,7 +146,7 @@ function countIds(map: Json | null): i64 {
 
 /** Returns the first id after all `USER:FIRST:COUNT` ranges in a file. Users who share ids could change each other's files. */
 function firstFreeId(path: string): i64 {
-  const lines = exec(["cat", path]).stdout.split("\n");
+  const lines = probe(["cat", path], noSuchPath).stdout.split("\n");
   let first = firstSubordinateId;
   for (let i = 0; i < lines.length; i++) {
     const fields = lines[i].split(":");
@@ -157,7 +161,7 @@ function checkStorage(store: Json): Finding {
   const check = "container storage";
   const driver = store.at("graphDriverName").asText();
   const path = store.at("graphRoot").asText();
-  const bytes = parseInt(lastLine(exec(["df", "--block-size=1", "--output=avail", path]).stdout));
+  const bytes = parseInt(lastLine(probe(["df", "--block-size=1", "--output=avail", path]).stdout));
   const free = isNaN(bytes) ? "" : `${formatBytes(bytes)} free `;
   const copies = driver == "vfs" ? "; each container stores a full copy of its image" : "";
   const message = `${driver}, ${free}in "${path}"${copies}`;

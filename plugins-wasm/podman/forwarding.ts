@@ -5,8 +5,9 @@
  * The container's unit adds and removes the rules. They are appended, so the administrator's explicit rules come first.
  * A port is matched by its number on the host, because containers may use the same number inside.
  */
-import { exec, Host, Item, Relation, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Relation, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { fnvHash } from "../_shared/inline_files";
+import { hasClientList, listIptables } from "../_shared/packet_filter";
 import { portOf } from "../_shared/requirements";
 import { podmanName, runningMarker } from "./names";
 import { quoteAll } from "./options";
@@ -42,7 +43,7 @@ export class Forwarding {
 
   /** Reads the host, so it must be called before the first step. */
   constructor(host: Host) {
-    this.listed = host.systemd == "system" ? exec(["iptables", "-w", "-S"]).stdout : "";
+    this.listed = host.systemd == "system" ? listIptables("iptables") : "";
   }
 
   /** Returns the `[Service]` lines of an item, and appends the step that updates the rules of a running container. */
@@ -113,7 +114,5 @@ function matchesOf(item: Item): string[] {
 
 /** A user's own type may use `open_to` for another purpose, and then has no table that restricts the clients. */
 function isOpened(port: Relation): bool {
-  const clients = port.other.at("properties").find("open_to");
-  return clients !== null && !clients.isNull &&
-    port.other.at("types").asTexts()[0].startsWith("org.khutulun:");
+  return hasClientList(port.other.at("properties"));
 }

@@ -19,6 +19,7 @@ export function readHealth(names: string[]): Map<string, string> {
 
 function inspect(names: string[], statuses: Map<string, string>): void {
   const format = "{{.Name}} {{json .State.Health}}";
+  // A failure causes no step, and the attribute reports it.
   const found = exec(["podman", "container", "inspect", "--format", format].concat(names));
   const lines = found.stdout.trim().split("\n");
   if (!found.isOk || lines.length != names.length) {

@@ -1,4 +1,14 @@
-import { exec, parseJson } from "../../plugin-pdk/assemblyscript/mod";
+import { parseJson } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
+
+/** Podman's messages for an image that is not on the host, or whose name no image can have. */
+export const noSuchImage = [
+  "image not known",
+  "no such image",
+  "invalid reference format",
+  "invalid format",
+  "must be lowercase",
+];
 
 /** The result of inspecting a local image. */
 export class ImageFacts {
@@ -27,7 +37,10 @@ export class ImageCache {
   inspect(names: string[]): void {
     if (names.length == 0) return;
     const format = "{{.Id}} {{json .Config.Volumes}}";
-    const result = exec(["podman", "image", "inspect", "--format", format].concat(names));
+    const result = probe(
+      ["podman", "image", "inspect", "--format", format].concat(names),
+      noSuchImage,
+    );
     const lines = result.stdout.trim().split("\n");
     if (!result.isOk || lines.length != names.length) return;
     for (let i = 0; i < lines.length; i++) {

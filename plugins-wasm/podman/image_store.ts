@@ -2,7 +2,9 @@
  * The plugin's side of the cluster's image store. The agent decides which image an item gets and which host builds it,
  * and passes the result in the property `image_store`. Without that property, each host pulls or builds by itself.
  */
-import { Answer, exec, Item, Json, parseJson } from "../../plugin-pdk/assemblyscript/mod";
+import { Answer, Item, Json, parseJson } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
+import { noSuchImage } from "./image_facts";
 
 /**
  * Loads an image from a directory: `load FORMAT DIRECTORY NAME`. Podman 4.3 names the image after the path, and rejects
@@ -57,7 +59,7 @@ export function loadCommand(format: string, directory: string, name: string): st
 export function describeExport(item: Item, image: string, directory: string): Answer {
   const answer = new Answer(item.id);
   const format = "{{.Id}} {{.ManifestType}} {{.Size}} {{json .RootFS.Layers}}";
-  const result = exec(["podman", "image", "inspect", "--format", format, image]);
+  const result = probe(["podman", "image", "inspect", "--format", format, image], noSuchImage);
   const words = result.stdout.trim().split(" ");
   if (!result.isOk || words.length != 4) return answer;
   const isOci = words[1].includes(".oci.");

@@ -1,4 +1,5 @@
-import { exec, Host, Item, Relation } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Relation } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { networkType } from "./network";
 import { Options } from "./options";
 
@@ -63,6 +64,8 @@ export function hasNetwork(item: Item): bool {
 
 /** Whether rootless podman uses pasta. Before 5.0, podman rejects this query and does not use pasta. */
 function usesPasta(): bool {
-  const found = exec(["podman", "info", "--format", "{{.Host.RootlessNetworkCmd}}"]);
+  const found = probe(["podman", "info", "--format", "{{.Host.RootlessNetworkCmd}}"], [
+    "can't evaluate field",
+  ]);
   return found.isOk && found.stdout.trim() == "pasta";
 }

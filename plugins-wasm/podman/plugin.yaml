@@ -7,7 +7,6 @@ realises:
 commands:
   - observe: [podman, --version]
   - observe: [podman, info, --format, "*"]
-  - observe: [podman, image, exists, "/[^-].*/"]
   - observe: [podman, image, inspect, --format, "*", "/[^-].*/", "**"]
   - change: [podman, pull, "/[^-].*/"]
   - change: [podman, pull, "/--authfile=.+/", "/[^-].*/"]

@@ -1,12 +1,5 @@
-import {
-  Answer,
-  exec,
-  Host,
-  Item,
-  Json,
-  readFile,
-  Step,
-} from "../../plugin-pdk/assemblyscript/mod";
+import { Answer, Host, Item, Json, readFile, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { probe, probeExists } from "../_shared/probe";
 import { ElasticSegment, elasticSuffix, subnetClaim } from "./elastic_segment";
 import { podmanName, runningMarker } from "./names";
 import { overlayUnit } from "./network";
@@ -75,11 +68,12 @@ export class Network {
         if (others[i].relations[r].other.at("id").asText() == this.item.id) isKnown = false;
       }
     }
-    this.isMissing = !isKnown && !exec(["podman", "network", "exists", this.name]).isOk;
-    this.hasFormer = this.hasFormer && exec(["podman", "network", "exists", this.formerName]).isOk;
+    this.isMissing = !isKnown && !probeExists(["podman", "network", "exists", this.name]);
+    this.hasFormer = this.hasFormer &&
+      probeExists(["podman", "network", "exists", this.formerName]);
     if (this.hasFormer) {
       const filter = `--filter=network=${this.formerName}`;
-      const users = exec(["podman", "container", "ls", "--all", "--quiet", filter]);
+      const users = probe(["podman", "container", "ls", "--all", "--quiet", filter]);
       this.isFormerUnused = users.isOk && users.stdout.trim() == "";
     }
     const span = this.span;

@@ -1,5 +1,6 @@
 /** Host settings with which podman cannot publish a port. */
-import { exec, Host, Item, panic, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, panic, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { probeUnit } from "../_shared/probe";
 import { portOf } from "../_shared/requirements";
 import { published, publishedPorts } from "./published_ports";
 
@@ -24,7 +25,7 @@ export function hasStrictForwardPorts(): bool {
   const file = readFile("/etc/firewalld/firewalld.conf");
   const lines = (file === null ? "" : file.text).toLowerCase().replaceAll(" ", "").split("\n");
   return (lines.includes("strictforwardports=yes") || lines.includes("strictforwardports=true")) &&
-    exec(["systemctl", "is-active", "--quiet", "--", "firewalld.service"]).isOk;
+    probeUnit(["systemctl", "is-active", "--quiet", "--", "firewalld.service"]).isOk;
 }
 
 function rejectPrivilegedPort(item: Item, port: i64): void {

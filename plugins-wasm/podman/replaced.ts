@@ -1,4 +1,5 @@
-import { exec, Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { noSuchContainer, probe, probeExists, probeUnit } from "../_shared/probe";
 
 /** The name prefix of Khutulun's own containers. */
 const ownPrefix = "khutulun.";
@@ -73,7 +74,7 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
   const name = replacedName(item);
   if (name.length == 0 || written.includes(`${mark}${name}\n`)) return new Replaced("", "", false);
   if (name.endsWith(".service")) return new Replaced("", name, false);
-  const found = exec(["podman", "container", "inspect", "--format", facts, name]);
+  const found = probe(["podman", "container", "inspect", "--format", facts, name], noSuchContainer);
   const words = found.stdout.trim().split("|");
   if (!found.isOk || words.length < 3) return new Replaced("", "", false);
   // Stop the container's service, which would recreate it. podman-compose sets this label even if the service does not
@@ -88,7 +89,7 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
       `Save any data that you need from the container, then run: podman stop ${name}`,
     );
   }
-  if (exec(["podman", "container", "exists", `${name}.before`]).isOk) {
+  if (probeExists(["podman", "container", "exists", `${name}.before`])) {
     panic(
       `${item.id}: cannot rename container ${name} to ${name}.before: a container with that name exists`,
       `Remove or rename that container: podman rename ${name}.before OTHER`,
@@ -96,7 +97,7 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
   }
   const isRestarted = words[1] == "always" || words[1] == "unless-stopped";
   const canUpdate = isRestarted &&
-    exec(["podman", "update", "--help"]).stdout.includes("--restart");
+    probe(["podman", "update", "--help"], ["unrecognized command"]).stdout.includes("--restart");
   if (words[1] == "always" && !canUpdate && queryUnit(host, "is-enabled", restarter)) {
     panic(
       `${item.id}: it cannot replace container ${name}: ${restarter} would restart that container at each boot, and this podman cannot ` +
@@ -110,7 +111,7 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
 /** Rejects replacing one container of a systemd service that also runs other containers. */
 function checkAlone(item: Item, name: string, unit: string): void {
   const filter = `--filter=label=PODMAN_SYSTEMD_UNIT=${unit}`;
-  const found = exec(["podman", "container", "ls", "--all", filter, "--format={{.Names}}"]);
+  const found = probe(["podman", "container", "ls", "--all", filter, "--format={{.Names}}"]);
   const names = found.stdout.trim().split("\n");
   for (let i = 0; i < names.length; i++) {
     if (names[i].length == 0 || names[i] == name) continue;
@@ -128,5 +129,5 @@ function isUsed(unit: string, host: Host): bool {
 
 function queryUnit(host: Host, what: string, unit: string): bool {
   const argv = host.systemd == "user" ? ["systemctl", "--user"] : ["systemctl"];
-  return exec(argv.concat([what, "--quiet", "--", unit])).isOk;
+  return probeUnit(argv.concat([what, "--quiet", "--", unit])).isOk;
 }

@@ -1,13 +1,5 @@
-import {
-  exec,
-  Host,
-  Item,
-  Json,
-  lookup,
-  panic,
-  Query,
-  Step,
-} from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Json, lookup, panic, Query, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { podmanName } from "./names";
 import { Subnet } from "./subnet";
 
@@ -90,7 +82,8 @@ export class VxlanSegment {
   /** Derives the MTU from the interface that has the host's address. */
   observeMtu(): void {
     if (this.host.address == "") return;
-    const parts = exec(["ip", "address", "show", "to", this.host.address]).stdout.split(" mtu ");
+    const parts = probe(["ip", "address", "show", "to", this.host.address], ["prefix is expected"])
+      .stdout.split(" mtu ");
     if (parts.length > 1) this.mtu = min(I32.parseInt(parts[1]), hostMtuMax) - overheadBytes;
   }
 
@@ -100,7 +93,7 @@ export class VxlanSegment {
   }
 
   protected observePeers(): void {
-    const result = exec(["bridge", "fdb", "show", "dev", this.vxlan]);
+    const result = probe(["bridge", "fdb", "show", "dev", this.vxlan], ["Cannot find device"]);
     if (!result.isOk) return;
     const found: string[] = [];
     const lines = result.stdout.split("\n");

@@ -1,4 +1,5 @@
-import { exec, Item, Json, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { Item, Json, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { noSuchPath, probe } from "../_shared/probe";
 
 const archiveType = "org.khutulun:1.0::Archive";
 const folderType = "org.khutulun:1.0::Folder";
@@ -118,7 +119,10 @@ export class ObsoleteFolder {
     const test = this.packed.endsWith(begunEnd)
       ? ["-cnewer", this.mark]
       : ["(", "-cnewer", this.mark, "-o", "!", "-cnewer", this.packed, ")"];
-    const found = exec(["find", this.folder].concat(test).concat(["-print", "-quit"]));
+    const found = probe(
+      ["find", this.folder].concat(test).concat(["-print", "-quit"]),
+      noSuchPath.concat(["Permission denied"]),
+    );
     this.isModified = !found.isOk || found.stdout.length > 0;
   }
 

@@ -1,4 +1,5 @@
-import { exec, Host } from "../../plugin-pdk/assemblyscript/mod";
+import { Host } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 
 /** Podman's systemd generator, which turns quadlet files into services. */
 const generator = "/usr/lib/systemd/system-generators/podman-system-generator";
@@ -8,13 +9,18 @@ export function generatorCommand(host: Host): string[] {
   return host.systemd == "user" ? [generator, "--user", "--dryrun"] : [generator, "--dryrun"];
 }
 
+/** The generator fails if any quadlet is invalid. */
+const generatorPrefix = "quadlet-generator";
+
 /** Runs the quadlet generator as a dry run on the directory that contains `path`, and returns its diagnostic lines. */
 export function runGenerator(host: Host, path: string): string[] {
   const argv = generatorCommand(host);
-  if (host.systemd != "user") return exec(argv).stderr.split("\n");
+  if (host.systemd != "user") return probe(argv, [generatorPrefix]).stderr.split("\n");
   // The generator finds a user's quadlets through XDG_CONFIG_HOME, which is not set for the agent's commands.
   const home = path.substring(0, path.indexOf("/containers/systemd/"));
-  return exec(["env", `XDG_CONFIG_HOME=${home}`].concat(argv)).stderr.split("\n");
+  return probe(["env", `XDG_CONFIG_HOME=${home}`].concat(argv), [generatorPrefix]).stderr.split(
+    "\n",
+  );
 }
 
 /**

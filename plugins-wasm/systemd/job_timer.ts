@@ -1,11 +1,11 @@
 import {
-  exec,
   Host,
   Item,
   listDirectory,
   plainValue,
   readFile,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { Definition } from "./definition";
 import { fenceUnit } from "./unit_text";
 
@@ -60,7 +60,7 @@ export class TimerStamps {
   constructor(host: Host) {
     const isUsers = host.systemd == "user";
     const folder = isUsers
-      ? `${exec(["systemd-path", "user-shared"]).stdout.trim()}/systemd/timers`
+      ? `${probe(["systemd-path", "user-shared"]).stdout.trim()}/systemd/timers`
       : "/var/lib/systemd/timers";
     this.folder = folder;
     this.isMissing = isUsers || listDirectory(folder) === null;

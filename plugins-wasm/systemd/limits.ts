@@ -1,4 +1,5 @@
-import { Answer, exec, Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { Answer, Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { Definition } from "./definition";
 import { systemctl } from "./unit_state";
 
@@ -68,7 +69,7 @@ export function missingControllers(host: Host): string[] {
 /** Returns the control group of the user's systemd instance. The system instance uses the root group. */
 function groupOf(host: Host): string {
   if (host.systemd != "user") return "";
-  const shown = exec(systemctl(host, ["show", "--property=ControlGroup", "--"])).stdout.trim();
+  const shown = probe(systemctl(host, ["show", "--property=ControlGroup", "--"])).stdout.trim();
   return shown.startsWith("ControlGroup=/") ? shown.substring(13) : "";
 }
 

@@ -63,6 +63,9 @@ const controlsFrom: i32 = 248;
 /** The exit code of `systemctl start` if the unit does not exist. */
 const notFoundExit: i32 = 5;
 
+/** Longer than systemd's default of 90 s, so that systemd decides whether a slow start has failed. */
+const startTimeoutMs: i32 = 120_000;
+
 /** The upper bound on waiting for a stop. The unit's own stop timeout applies first. */
 const stopTimeoutMs: i32 = 300_000;
 
@@ -425,7 +428,7 @@ export class SystemdProvider extends Provider {
         this.step(item, `restart ${unit}`, `restart ${item.id}${others}`),
       )
         .gated("start").needingAll(needs)
-        .within((definition.stopMs as i32) + 30_000).joinable()
+        .within((definition.stopMs as i32) + startTimeoutMs).joinable()
         .exec(this.systemctl(["restart", unit]), this.okExit(item));
       return;
     }
@@ -442,9 +445,9 @@ export class SystemdProvider extends Provider {
       definition,
       this.step(item, `start ${unit}`, `start ${item.id}`),
     )
-      .gated("start").needingAll(needs).joinable();
+      .gated("start").needingAll(needs).within(startTimeoutMs).joinable();
     // Allow more time for units such as mounts, whose start blocks until they are ready and may wait for a slow server.
-    if (definition.restart.length == 0) start.within((definition.stopMs as i32) + 30_000);
+    if (definition.restart.length == 0) start.within((definition.stopMs as i32) + startTimeoutMs);
     start.exec(this.systemctl(["start", unit]), this.okExit(item));
   }
 

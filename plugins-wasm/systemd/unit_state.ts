@@ -1,4 +1,5 @@
-import { exec, Host, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { Host } from "../../plugin-pdk/assemblyscript/mod";
+import { failProbe, probe } from "../_shared/probe";
 
 /** The properties of one unit, from `systemctl show`. */
 export class UnitState {
@@ -127,10 +128,8 @@ export function showUnits(
   for (let i = 0; i < others.length; i++) {
     words.push(`[${others[i].charAt(0)}]${others[i].substring(1)}`);
   }
-  const result = exec(systemctl(host, words));
-  // Accept a failure without an error message: the simulated host that previews a first deploy has no systemd.
-  const isAnswered = result.failure.length == 0 && (result.isOk || result.stderr.length == 0);
-  if (!isAnswered) panic(whyFailed(host, result.failure, result.stderr));
+  const result = probe(systemctl(host, words));
+  if (result.failure.length > 0) failProbe(["systemctl"], result);
   const blocks = result.stdout.split("\n\n");
   for (let i = 0; i < blocks.length; i++) {
     const state = new UnitState();
@@ -144,9 +143,4 @@ export function showUnits(
     states.set(i < units.length ? units[i] : state.get("Id"), state);
   }
   return states;
-}
-
-function whyFailed(host: Host, failure: string, stderr: string): string {
-  const what = host.systemd == "user" ? "the user's systemd manager" : "systemd";
-  return `cannot query ${what}: ${failure.length > 0 ? failure : stderr.trim()}`;
 }

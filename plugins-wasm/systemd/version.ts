@@ -1,4 +1,5 @@
-import { exec, Host } from "../../plugin-pdk/assemblyscript/mod";
+import { Host } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { systemctl } from "./unit_state";
 
 /**
@@ -7,7 +8,7 @@ import { systemctl } from "./unit_state";
  * The version is not cached, because systemd can be upgraded while the agent runs.
  */
 export function managerVersion(host: Host): i32 {
-  const result = exec(systemctl(host, ["show", "--property=Version", "--"]));
+  const result = probe(systemctl(host, ["show", "--property=Version", "--"]));
   if (!result.isOk) return 0;
   const text = result.stdout.trim();
   let version = 0;

@@ -1,4 +1,5 @@
-import { exec, Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 import { Listener } from "./listeners";
 import { canReplace } from "./replaced";
 import { runningWorkload } from "./port_holders";
@@ -46,6 +47,6 @@ function replaceableUnit(listener: Listener, host: Host): string {
   if (isOfUserManager != (host.systemd == "user")) return "";
   if (unit.startsWith("khutulun") || unit.startsWith("user@")) return "";
   const argv = host.systemd == "user" ? ["systemctl", "--user"] : ["systemctl"];
-  const state = exec(argv.concat(["show", "--property=UnitFileState", "--", unit])).stdout.trim();
+  const state = probe(argv.concat(["show", "--property=UnitFileState", "--", unit])).stdout.trim();
   return state == "UnitFileState=transient" ? "" : unit;
 }

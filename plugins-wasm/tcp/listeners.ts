@@ -1,4 +1,5 @@
-import { exec, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 
 /** A listening socket on this host. */
 export class Listener {
@@ -27,7 +28,7 @@ export class Listener {
 
 /** Lists all listening sockets with `ss`, or from /proc/net if `ss` is unavailable. */
 export function findListeners(): Listener[] {
-  const result = exec(["ss", "-Hlntup"]);
+  const result = probe(["ss", "-Hlntup"], ["invalid option", "netlink"]);
   if (result.isOk) return parseSocketStatistics(result.stdout);
   const listeners: Listener[] = [];
   addTable(listeners, "tcp", "/proc/net/tcp", "0A");

@@ -1,4 +1,5 @@
-import { exec, Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { probeUnit } from "../_shared/probe";
 import { Listener } from "./listeners";
 import { isOfContainer } from "./replaced";
 
@@ -74,7 +75,7 @@ function isUp(unit: string, host: Host): bool {
     return leader.length > 0 && readFile(`/proc/${leader}/stat`) !== null;
   }
   const argv = host.systemd == "user" ? ["systemctl", "--user"] : ["systemctl"];
-  return exec(argv.concat(["is-active", "--quiet", "--", unit])).isOk;
+  return probeUnit(argv.concat(["is-active", "--quiet", "--", unit])).isOk;
 }
 
 /** Returns the pid of the supervised process with this name, or an empty string if it has no pid file. */

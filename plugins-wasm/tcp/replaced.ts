@@ -1,5 +1,4 @@
 import {
-  exec,
   Host,
   Item,
   Json,
@@ -7,6 +6,7 @@ import {
   readFile,
   Relation,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { noSuchContainer, probe } from "../_shared/probe";
 import { Listener } from "./listeners";
 
 const container = "org.khutulun:1.0::Container";
@@ -39,14 +39,17 @@ export function canReplace(relation: Relation): bool {
 
 function isOfUnit(listener: Listener, name: string, host: Host): bool {
   const argv = host.systemd == "user" ? ["systemctl", "--user"] : ["systemctl"];
-  const group = exec(argv.concat(["show", "--property=ControlGroup", "--", name])).stdout.trim();
+  const group = probe(argv.concat(["show", "--property=ControlGroup", "--", name])).stdout.trim();
   return group.startsWith("ControlGroup=/") && isInGroup(listener, group.substring(13));
 }
 
 /** Whether a container holds the socket, either directly on the host network or through a published port. */
 export function isOfContainer(listener: Listener, name: string): bool {
   const format = "{{.Id}} {{json .NetworkSettings.Ports}}";
-  const found = exec(["podman", "container", "inspect", "--format", format, name]);
+  const found = probe(
+    ["podman", "container", "inspect", "--format", format, name],
+    noSuchContainer,
+  );
   const blank = found.stdout.indexOf(" ");
   if (!found.isOk || blank < 0) return false;
   if (isInGroup(listener, found.stdout.substring(0, blank))) return true;

@@ -18,6 +18,7 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { programPath } from "../_shared/doctor";
+import { failProbe } from "../_shared/probe";
 import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import { rejectProgramFeatures, rejectSettings } from "../_shared/requirements";
 import { digestOf } from "../_shared/texts";
@@ -186,12 +187,7 @@ class Module {
   private reportOutputs(answer: Answer): Answer {
     if (this.item.attributes.textOr("applied", "") == this.mark) return answer.phase("ready");
     const found = exec(this.folder.run(["outputs"]));
-    if (!found.isOk) {
-      return answer.phase(
-        "pending",
-        `Its outputs cannot be read: ${found.failure}${found.stderr.trim()}`,
-      );
-    }
+    if (!found.isOk) failProbe(["tofu", "output"], found);
     const all = parseJson(found.stdout);
     const names = all.keys();
     const outputs = Json.object();

@@ -1,6 +1,5 @@
 import {
   Answer,
-  exec,
   Host,
   Item,
   Json,
@@ -11,6 +10,7 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
+import { noSuchContainer, probe } from "../_shared/probe";
 import { isLimited } from "./drop_in";
 import { systemctl } from "./unit_state";
 
@@ -67,10 +67,14 @@ export class AdoptedContainer {
 
   /** Inspects the container, so it must be called before the first step. */
   inspect(): void {
-    const found = exec(["podman", "container", "inspect", "--format", facts, this.name]);
+    const found = probe(
+      ["podman", "container", "inspect", "--format", facts, this.name],
+      noSuchContainer,
+    );
     if (found.isOk) this.words = found.stdout.trim().split("|");
     if (this.isRestarted) {
-      this.canUpdate = exec(["podman", "update", "--help"]).stdout.includes("--restart");
+      this.canUpdate = probe(["podman", "update", "--help"], ["unrecognized command"]).stdout
+        .includes("--restart");
     }
   }
 

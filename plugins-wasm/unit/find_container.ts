@@ -1,8 +1,9 @@
-import { exec, Json, parseJson } from "../../plugin-pdk/assemblyscript/mod";
+import { Json, parseJson } from "../../plugin-pdk/assemblyscript/mod";
+import { noSuchContainer, probe } from "../_shared/probe";
 
 /** Looks up a podman container for `khutulun adopt`. Returns `null` if no container has that name. */
 export function findPodmanContainer(name: string): Json | null {
-  const result = exec(["podman", "container", "inspect", "--", name], 10_000);
+  const result = probe(["podman", "container", "inspect", "--", name], noSuchContainer);
   if (!result.isOk) return null;
   const container = parseJson(result.stdout).asList()[0];
   const state = container.at("State");

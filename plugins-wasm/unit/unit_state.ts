@@ -1,4 +1,5 @@
-import { exec, Host } from "../../plugin-pdk/assemblyscript/mod";
+import { Host } from "../../plugin-pdk/assemblyscript/mod";
+import { probe } from "../_shared/probe";
 
 const properties = "Id,LoadState,ActiveState,UnitFileState,Type,TriggeredBy,InvocationID,Job," +
   "ExecMainStartTimestampMonotonic,NeedDaemonReload,User,Group,WorkingDirectory";
@@ -8,7 +9,7 @@ export class UnitState {
   private readonly facts: Map<string, string> = new Map();
 
   constructor(unit: string, host: Host) {
-    const result = exec(systemctl(host, ["show", `--property=${properties}`, "--", unit]));
+    const result = probe(systemctl(host, ["show", `--property=${properties}`, "--", unit]));
     const lines = result.stdout.split("\n");
     for (let i = 0; i < lines.length; i++) {
       const at = lines[i].indexOf("=");

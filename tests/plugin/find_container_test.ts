@@ -25,7 +25,9 @@ async function find(name: string, ports?: object | null) {
     ss: () => ({ stdout: "" }),
     ...ports !== undefined && {
       podman: (argv) =>
-        argv.at(-1) === "shop" ? { stdout: JSON.stringify([container]) } : { exit: 125 },
+        argv.at(-1) === "shop"
+          ? { stdout: JSON.stringify([container]) }
+          : { exit: 125, stderr: "Error: no such container" },
     },
   });
   const files = new MemoryFiles(machine.disk);

@@ -501,3 +501,39 @@ Deno.test("an invalid open_to entry is rejected, except in derived types that de
     }
   });
 });
+
+Deno.test("a published port is degraded if an iptables rule or the IPv6 policy blocks its clients", async () => {
+  const deny = "-A ufw-user-forward -p tcp -m tcp --dport 80 -j DROP";
+  const relations = [
+    relation({
+      side: "target",
+      properties: { inside: 80 },
+      other: { types: ["org.khutulun:1.0::Container"] },
+    }),
+  ];
+  for (
+    const [client, rules, expected] of [
+      ["all", deny, /^degraded .*--dport 80 -j DROP/],
+      ["all", deny.replace("-p", "-s 10.9.0.0/16 -p"), /^ready/],
+      ["all", `${deny.replace("DROP", "ACCEPT")}\n${deny}`, /^ready/],
+      ["fd::/64", "", /^degraded .*ip6tables -A FORWARD .* 5432 -j ACCEPT/],
+      ["fd::/64", "-A FORWARD -p tcp -m conntrack --ctorigdstport 5432 -j ACCEPT", /^ready/],
+    ] as const
+  ) {
+    const firewall = new FirewallHost();
+    const iptables = () => ({ stdout: `-P FORWARD DROP\n${rules}\n` });
+    const nft: FakeCommand = (argv, ...rest) =>
+      argv[2] === "chains"
+        ? {
+          stdout:
+            "table ip filter {\nchain FORWARD {\ntype filter hook forward priority filter; policy drop;",
+        }
+        : firewall.nft(argv, ...rest);
+    await firewall.with(async (host) => {
+      const { items: [{ phase, why, fix }] } = await host.apply("firewall", "reconcile", [
+        port([client], { relations }),
+      ]);
+      assert.match(`${phase} ${why} ${fix}`, expected);
+    }, { commands: { iptables, ip6tables: iptables, nft } });
+  }
+});

@@ -21,7 +21,7 @@ const port = (properties: Item["properties"]) =>
   relation({
     types: [type("Reserves")],
     properties: { inside: 80 },
-    other: { types: [type("Port")], properties },
+    other: { types: ["example::WebPort", type("Port")], properties },
   });
 
 const directory = (path: string, properties: Item["properties"] = {}) =>
@@ -51,7 +51,10 @@ Deno.test("under a DROP policy, a running container gets rules for its opened po
     sh: (argv) => (rules = argv.slice(4).join("\n"), {}),
   };
   await withPodman({ commands }, async (host) => {
-    const container = web([port({ port: 8080, open_to: ["all"] }), port({ port: 8082 })]);
+    const container = web([
+      port({ port: 8080, open_to: ["all"] }),
+      port({ port: 8082, open_to: ["staff"] }),
+    ]);
     const apply = async () =>
       (await host.apply("podman", "reconcile", [container])).steps.map(({ key }) => key).join();
     await apply();

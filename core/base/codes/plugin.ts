@@ -2,6 +2,7 @@
 export const pluginCodes = {
   PLUGIN_ANSWER: "The response of a plugin is invalid",
   PLUGIN_AWAY: "The program that serves a plugin does not answer on this host",
+  PLUGIN_CANNOT_CHECK: "A check of the host timed out or failed, so nothing was changed",
   PLUGIN_CASE: "A plugin's test case is invalid, or does not match its recorded host",
   PLUGIN_CONTRACT: "A plugin needs an unsupported version of the plugin contract",
   PLUGIN_CYCLE: "Plugins call each other in a cycle",

@@ -58,6 +58,7 @@ export interface AgentProcess {
 export interface ClusterEnvironment {
   readonly clock: VirtualClock;
   readonly network: SimNetwork;
+  readonly hosts: readonly ClusterHost[];
   readonly shared: MemoryDisk;
   /** Without a server, the hosts see `shared` as a local disk. */
   readonly nfs?: NfsServer;
@@ -342,9 +343,10 @@ export class ClusterHost implements NetworkHost {
 
   /** Health checks against the machine's own listening sockets. */
   #probes(): AgentPorts["probes"] {
-    const tcp = (port: number) => {
-      const ok = this.machine.listeners().some(({ socket }) => socket === `tcp/${port}`);
-      const server = this.machine.running().find(({ behaviour }) =>
+    const tcp = (port: number, address?: string) => {
+      const { machine } = this.#environment.hosts.find((each) => each.address === address) ?? this;
+      const ok = machine.listeners().some(({ socket }) => socket === `tcp/${port}`);
+      const server = machine.running().find(({ behaviour }) =>
         behaviour.listens?.includes(`tcp/${port}`)
       );
       if (server && this.#parts.isHealthy?.(server) === false) {
@@ -353,7 +355,7 @@ export class ClusterHost implements NetworkHost {
       return Promise.resolve({ ok, detail: ok ? "accepts connections" : "connection refused" });
     };
     return {
-      tcp: (_address, port) => tcp(port),
+      tcp: (address, port) => tcp(port, address),
       http: (url) => tcp(Number(new URL(url).port)),
     };
   }

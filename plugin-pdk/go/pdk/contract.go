@@ -308,10 +308,12 @@ type LookupOutput struct {
 
 // PanicInput: Aborts the call. A message of the form `ITEM_ID: REASON` rejects that item, because its template
 // or its host is unsuitable. Any other message reports a bug in the plugin. `fix` (since contract 2) is advice
-// for the user.
+// for the user. With `unknown` (since version 0.2), the message is why the plugin cannot check the host, and
+// the agent retries later.
 type PanicInput struct {
 	Message string `json:"message"`
 	Fix     string `json:"fix,omitzero"`
+	Unknown bool   `json:"unknown,omitzero"`
 }
 
 // PeerHost: Another host of the cluster, with its address.

@@ -351,10 +351,12 @@ messages! {
 messages! {
     /// Aborts the call. A message of the form `ITEM_ID: REASON` rejects that item, because its template or its host
     /// is unsuitable. Any other message reports a bug in the plugin. `fix` (since contract 2) is advice for the
-    /// user.
+    /// user. With `unknown` (since version 0.2), the message is why the plugin cannot check the host, and the agent
+    /// retries later.
     PanicInput {
         "message" message: String,
         "fix" fix: Option<String>,
+        "unknown" unknown: Option<bool>,
     }
 }
 

@@ -29,6 +29,8 @@ export class FakePodman {
   build: (tag: string) => string = (tag) => tag;
   /** The error output of every build, if builds fail. */
   buildError?: string;
+  /** The command lines that time out, as on an overloaded host. */
+  timesOut?: RegExp;
   /** Whether loads from the image store fail. */
   failsLoads = false;
   /** Whether the inspection that precedes an export fails. */
@@ -51,7 +53,11 @@ export class FakePodman {
 
   /** The commands that a host with podman has. */
   get commands(): Record<string, FakeCommand> {
-    return { podman: this.run, flock: this.#locked, sh: this.#script };
+    const podman: FakeCommand = (argv, ...rest) =>
+      this.timesOut?.test(argv.join(" "))
+        ? { exit: undefined, failure: "timeout" }
+        : this.run(argv, ...rest);
+    return { podman, flock: this.#locked, sh: this.#script };
   }
 
   /** sh -ec SCRIPT load FORMAT DIRECTORY NAME, or sh -ec SCRIPT export DIRECTORY ID */
@@ -107,7 +113,7 @@ export class FakePodman {
       const Status = this.health.get(name);
       return `${name} ${JSON.stringify(Status ? { Status } : null)}\n`;
     });
-    return { exit: lines.length === names.length ? 0 : 125, stdout: lines.join("") };
+    return { ...(lines.length < names.length && noContainer), stdout: lines.join("") };
   }
 
   readonly run: FakeCommand = (argv) => {
@@ -118,7 +124,9 @@ export class FakePodman {
       case "--version":
         return { stdout: `podman version ${this.version}\n` };
       case "info --format":
-        return this.version.startsWith("5.") ? { stdout: "pasta\n" } : { exit: 125 };
+        return this.version.startsWith("5.")
+          ? { stdout: "pasta\n" }
+          : { exit: 125, stderr: "Error: can't evaluate field RootlessNetworkCmd\n" };
       case "image exists":
         return there(this.images);
       case "images --quiet":
@@ -134,7 +142,7 @@ export class FakePodman {
         const text = this.declared.length > 0 ? JSON.stringify(volumes) : "null";
         const found = argv.slice(5).flatMap((each) => this.#find(each) ?? []);
         const stdout = found.map((content) => `${idOf(content)} ${text}\n`).join("");
-        return { exit: found.length === argv.length - 5 ? 0 : 1, stdout };
+        return { ...(found.length < argv.length - 5 && noImage), stdout };
       }
       case "image rm":
         this.stages = this.stages.filter((each) => each !== name);
@@ -147,7 +155,7 @@ export class FakePodman {
       case "container inspect":
         if (argv[4]?.includes(".State.Health")) return this.#describeHealth(argv.slice(5));
         return {
-          exit: this.containers.has(name) ? 0 : 125,
+          ...(!this.containers.has(name) && noContainer),
           stdout: this.containers.get(name) ?? "",
         };
       case "container ls": {
@@ -208,7 +216,7 @@ export class FakePodman {
 
   #describeLayers(image: string): ReturnType<FakeCommand> {
     const content = this.#find(image);
-    if (content === undefined) return { exit: 125 };
+    if (content === undefined) return noImage;
     const type = this.isDockerFormat ? "docker.distribution.manifest.v2" : "oci.image.manifest.v1";
     const layers = JSON.stringify(content.split("+").map((each) => `sha256:${layerIdOf(each)}`));
     return {
@@ -251,3 +259,6 @@ export function idOf(content: string): string {
   );
   return sum.toString(16).padStart(12, "0").padEnd(64, "0");
 }
+
+const noContainer = { exit: 125, stderr: "Error: no such container\n" };
+const noImage = { exit: 125, stderr: "Error: image not known\n" };

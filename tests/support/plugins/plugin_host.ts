@@ -24,6 +24,7 @@ import {
 import { hostFacts, request } from "./plugin_requests.ts";
 import { builtPlugins, sharedRuntime } from "./plugins.ts";
 import type { PluginRuntime } from "../../../core/ports/mod.ts";
+import { withProbeSweep } from "./probe_sweep.ts";
 
 export interface PluginHostOptions {
   readonly systemd?: HostFacts["systemd"];
@@ -49,6 +50,7 @@ export class PluginHost {
   readonly ledger = new Map<string, Set<string>>();
   readonly clock = new VirtualClock();
   readonly #files: MemoryFiles;
+  readonly #invokerWith: (processes: Pick<FakeProcesses, "run">) => PluginInvoker;
   readonly #seen: PluginHostOptions["seen"];
 
   private constructor(
@@ -79,14 +81,11 @@ export class PluginHost {
     });
     this.#files = new MemoryFiles(this.machine.disk);
     this.#seen = options.seen;
-    this.invoker = new PluginInvoker(
-      this.#files,
-      this.processes,
-      runtime,
-      new RecordingLogger(),
-      plugins,
-      { peers: () => Promise.resolve(options.peers?.() ?? []) },
-    );
+    this.#invokerWith = (processes) =>
+      new PluginInvoker(this.#files, processes, runtime, new RecordingLogger(), plugins, {
+        peers: () => Promise.resolve(options.peers?.() ?? []),
+      });
+    this.invoker = this.#invokerWith(this.processes);
   }
 
   static async with(
@@ -107,10 +106,15 @@ export class PluginHost {
       ...(plugin === "systemd" ? withKnownFile(each, this.machine.disk.texts()) : each),
       owned: [...this.ledger.get(each.id) ?? []] as Item["owned"],
     }));
-    const { response, steps } = await this.invoker.call(
-      { name: plugin },
-      request(verb, known, { host: this.facts, ...(options && { options }) }),
-      { ...(this.#seen && { seen: this.#seen }) },
+    const { response, steps } = await withProbeSweep(
+      `${plugin} ${verb}`,
+      (command) => this.processes.run(command),
+      (run) =>
+        this.#invokerWith({ run }).call(
+          { name: plugin },
+          request(verb, known, { host: this.facts, ...(options && { options }) }),
+          { ...(this.#seen && { seen: this.#seen }) },
+        ),
     );
     const left = plugin === "systemd" ? stepsOfCaller(items, response.items) : [];
     return { items: response.items, steps: arrange([...steps, ...left]) };
@@ -247,7 +251,7 @@ const observing = [
   /^(systemctl (--user )?(show|is-enabled)|stat|ss|find|\S+-generator)\b/,
   /^podman (--version|info|images|(image|container) (exists|inspect|ls)|network exists|update --help)\b/,
   /^(bridge fdb|ip -brief link|ip address) show\b/,
-  /^(iptables -w -S|realpath|semodule --list-modules|id -Z|firewall-cmd --get-active-zones)\b/,
+  /^(ip6?tables -w -S|realpath|semodule --list-modules|id -Z|firewall-cmd --get-active-zones)\b/,
   /^(dpkg-query|rpm|apt-mark showauto|dnf --version)\b/,
   /^(systemctl is-active|nft list|firewall-cmd .*--list-all|firewall-offline-cmd --version|ufw show)\b/,
 ];

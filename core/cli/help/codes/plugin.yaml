@@ -16,6 +16,13 @@ PLUGIN_AWAY:
     Run `khutulun why SERVICE` and `khutulun service logs SERVICE` for the service that provides the
     plugin. The agent continues when the plugin is available. See plugins.md in the manual.
 
+PLUGIN_CANNOT_CHECK:
+  cause: >-
+    A command with which a plugin inspects the host has timed out or failed, usually because the host is
+    overloaded or a disk is full. The agent leaves the instance as it is, and repeats the check.
+  fix: >-
+    Wait. If the problem lasts, run the command from the message on that host, and correct its error.
+
 PLUGIN_CASE:
   cause: >-
     `khutulun plugin test` could not read a file of test cases, or the plugin made a request for
