@@ -28,11 +28,39 @@ export function agentUnit(options: AgentUnitOptions): string {
     "Restart=always",
     "RestartSec=1",
     `RestartPreventExitStatus=${exitNotMember}`,
+    ...protectionLines(options.mode),
     "",
     "[Install]",
     `WantedBy=${isSystem ? "multi-user.target" : "default.target"}`,
     "",
   ].join("\n");
+}
+
+const memoryMin = "MemoryMin=256M";
+
+/** A unit's memory is protected only as far as the memory of its slice is (systemd.resource-control(5)). */
+export const sliceDropIn = {
+  path: "/etc/systemd/system/system.slice.d/10-khutulun.conf",
+  text: `[Slice]\n${memoryMin}\n`,
+} as const;
+
+/** Protects the agent from workloads that exhaust the host. Only root can lower the OOM score. */
+function protectionLines(mode: AgentUnitOptions["mode"]): string[] {
+  // By default, systemd would stop the agent if the kernel kills one of the agent's commands.
+  return [
+    ...mode === "system" ? ["OOMScoreAdjust=-900"] : [],
+    "OOMPolicy=continue",
+    memoryMin,
+    "CPUWeight=500",
+  ];
+}
+
+/** Adds the protections that an installed unit does not set. */
+export function addProtection(text: string, mode: AgentUnitOptions["mode"]): string {
+  const missing = protectionLines(mode).filter((line) =>
+    !text.includes(`\n${line.split("=")[0]}=`)
+  );
+  return text.replace("\n\n[Install]", ["", ...missing, "", "[Install]"].join("\n"));
 }
 
 /**

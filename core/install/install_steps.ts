@@ -1,6 +1,6 @@
 import type { ExecEffect, Step } from "../plan/mod.ts";
 import { gateUnit, gateUnitName } from "./gate_unit.ts";
-import { agentUnit } from "./agent_unit.ts";
+import { agentUnit, sliceDropIn } from "./agent_unit.ts";
 import {
   type InstalledPaths,
   installedPaths,
@@ -50,6 +50,7 @@ export function installSteps(options: InstallOptions): Step[] {
   }
   steps.push(
     writeStep("unit", "write the agent's unit", paths.unit, text),
+    ...sliceSteps(options),
     gateStep(paths),
   );
   steps.push(
@@ -71,6 +72,7 @@ export function upgradeSteps(
   return inOrder([
     ...copySteps(options.executable, paths.executable),
     ...unit === undefined ? [] : [writeStep("unit", "write the agent's unit", paths.unit, unit)],
+    ...sliceSteps(options),
     gateStep(paths),
     step("reload", "reload systemd", systemctl(options, ["daemon-reload"])),
     step("start", "restart the agent", systemctl(options, ["restart", unitName])),
@@ -111,6 +113,9 @@ export function uninstallSteps(
       okExit: [0, 1, 5],
     }),
     removeStep("unit", "remove the agent's unit", paths.unit),
+    ...options.mode === "system"
+      ? [removeStep("slice", "release the agent's reserved memory", sliceDropIn.path)]
+      : [],
     removeStep("gate", "let services start at boot without the agent", paths.gate),
     step("reload", "reload systemd", systemctl(options, ["daemon-reload"])),
     step("opened", "release the services that wait for the agent", {
@@ -121,6 +126,11 @@ export function uninstallSteps(
       ? []
       : [removeStep("executable", "remove the executable", paths.executable)],
   ]);
+}
+
+function sliceSteps({ mode }: Pick<InstallOptions, "mode">): Step[] {
+  const { path, text } = sliceDropIn;
+  return mode === "system" ? [writeStep("slice", "reserve memory for the agent", path, text)] : [];
 }
 
 function gateStep({ gate, enabled }: InstalledPaths): Step {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Step } from "../plan/mod.ts";
-import { agentUnit, quoteArgument } from "./agent_unit.ts";
+import { addProtection, agentUnit, quoteArgument } from "./agent_unit.ts";
 import { installedPaths } from "./installed_paths.ts";
 import {
   type InstallOptions,
@@ -40,6 +40,7 @@ Deno.test("installSteps() copies the executable, writes the unit and starts the 
     "install -D -m 0755 /root/khutulun-x86_64-linux /usr/local/bin/khutulun.new",
     "mv -f /usr/local/bin/khutulun.new /usr/local/bin/khutulun",
     "write /etc/systemd/system/khutulun.service",
+    "write /etc/systemd/system/system.slice.d/10-khutulun.conf",
     "write /etc/systemd/system/khutulun-boot.service",
     "systemctl daemon-reload",
     "systemctl enable khutulun.service",
@@ -100,6 +101,7 @@ Deno.test("uninstallSteps() removes exactly the files that installSteps() create
   assert.deepEqual(linesOf(uninstallSteps(system)), [
     "systemctl disable --now khutulun.service",
     "remove /etc/systemd/system/khutulun.service",
+    "remove /etc/systemd/system/system.slice.d/10-khutulun.conf",
     "remove /etc/systemd/system/khutulun-boot.service",
     "systemctl daemon-reload",
     "systemctl stop khutulun-boot.service",
@@ -139,6 +141,10 @@ ExecStart=/usr/local/bin/khutulun seed --mode system --state /mnt/khutulun
 Restart=always
 RestartSec=1
 RestartPreventExitStatus=8
+OOMScoreAdjust=-900
+OOMPolicy=continue
+MemoryMin=256M
+CPUWeight=500
 
 [Install]
 WantedBy=multi-user.target
@@ -167,4 +173,10 @@ Deno.test("quoteArgument() escapes the characters that systemd would interpret",
     ["", '""'],
   ];
   for (const [text, quoted] of cases) assert.equal(quoteArgument(text), quoted);
+});
+
+Deno.test("an upgrade adds the missing protections to the agent's unit, and keeps an administrator's value", () => {
+  const text = addProtection("[Service]\nCPUWeight=50\n\n[Install]\n", "user");
+  assert.equal(text, "[Service]\nCPUWeight=50\nOOMPolicy=continue\nMemoryMin=256M\n\n[Install]\n");
+  assert.equal(addProtection(text, "user"), text);
 });

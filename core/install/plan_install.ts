@@ -2,7 +2,7 @@ import { fail, type Problem } from "../base/mod.ts";
 import { Zone } from "../mesh/mod.ts";
 import type { Step } from "../plan/mod.ts";
 
-import { updateMountLines } from "./agent_unit.ts";
+import { addProtection, updateMountLines } from "./agent_unit.ts";
 import { dnsSteps, type HostResolver, removeDnsSteps } from "./dns_steps.ts";
 import { executableInUnit, installedPaths, updateExecutable } from "./installed_paths.ts";
 import { installSteps, uninstallSteps, upgradeSteps } from "./install_steps.ts";
@@ -164,7 +164,7 @@ function updatedUnit(
   replaced: string | undefined,
 ): string | undefined {
   const now = installedPaths(mode, home, executable).executable;
-  const started = updateExecutable(installedUnit, replaced, now);
+  const started = addProtection(updateExecutable(installedUnit, replaced, now), mode);
   const text = knownState === undefined
     ? started
     : updateMountLines(started, { mode, state: knownState });

@@ -120,7 +120,7 @@ Deno.test("an upgrade points the unit at the new executable, whether packaged or
 
 Deno.test("planInstall() can uninstall from a source checkout", () => {
   const steps = planInstall({ kind: "uninstall" }, { ...facts, executable: undefined });
-  assert.equal(steps.length, 6);
+  assert.equal(steps.length, 7);
 });
 
 Deno.test("planInstall() removes the DNS setup on uninstall, and requires a supported resolver", () => {
@@ -130,7 +130,7 @@ Deno.test("planInstall() removes the DNS setup on uninstall, and requires a supp
   assert.equal(count(names, { resolver: "resolved" }), 7);
   assert.equal(count({ kind: "no-names" }, {}), 0);
   assert.equal(count({ kind: "no-names" }, { named: ["resolved"] }), 5);
-  assert.equal(count({ kind: "uninstall" }, { named: ["resolved"] }), 11);
+  assert.equal(count({ kind: "uninstall" }, { named: ["resolved"] }), 12);
   assert.equal(count({ kind: "uninstall" }, { named: ["resolved"], mode: "user" }), 6);
   const refused = (differing: Partial<InstallFacts>, fix: RegExp) =>
     assert.throws(() => planInstall(names, { ...facts, ...differing }), (error) => {

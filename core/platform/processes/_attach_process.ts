@@ -2,6 +2,7 @@ import { ProblemError } from "../../base/mod.ts";
 import type { AttachCommand, AttachedProcess, TerminalOptions } from "../../ports/mod.ts";
 import { commandEnvironment, environmentThroughShell } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
+import { withoutOomProtection } from "./_oom_score.ts";
 import { killGroup } from "./_run_command.ts";
 import { commandProblem } from "./_spawn_detached.ts";
 import { PseudoTerminal } from "./pseudo_terminal.ts";
@@ -29,7 +30,7 @@ function attachByPipes(
   env: Record<string, string>,
   cwd: string | undefined,
 ): AttachedProcess {
-  const child = new Deno.Command(argv[0], {
+  const child = withoutOomProtection(new Deno.Command(argv[0], {
     args: argv.slice(1),
     env,
     clearEnv: true,
@@ -38,7 +39,7 @@ function attachByPipes(
     stdout: "piped",
     stderr: "piped",
     detached: true,
-  }).spawn();
+  }).spawn());
   return {
     stdin: child.stdin,
     stdout: child.stdout,
@@ -58,7 +59,7 @@ function attachAtTerminal(
   const { outer, argv: envCommand } = environmentThroughShell({ ...env, TERM: options.type });
   let child: Deno.ChildProcess;
   try {
-    child = new Deno.Command("/bin/sh", {
+    child = withoutOomProtection(new Deno.Command("/bin/sh", {
       args: ["-c", terminalScript, terminal.path, ...envCommand, ...argv],
       env: outer,
       clearEnv: true,
@@ -67,7 +68,7 @@ function attachAtTerminal(
       stdout: "null",
       stderr: "null",
       detached: true,
-    }).spawn();
+    }).spawn());
   } catch (error) {
     terminal.output.cancel();
     throw error;

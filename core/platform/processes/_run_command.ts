@@ -3,6 +3,7 @@ import type { Command, CommandResult } from "../../ports/mod.ts";
 import { commandEnvironment } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
 import { inNewSession } from "./_new_session.ts";
+import { withoutOomProtection } from "./_oom_score.ts";
 
 const outputBytesMaxDefault = 1024 * 1024;
 /** The time between SIGTERM and SIGKILL for a command that has timed out. */
@@ -37,7 +38,7 @@ function spawnGroup(
   env: Record<string, string>,
 ): Deno.ChildProcess {
   const { program, args, detached } = inNewSession([path, ...command.argv.slice(1)]);
-  return new Deno.Command(program, {
+  return withoutOomProtection(new Deno.Command(program, {
     args,
     env,
     clearEnv: true,
@@ -47,7 +48,7 @@ function spawnGroup(
     stdout: "piped",
     stderr: "piped",
     detached,
-  }).spawn();
+  }).spawn());
 }
 
 async function waitForExit(
