@@ -30,12 +30,13 @@ import { builtInFunctions, graphFunctions } from "./library/mod.ts";
 import { type Scope, textOf } from "./scope.ts";
 import { base64Length, readTimestamp, readVersion } from "./text_types.ts";
 import { describeClauses } from "./describe_schema.ts";
+import { warnUnchecked } from "./unchecked_clause.ts";
 
 /**
  * Validates a value against a schema and returns the converted value. Applies TOSCA's implicit conversions (integer to
  * float, string to scalar), fills in the defaults of complex types, and runs the validation clauses.
  *
- * Reports a mismatch at the value and returns `undefined`. Deferred calls are accepted unchecked.
+ * Reports a mismatch at the value and returns `undefined`. Deferred calls are accepted, with a warning for their validation clauses.
  */
 export function conform(
   datum: Datum,
@@ -43,7 +44,12 @@ export function conform(
   scope: Scope,
   label: string,
 ): Datum | undefined {
-  if (datum.content instanceof Call) return new Datum(datum.content, datum.at, schema);
+  if (datum.content instanceof Call) {
+    for (const clause of [...schema.type.clauses, ...schema.clauses]) {
+      warnUnchecked(clause, datum, scope, label);
+    }
+    return new Datum(datum.content, datum.at, schema);
+  }
   if (depth >= depthMax) return void reportDepth(datum, scope);
   depth++;
   let typed: Datum | undefined;
@@ -418,7 +424,10 @@ function checkNumberType(typed: Datum, schema: Schema, scope: Scope, label: stri
 
 /** Whether a value satisfies a validation clause. Deferred values pass. */
 export function passes(clause: Clause, datum: Datum, scope: Scope, label: string): boolean {
-  if (hasDeferredCall(datum)) return true;
+  if (hasDeferredCall(datum)) {
+    warnUnchecked(clause, datum, scope, label);
+    return true;
+  }
   const { expression } = clause;
   const result = evaluate(expression, { ...scope, toscaFile: clause.toscaFile, value: datum });
   if (!result) return false;
