@@ -72,7 +72,7 @@ export interface UserFiles {
   list(path: string): Promise<string[]>;
   /** Returns the entries of a directory, sorted by name. */
   entries(path: string): Promise<DirectoryEntry[]>;
-  /** Follows symbolic links. Returns `undefined` if the path does not exist. */
+  /** Follows symbolic links. Returns `undefined` if the path does not exist, and throws `CLI_FILE` if that is unknown. */
   stat(path: string): Promise<SourceInfo | undefined>;
 }
 
@@ -205,6 +205,8 @@ export interface CliEnvironment {
   readonly program: string;
   /** The value of `--context`, if given. */
   readonly context?: string;
+  /** Adds this command's context, root and namespace to the commands in a text. Absent if there is nothing to add. */
+  readonly qualify?: (text: string) => string;
   variable(name: string): string | undefined;
   /** Returns all environment variables, for the interpolation of compose files. */
   variables(): ReadonlyMap<string, string>;

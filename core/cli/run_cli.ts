@@ -1,6 +1,7 @@
 import { type ApplicationText, run, text_en, UnsatisfiedPositionalError } from "@stricli/core";
 import { problem, toProblem } from "../base/mod.ts";
 import { toProblems } from "../api/mod.ts";
+import { withCommandScope } from "./command_scope.ts";
 import { describeArgumentError } from "./parser/argument_errors.ts";
 import type { CliContext, CommandGroup } from "./parser/command.ts";
 import { exitCodes } from "./exit_codes.ts";
@@ -25,7 +26,11 @@ export async function runCli(words: readonly string[], baseEnv: CliEnvironment):
     stderr: env.stderr,
     exitCode: undefined as number | undefined,
   };
-  const context: CliContext = { process, env };
+  const context: CliContext = {
+    process,
+    env,
+    scoped: (flags) => withCommandScope(env, args, flags),
+  };
   await run(application, inputs, context as CliContext & { process: typeof process });
   return context.exitCode ??
     (process.exitCode === 0 || process.exitCode === undefined

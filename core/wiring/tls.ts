@@ -24,7 +24,11 @@ import type { Clock, Endpoint, Logger } from "../ports/mod.ts";
 import { clusterServerName, hostServerName, identityOf } from "../trust/mod.ts";
 
 /** Timeouts for requests between agents. Planning a large service can take a while. */
-const peerTimeouts = { connectTimeoutMs: 3_000, answerTimeoutMs: 60_000 };
+const peerTimeouts = {
+  connectTimeoutMs: 3_000,
+  answerTimeoutMs: 60_000,
+  retriesSlowHandshake: false,
+};
 const joinTimeoutMs = 10_000;
 
 /** How long connections with a revoked certificate stay open. Their new requests are refused in the meantime. */

@@ -353,3 +353,30 @@ Deno.test("the server reads every namespace of a client certificate", async () =
     assert.deepEqual(identities.map(({ namespaces }) => namespaces), limits);
   });
 });
+
+Deno.test("a client retries a slow handshake, and does not blame a firewall for it", async () => {
+  await withServer(async ({ connect, server }) => {
+    let ignored = 3;
+    const sockets: net.Socket[] = [];
+    const relay = net.createServer((socket) => {
+      const ends = ignored-- > 0 ? [socket] : [socket, net.connect(server.local.port, "127.0.0.1")];
+      for (const each of ends) sockets.push(each.on("error", () => {}));
+      if (ends[1]) socket.pipe(ends[1]).pipe(socket);
+    });
+    await new Promise<void>((resolve) => relay.listen(0, "127.0.0.1", resolve));
+    const endpoints = [{ host: "127.0.0.1", port: (relay.address() as net.AddressInfo).port }];
+    try {
+      await assert.rejects(
+        (await connect({ endpoints, connectTimeoutMs: 100 })).call("hosts", {}),
+        ({ problem }: ProblemError) => /handshake/.test(problem.why!) && /load/.test(problem.fix!),
+      );
+      assert.ok(
+        (await (await connect({ endpoints, connectTimeoutMs: 1_000 })).call("hosts", {})).length >
+          0,
+      );
+    } finally {
+      for (const each of sockets) each.destroy();
+      await new Promise((resolve) => relay.close(resolve));
+    }
+  });
+});

@@ -86,6 +86,7 @@ export const agentCodes = {
   AGENT_HOST_USED: "The host cannot be removed while it has instances",
   AGENT_CONFINEMENT: "A namespace cannot be confined, or its confinement refuses a command",
   AGENT_SITE_HELD: "Another service has the site, or another namespace has its name",
+  AGENT_SITE_UNREACHABLE: "A front does not route a site, or cannot connect to its replicas",
   AGENT_NO_FRONT: "A service has sites, but no front runs",
   AGENT_CLAIM_HELD: "A port or path of the plan is in use",
   AGENT_NAME_INVALID: "A name is invalid",

@@ -17,6 +17,9 @@ import type { CliEnvironment } from "../environment.ts";
 import { ReleaseProgress } from "./release_progress.ts";
 import { type AgentFlags, isUnknownField } from "./with_agent.ts";
 
+/** The warnings that are known only at the end of a change. */
+const lateWarnings: readonly string[] = ["AGENT_DATA_UNKEPT", "AGENT_HOST_UNKNOWN"];
+
 /**
  * Shows progress until a generation has settled or is held, or until the remaining work waits for a host or a stopped instance.
  * Throws on failure or timeout. Prints new data-loss warnings and appends them to `problems`.
@@ -42,7 +45,7 @@ export async function followChange(
     for await (const progress of client.stream("follow", { path, query }, signal, markConnected)) {
       if (progress.kind !== "rows") last = progress;
       const { problem: found } = progress;
-      if (found?.code === "AGENT_DATA_UNKEPT") {
+      if (progress.kind === "phase" && found && lateWarnings.includes(found.code)) {
         if (problems.some(({ what }) => what === found.what)) continue;
         const warning = toLocalPaths(found);
         problems.push(warning);

@@ -17,7 +17,8 @@ export async function isWithoutCluster(
   for (const mode of ["system", "user"] as const) {
     // `seed` and `join` write this file. Its path does not depend on the uid.
     const file = `${agentPaths({ root, mode, ...user }).config}/agent.yaml`;
-    if (await env.files.stat(file)) return false;
+    // A folder that only root can enter belongs to an agent.
+    if (await env.files.stat(file).catch(() => true)) return false;
   }
   return true;
 }

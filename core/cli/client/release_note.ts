@@ -2,6 +2,7 @@
 import type { Client, DeployAnswer, InputOf } from "../../api/mod.ts";
 import { joinPath, normalPath, parentOf, type ServiceRef } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
+import { isReachable } from "../files/user_files.ts";
 import { explainOldAgent, isUnknownField } from "./with_agent.ts";
 
 type Body = InputOf<"deploy">["body"];
@@ -13,8 +14,8 @@ const statusBytesMax = 16_384;
 /** Returns the state of the work tree that contains a file or folder. Empty if there is none, or if Git cannot read it. */
 export async function gitStateOf(env: CliEnvironment, path: string): Promise<GitState> {
   let folder = normalPath(path.startsWith("/") ? path : joinPath(env.directory(), path));
-  if (await env.files.stat(folder) === undefined) return {};
-  while (await env.files.stat(joinPath(folder, ".git")) === undefined) {
+  if (!await isReachable(env, folder)) return {};
+  while (!await isReachable(env, joinPath(folder, ".git"))) {
     if (folder.lastIndexOf("/") <= 0) return {};
     folder = parentOf(folder);
   }

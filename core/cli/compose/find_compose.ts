@@ -2,7 +2,7 @@ import { joinPath } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { isUrl } from "../files/remote_files.ts";
 import { templatesIn } from "../files/upload.ts";
-import { readFile } from "../files/user_files.ts";
+import { isReachable, readFile } from "../files/user_files.ts";
 
 /** The names that Docker Compose looks for in a folder, in order of preference. */
 const defaultNames = [
@@ -20,7 +20,9 @@ const searchedBytesMax = 8 * 1024 * 1024;
  * TOSCA template means the template.
  */
 export async function isCompose(env: CliEnvironment, path: string): Promise<boolean> {
-  const info = isUrl(path) ? undefined : await env.files.stat(path);
+  const info = isUrl(path) || !await isReachable(env, path)
+    ? undefined
+    : await env.files.stat(path);
   if (info?.kind === "directory") {
     return await hasComposeFile(env, path) && (await templatesIn(env, path)).length === 0;
   }

@@ -1,6 +1,7 @@
 /** Resolves `library/NAME`, the name of a template that is embedded in the executable. */
 import { fail, nearest } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
+import { isReachable } from "./user_files.ts";
 
 export interface LibraryTemplate {
   /** The name as the user types it, such as `library/front`. */
@@ -55,7 +56,7 @@ export async function findInLibrary(
   localPath: string = word,
 ): Promise<LibraryTemplate | undefined> {
   if (!isLibraryName(word)) return undefined;
-  if (await env.files.stat(localPath) === undefined) return await requireLibraryTemplate(env, word);
+  if (!await isReachable(env, localPath)) return await requireLibraryTemplate(env, word);
   if ((await libraryTemplates(env)).some(({ name }) => name === word)) {
     env.stderr.write(
       `Using the local path "${localPath}", which hides the built-in template "${word}". ` +

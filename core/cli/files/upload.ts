@@ -26,13 +26,13 @@ import type { YamlNode } from "../../yaml/lazy.ts";
 import type { CliEnvironment } from "../environment.ts";
 import type { LocalFolder } from "../folders/find_folders.ts";
 import { contentOf, prefixPositions, type SourceUpload } from "./source_upload.ts";
-import { noSuchPath, readFile } from "./user_files.ts";
+import { isReachable, noSuchPath, readFile } from "./user_files.ts";
 
 export type { SourceUpload };
 
 /** Whether a template argument is a path rather than the name of a registered template. */
 export async function isPath(env: CliEnvironment, word: string): Promise<boolean> {
-  return word.includes("/") || /\.ya?ml$/.test(word) || await env.files.stat(word) !== undefined;
+  return word.includes("/") || /\.ya?ml$/.test(word) || await isReachable(env, word);
 }
 
 /**

@@ -90,3 +90,8 @@ export function noSuchPath(path: string, similar?: string): never {
       : "Check the path; the name of a registered template has no slash and no file extension",
   });
 }
+
+/** Whether a path exists and this user can reach it. For a path that is only a guess, and whose absence changes no result silently. */
+export async function isReachable(env: CliEnvironment, path: string): Promise<boolean> {
+  return await env.files.stat(path).then((info) => info !== undefined, () => false);
+}

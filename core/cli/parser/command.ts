@@ -19,8 +19,16 @@ export interface CliContext extends CommandContext {
   readonly env: CliEnvironment;
   /** During shell completion: the words before the word being completed. */
   readonly typed?: readonly string[];
+  /** Returns the environment in which suggested commands keep the scope of this command. */
+  readonly scoped?: (flags: ScopeFlags) => Promise<CliEnvironment>;
   /** Set when the command has finished. */
   exitCode?: number;
+}
+
+export interface ScopeFlags {
+  readonly root?: string;
+  readonly namespace?: string;
+  readonly output?: string;
 }
 
 /** Gives access to a command's help as data. `words` is the command's name, such as `["service", "show"]`. */
@@ -59,20 +67,17 @@ export function command<
     loader: async () => {
       const action = await parts.load();
       return async function (this: CliContext, flags: Flags, ...args: Args) {
-        this.exitCode = await runAction(
-          this.env,
-          async () =>
-            await action(
-              this.env,
-              await withContextNamespace(
-                this.env,
-                parts.parameters,
-                flags as object,
-                args,
-              ) as Flags,
-              ...args,
-            ),
-        );
+        let { env } = this;
+        try {
+          const declared = (parts.parameters as { flags?: object }).flags ?? {};
+          if (this.scoped && "root" in declared) env = await this.scoped(flags as ScopeFlags);
+          const all = await withContextNamespace(env, parts.parameters, flags as object, args);
+          this.exitCode = await action(env, all as Flags, ...args) ?? 0;
+        } catch (error) {
+          const problems = toProblems(error, "run the command");
+          await printProblems(env, problems);
+          this.exitCode = exitCodeOf(problems);
+        }
       };
     },
   });
@@ -136,17 +141,4 @@ async function withContextNamespace(
   if (!declared?.hasContextDefault || flags.namespace !== undefined || isQualified) return flags;
   const namespace = await contextNamespace(env, flags);
   return namespace === undefined ? flags : { ...flags, namespace };
-}
-
-async function runAction(
-  env: CliEnvironment,
-  action: () => Promise<number | void>,
-): Promise<number> {
-  try {
-    return await action() ?? 0;
-  } catch (error) {
-    const problems = toProblems(error, "run the command");
-    await printProblems(env, problems);
-    return exitCodeOf(problems);
-  }
 }

@@ -7,6 +7,7 @@ export interface FoundCommand {
   readonly words: number;
   /** Usage lines, such as `service show NAME`. */
   readonly usages: readonly string[];
+  readonly options: readonly string[];
 }
 
 /** Returns the command that the leading words name, or `undefined` if they name none. */
@@ -25,7 +26,7 @@ export function findCommand(
     // The `formatUsageLine` that `command()` defines reads only `prefix`.
     const args = { prefix: words.slice(0, at + 1) } as never;
     const usages = target.formatUsageLine(args).split("\n").map((line) => line.trim());
-    return { words: at + 1, usages };
+    return { words: at + 1, usages, options: Object.keys(target.parameters.flags ?? {}) };
   }
   return undefined;
 }

@@ -6,8 +6,11 @@ import { loadRoutes } from "../routes.ts";
 const routes = await loadRoutes();
 
 Deno.test("findCommand() returns the length of a command's name and its usage lines", () => {
-  assert.deepEqual(findCommand(routes, ["seed", "extra"]), { words: 1, usages: ["seed"] });
-  assert.deepEqual(findCommand(routes, ["cluster", "token", "revoke", "x"]), {
+  assert.partialDeepStrictEqual(findCommand(routes, ["seed", "extra"]), {
+    words: 1,
+    usages: ["seed"],
+  });
+  assert.partialDeepStrictEqual(findCommand(routes, ["cluster", "token", "revoke", "x"]), {
     words: 3,
     usages: ["cluster token revoke ID"],
   });

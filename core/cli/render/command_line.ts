@@ -7,7 +7,7 @@ import type { AgentFlags } from "../client/with_agent.ts";
  * a different agent.
  */
 export function commandLine(
-  { context }: CliEnvironment,
+  { context }: Pick<CliEnvironment, "context">,
   { root }: AgentFlags,
   ...words: readonly string[]
 ): string {

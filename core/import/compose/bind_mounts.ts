@@ -5,6 +5,7 @@
 import { shellQuote } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, type TemplatePath } from "../draft/mod.ts";
+import type { ImportFiles } from "../draft/sources.ts";
 import {
   bindMountsOf,
   contains,
@@ -56,7 +57,7 @@ export async function mountBind(service: ServiceImport, mount: BindMount): Promi
   if (isAbsolute && (systemPath.test(path) || isPropagated)) {
     return mountUnmanaged(service, mount, path);
   }
-  const kind = await files.kind(path);
+  const kind = await mountKind(files, path);
   const isFile = kind === "file" || (kind === undefined && looksLikeFile.test(path));
   const isInPlace = options.inPlace && path.startsWith("/");
   if (isAbsolute || (isInPlace && (kind !== undefined || !isFile))) {
@@ -236,7 +237,7 @@ async function isWriter(
   path: string,
   isReadOnly: boolean,
 ): Promise<boolean> {
-  return !isReadOnly && (dataFile.test(path) || await context.files.kind(path) !== "file");
+  return !isReadOnly && (dataFile.test(path) || await mountKind(context.files, path) !== "file");
 }
 
 /**
@@ -262,4 +263,9 @@ function isHidden({ definition }: ServiceImport, target: string, name: string): 
     .some((other) =>
       other.startsWith(`${target}/`) && `${target}/${name}/`.startsWith(`${other}/`)
     );
+}
+
+/** A container can mount a path that this user cannot reach. Such a path is not uploaded, and stays a path of the host. */
+function mountKind(files: ImportFiles, path: string): ReturnType<ImportFiles["kind"]> {
+  return files.kind(path).catch(() => undefined);
 }

@@ -68,7 +68,9 @@ export class UserContexts {
 
   async use(name: string | undefined): Promise<void> {
     if (name !== undefined) return await Deno.writeTextFile(this.#current, `${name}\n`);
-    await Deno.remove(this.#current).catch(() => {}); // no context was selected
+    await Deno.remove(this.#current).catch((error) => {
+      if (!(error instanceof Deno.errors.NotFound)) throw error;
+    });
   }
 
   /** Escapes the name, which comes from the command line, to prevent path traversal. */

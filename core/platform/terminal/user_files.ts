@@ -1,3 +1,4 @@
+import { fail } from "../../base/mod.ts";
 interface PathInfo {
   readonly kind: "file" | "directory";
   readonly sizeBytes: number;
@@ -100,7 +101,15 @@ export const userFiles = {
 
   /** Follows symbolic links. Returns `undefined` if the path is missing, or is neither a file nor a directory. */
   async stat(path: string): Promise<PathInfo | undefined> {
-    const info = await Deno.stat(path).catch(() => undefined);
+    const info = await Deno.stat(path).catch(({ code, message }) => {
+      // An error without a code means that no file can have this name.
+      if (["ENOENT", "ENOTDIR", "ENAMETOOLONG", undefined].includes(code)) return undefined;
+      fail("CLI_FILE", {
+        what: `Cannot read "${path}"`,
+        why: code === "EACCES" ? "This user may not enter a folder on the way to it" : message,
+        fix: "Check the path, its links and the permissions of its folders",
+      });
+    });
     if (!info || !(info.isFile || info.isDirectory)) return undefined;
     return {
       kind: info.isFile ? "file" : "directory",

@@ -27,6 +27,8 @@ export interface TlsClientOptions {
   /** The timeouts for connecting, and for receiving the response headers. */
   readonly connectTimeoutMs?: number;
   readonly answerTimeoutMs?: number;
+  /** True by default. */
+  readonly retriesSlowHandshake?: boolean;
   /** Further headers of each WebSocket handshake. */
   readonly socketHeaders?: Readonly<Record<string, string>>;
   /** The interval between WebSocket pings; 15 s by default. */
@@ -34,6 +36,10 @@ export interface TlsClientOptions {
 }
 
 const connectTimeoutMsDefault = 5_000;
+
+/** If no endpoint answers, those whose port is open are tried again with this multiple of the timeout. */
+const slowHandshakeFactor = 6;
+const slowHandshake = "SLOW_HANDSHAKE";
 
 /**
  * Returns a TLS client for an agent, which connects on the first request. A request fails with `API_UNREACHABLE`, with
@@ -45,10 +51,10 @@ export function connectByTls(given: TlsClientOptions): TlsConnection {
   const options = { ...given, endpoints };
   const sockets = new Set<WebSocket>();
   return {
-    fetch: (address, init) => firstOf(options, (at) => request(options, at, address, init)),
+    fetch: (address, init) => firstOf(options, (at, timed) => request(timed, at, address, init)),
     openSocket: (address, handlers) =>
-      firstOf(options, async (at) => {
-        const socket = await openSocket(options, at, address, handlers);
+      firstOf(options, async (at, timed) => {
+        const socket = await openSocket(timed, at, address, handlers);
         sockets.add(socket);
         socket.addEventListener("close", () => sockets.delete(socket));
         return socket;
@@ -65,13 +71,21 @@ class NotSent extends Error {
 }
 
 async function firstOf<T>(
-  { endpoints, serverName }: TlsClientOptions & { readonly endpoints: Endpoint[] },
-  attempt: (at: Endpoint) => Promise<T>,
+  options: TlsClientOptions & { readonly endpoints: Endpoint[] },
+  attempt: (at: Endpoint, options: TlsClientOptions) => Promise<T>,
 ): Promise<T> {
+  const {
+    connectTimeoutMs = connectTimeoutMsDefault,
+    endpoints,
+    retriesSlowHandshake = true,
+    serverName,
+  } = options;
+  const patient = { ...options, connectTimeoutMs: connectTimeoutMs * slowHandshakeFactor };
+  const attempts = endpoints.map((at) => ({ at, timed: options }));
   let last: NotSent | undefined;
-  for (const at of [...endpoints]) {
+  for (const { at, timed } of attempts) {
     try {
-      const answer = await attempt(at);
+      const answer = await attempt(at, timed);
       // Move the working endpoint to the front, so that later requests do not wait for hosts that are down.
       if (at !== endpoints[0]) endpoints.unshift(...endpoints.splice(endpoints.indexOf(at), 1));
       return answer;
@@ -79,13 +93,18 @@ async function firstOf<T>(
       if (!(error instanceof NotSent)) throw error;
       if (isOtherAuthority(error.code)) refuseServer(at, serverName, error);
       last = error;
+      if (error.code === slowHandshake && retriesSlowHandshake && timed === options) {
+        attempts.push({ at, timed: patient });
+      }
     }
   }
   const places = endpoints.map(({ host, port }) => `${host}:${port}`).join(", ");
   return fail("API_UNREACHABLE", {
     what: `Cannot reach an agent at ${places || "any address"}`,
     why: last?.message ?? "No address is known",
-    fix: "Check that its agent runs, and that no firewall blocks TCP port 7947 (default)",
+    fix: last?.code === slowHandshake
+      ? "Check the load of this machine and of that host, then try again"
+      : "Check that its agent runs, and that no firewall blocks TCP port 7947 (default)",
   });
 }
 
@@ -142,9 +161,16 @@ function request(
     agent: false,
   });
   let isConnected = false;
+  const startMs = performance.now();
   const timer = setTimeout(() => {
     reject(
-      new NotSent("ETIMEDOUT", `No connection to ${at.host}:${at.port} within ${timeoutMs} ms`),
+      // A late timer means that this process did not run, and could not notice the connection.
+      sent.socket?.connecting === false || performance.now() - startMs > 1.2 * timeoutMs
+        ? new NotSent(
+          slowHandshake,
+          `The TLS handshake with ${at.host}:${at.port} did not finish within ${timeoutMs} ms`,
+        )
+        : new NotSent("ETIMEDOUT", `No connection to ${at.host}:${at.port} within ${timeoutMs} ms`),
     );
     sent.destroy();
   }, timeoutMs);
@@ -235,7 +261,9 @@ function openSocket(
     closeWhenUnresponsive(socket, options.pingEveryMs);
     resolve(socket);
   };
-  socket.on("error", (error) => reject(new NotSent(error.code ?? "", error.message)));
+  socket.on("error", ({ code, message }) =>
+    // The library's timeout has no code.
+    reject(new NotSent(code ?? (message.includes("timed out") ? slowHandshake : ""), message)));
   socket.on("unexpected-response", async (_, message) => {
     const text = await responseOf(message).text();
     reject(errorFromResponse(text, message.statusCode ?? 500));

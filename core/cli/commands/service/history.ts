@@ -1,4 +1,4 @@
-import type { GenerationView } from "../../../api/mod.ts";
+import { type GenerationView, toProblems } from "../../../api/mod.ts";
 import { reportChange, undoCommand } from "./await_change.ts";
 import { confirmField } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
@@ -49,7 +49,10 @@ export async function showHistory(
   if (!isTable || flags.watch) return;
   // Older agents do not support runs.
   const runs = await withAgent(env, flags, (client) => client.call("runs", { path })).catch(
-    () => [],
+    (error) => {
+      if (toProblems(error, "list the runs")[0].code === "API_NOT_FOUND") return [];
+      throw error;
+    },
   );
   if (runs.length === 0) return;
   env.stdout.write("\n");

@@ -29,7 +29,7 @@ export async function openDashboard(env: CliEnvironment, flags: DashboardFlags):
   try {
     await checkPages(connection, host);
     const isReadOnly = role === "reader" && (context === undefined || context.role === "viewer");
-    if (flags.listen !== undefined && !isReadOnly) refuseFullAccess(env, flags);
+    if (flags.listen !== undefined && !isReadOnly) refuseFullAccess(flags);
     const printNextUrl = () =>
       flags.listen !== undefined && printUrl(env, "For another device:", server.invite());
     const server = await env.serveDashboard(connection, {
@@ -73,9 +73,9 @@ function listenOptions(
   return port === undefined ? {} : { at: { host: "127.0.0.1", port } };
 }
 
-function refuseFullAccess(env: CliEnvironment, { listen, behindProxy }: DashboardFlags): never {
+function refuseFullAccess({ listen, behindProxy }: DashboardFlags): never {
   const retryCommand = commandLine(
-    { ...env, context: "wall" },
+    { context: "wall" },
     {},
     ...["dashboard", "--listen", listen!, "--behind-proxy", behindProxy!],
   );

@@ -723,6 +723,14 @@ AGENT_SITE_HELD:
     Choose another name or path, or remove the site from the other service first. `khutulun service
     show` lists a service's sites.
 
+AGENT_SITE_UNREACHABLE:
+  cause: >-
+    The service's instances run, but a front has not served one of its sites within a minute. Usually the
+    program listens on another port than the site has, or only on 127.0.0.1. The change is not rolled back.
+  fix: >-
+    Compare the site's port with the program's log, and deploy again. With a health check, a deploy waits
+    for a slow start, and an update that does not listen is rolled back.
+
 AGENT_NO_FRONT:
   cause: >-
     The service has a port with `sites`, but no workload with `serves_sites` runs in the cluster.
