@@ -88,10 +88,11 @@ async function assemble(
   );
   // Hooks run in this order, and status lines appear in this order.
   const reporting = [recovery, mesh, tasks, data, security, hosts, imagesFeature(kernel)] as const;
-  const sources = reporting.flatMap((each: Feature) => each.status ?? []);
+  const sites = sitesFeature(kernel);
+  const sources = [sites, ...reporting].flatMap((each: Feature) => each.status ?? []);
   const features = [
     // A refused site must end a deploy before the deploy has changed a secret.
-    sitesFeature(kernel),
+    sites,
     ...reporting,
     confinementFeature(kernel, security.status.doctor),
     statusFeature(kernel, { data, security, sources, loop: queue }),

@@ -176,6 +176,8 @@ function createContext(
   const redactors = new Redactors();
   const fence = new Fence(ports, options);
   const directories = [options.own, options.config, options.paths.data, options.paths.logs];
+  // Temporary files, the journal and container images.
+  if (!options.isRelocated) directories.push("/var/tmp", "/var/log", "/var/lib/containers/storage");
   const meter = gauges &&
     new LoadMeter({ clock, gauges, files, ledger: own.ledger, logger, directories });
   const context = {
@@ -184,6 +186,7 @@ function createContext(
     recorder: new Recorder({ clock, store, bus, logger, counters, redactors }),
     redactors,
     heartbeat: new Heartbeat({ clock, store }, fence, host, { meter, counters }),
+    meter,
     isolation: new Isolation(logger),
     loads: new HostLoads(clock, store, membership),
     shutdown: new AbortController(),

@@ -13,10 +13,14 @@ export const systemGauges: Gauges = {
     return { used: total - available, total };
   },
   async disk(mountPoint) {
-    const { blocks, bfree, bavail } = await fs.statfs(mountPoint);
+    const { blocks, bfree, bavail, bsize, files, ffree } = await fs.statfs(mountPoint);
     const used = blocks - bfree;
     // Blocks that are reserved for root count as neither used nor free.
-    return { used, total: used + bavail };
+    return {
+      used: used * bsize,
+      total: (used + bavail) * bsize,
+      inodes: { used: files - ffree, total: files },
+    };
   },
   self() {
     const { user, system } = process.cpuUsage();

@@ -4,6 +4,11 @@ export interface Usage {
   readonly total: number;
 }
 
+/** The bytes of a file system. A file system without an inode table has a total of 0 inodes. */
+export interface DiskUsage extends Usage {
+  readonly inodes?: Usage;
+}
+
 /** The machine's resource usage. Each reading takes well under a millisecond, and never waits for the network. */
 export interface Gauges {
   /** The time of all CPUs since boot. I/O wait counts as idle. */
@@ -11,7 +16,7 @@ export interface Gauges {
   /** Memory usage. Reclaimable caches count as free. */
   memory(): Usage;
   /** The usage of the file system at a mount point, calculated like df(1). */
-  disk(mountPoint: string): Promise<Usage>;
+  disk(mountPoint: string): Promise<DiskUsage>;
   /** The resource usage of this process. */
   self(): {
     readonly cpuSeconds: number;

@@ -20,7 +20,7 @@ export {
   isSameFile,
   type ReplaceOptions,
 } from "./files.ts";
-export type { Gauges, Usage } from "./gauges.ts";
+export type { DiskUsage, Gauges, Usage } from "./gauges.ts";
 export type {
   Download,
   DownloadLimits,

@@ -30,6 +30,11 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     files: ["core/platform/terminal/user_files.ts"],
   },
   {
+    why:
+      "The journal selects recent kills by wall time. A clock jump only changes how long a kill is shown",
+    files: ["core/agent/features/status/pressure/oom_kills.ts"],
+  },
+  {
     why: "A WebAssembly plugin may request the time; no built-in plugin does",
     files: ["core/platform/extism/wasi_shim.ts"],
   },
@@ -44,6 +49,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/features/status/alerts/alert_dispatcher.ts",
       "core/agent/features/data/backups/read_backup.ts",
       "core/agent/services/overview/failures.ts",
+      "core/agent/features/status/pressure/pressure_controller.ts",
       "core/cli/commands/status/alerts.ts",
       "core/cli/commands/data/backups.ts",
       "core/cli/commands/data/state_backups.ts",

@@ -62,7 +62,8 @@ Deno.test("plan() returns the same steps on every host, and reports hosts that a
   cluster.network.cut("10.0.0.3");
   const cut = await plan("alpha");
   assert.deepEqual(cut.problems.map(({ code, where }) => `${code} ${where?.host}`), [
-    "AGENT_HOST_UNKNOWN charlie",
+    "AGENT_HOST_UNKNOWN charlie", // its programs
+    "AGENT_HOST_UNKNOWN charlie", // its steps
   ]);
   await cluster.close();
 });

@@ -252,3 +252,23 @@ Deno.test("random changes survive a restore during which agents crash", async ()
     deepEqual(await facts(), before, `seed ${seed}`);
   }
 });
+
+Deno.test("a damaged mirror file is reported by doctor, and by the restore that cannot use it", async () => {
+  const { clock, cluster, deploy, handlers, hostOf, lose } = await started(2);
+  await deploy("shop", "v1", 1);
+  const backup = backUpState(cluster);
+  const { agentProcess, machine: { disk } } = hostOf("shop");
+  const path = "/own/mirror/services/default/shop.json";
+  disk.remove(path);
+  disk.writeNew(path, new TextEncoder().encode("{"), 0o600);
+  const findings = async () =>
+    JSON.stringify(await clock.run(agentProcess!.agent!.handlers.doctor()));
+  match(await findings(), /shop.json\\" is damaged/);
+  for (const mount of await lose(backup)) mount();
+  await clock.advance(restoreMs);
+  match(
+    JSON.stringify(await clock.run(handlers().events({ limit: 1_000 }))),
+    /are damaged: \S+shop.json/,
+  );
+  match(await findings(), /could not use the damaged file/);
+});

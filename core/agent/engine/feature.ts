@@ -37,6 +37,8 @@ export interface StatusNotes {
   readonly fix?: string;
   /** A fix that is shown instead of any other fix. */
   readonly preferredFix?: string;
+  /** Clients cannot use the service, even if its instances are ready. */
+  readonly isDegraded?: boolean;
 }
 
 /** A feature's contributions to `why`, `doctor` and the metrics. They may read shared storage. */

@@ -53,11 +53,17 @@ export interface UnmetRequirement {
   readonly id: string;
   readonly why: string;
   readonly fix: string;
+  /** The path of a command that is installed outside the service manager's search path. */
+  readonly path?: string;
 }
 
 /** The reasons why a host's agent cannot join an overlay, each with its fix. */
 export const overlayObstacles = {
   mode: { why: "does not run as root under systemd", fix: "install the agent as root" },
+  kernel: {
+    why: 'runs on a kernel without the module "vxlan"',
+    fix: 'install the kernel module "vxlan"',
+  },
   version: { why: "is too old", fix: "run khutulun install with this version" },
 } as const;
 

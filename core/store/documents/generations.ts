@@ -218,9 +218,9 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
 
   async #isSameFile(temporary: string, path: string): Promise<boolean> {
     const { files } = this.#context;
-    const ours = await files.stat(temporary).catch(() => undefined);
+    const ours = await files.stat(temporary);
     if (ours?.links !== 2) return false;
-    const theirs = await files.stat(path).catch(() => undefined);
+    const theirs = await files.stat(path);
     return theirs?.inode === ours.inode && theirs.device === ours.device;
   }
 

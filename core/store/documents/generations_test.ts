@@ -118,6 +118,20 @@ Deno.test("write() succeeds if the link was created but its reply was lost", asy
   }
 });
 
+Deno.test("write() reports no conflict if it cannot tell whether the link is its own", async () => {
+  const state = await withOne();
+  const { options } = state.life({
+    rules: [
+      { operations: ["link"], times: 1, fault: { doneButFails: "EEXIST" } },
+      { operations: ["stat"], subject: /tmp$/, fault: { fail: "EIO" } },
+    ],
+  });
+  await assert.rejects(
+    state.clock.run(sums(options).write({ sum: 2 }, 1)),
+    ({ problem }: ProblemError) => problem.code !== "STATE_CONFLICT",
+  );
+});
+
 Deno.test("write() continues without the lock if the holder never releases it", async () => {
   const state = await withOne();
   await state.clock.run((async () => {

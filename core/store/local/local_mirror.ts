@@ -1,6 +1,6 @@
 /**
- * The local half of the mirror: `index.json`, `services/<ns>/<name>.json` and `templates/<ns>/<name>.json`. A damaged file counts as
- * missing, because the next save replaces it.
+ * The local half of the mirror: `index.json`, `services/<ns>/<name>.json` and `templates/<ns>/<name>.json`. A damaged file is read
+ * as missing, so that the next save replaces it, and is listed in `damaged` until then.
  */
 import type { ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
@@ -18,6 +18,8 @@ import { encodeName } from "../files/layout.ts";
 import type { MirrorEntry, MirrorIndex, TemplateCopy } from "../schemas/mirror.ts";
 
 export class LocalMirror {
+  /** The paths of the files that could not be parsed when they were last read. */
+  readonly damaged = new Set<string>();
   readonly #context: StoreContext;
   readonly #directory: string;
 
@@ -59,9 +61,11 @@ export class LocalMirror {
       read: () =>
         guarded(context, `read "${path}"`, async () => {
           const text = await readIfThere(context, path);
+          this.damaged.delete(path);
           try {
             return text === undefined ? undefined : JSON.parse(text) as Spec;
           } catch {
+            this.damaged.add(path);
             return undefined;
           }
         }),
@@ -71,12 +75,14 @@ export class LocalMirror {
           await removeIfThere(context, temporary);
           await context.files.writeNew(temporary, JSON.stringify(spec), { mode: 0o600 });
           await context.files.rename(temporary, path);
+          this.damaged.delete(path);
           await context.files.syncDirectory(parentOf(path));
         }),
       remove: () =>
         guarded(context, `remove "${path}"`, async () => {
           await removeIfThere(context, temporary);
           await removeIfThere(context, path);
+          this.damaged.delete(path);
         }),
     };
   }

@@ -1,5 +1,5 @@
 import { isMemoryFileSystem, isSharedFileSystem } from "../../base/mod.ts";
-import type { Files } from "../../ports/mod.ts";
+import { type Files, ifMissing } from "../../ports/mod.ts";
 
 /** One line of `/proc/self/mountinfo` (proc_pid_mountinfo(5)). */
 export interface Mount {
@@ -34,7 +34,10 @@ export function mountOf(mounts: readonly Mount[], path: string): Mount | undefin
 
 /** Returns this host's mount for a path without symbolic links; `undefined` if the mount table cannot be read. */
 export async function mountAt(local: Files, path: string): Promise<Mount | undefined> {
-  return mountOf(parseMounts(await local.readText("/proc/self/mountinfo").catch(() => "")), path);
+  return mountOf(
+    parseMounts(await local.readText("/proc/self/mountinfo").catch(ifMissing(""))),
+    path,
+  );
 }
 
 /** Whether the mounted file system can be shared between machines. */

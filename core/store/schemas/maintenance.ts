@@ -89,7 +89,11 @@ export interface FailuresSpec {
 }
 
 export interface FailureSpec {
-  readonly kind: "backup" | "certificate" | "reboot";
+  readonly kind: "backup" | "certificate" | "reboot" | "site" | "disk" | "memory";
+  /** The host that has observed the failure. The failure applies only while that host is up. */
+  readonly host?: string;
+  /** A sentence about services of any namespace, which a caller with limited namespaces may not read. */
+  readonly details?: string;
   /** The failure applies only while the service still has this policy or node, and this instance. */
   readonly of?: { readonly ref: ServiceRef; readonly name: string; readonly instance?: string };
   readonly title: string;

@@ -73,6 +73,7 @@ export interface HostDependencies {
   readonly commands?: Readonly<Record<string, FakeCommand>>;
   /** Renders Jinja templates. If absent, templates are copied unchanged. */
   readonly renderer?: AgentPorts["renderer"];
+  readonly gauges?: AgentPorts["gauges"];
   readonly isRestart?: AgentPorts["isRestart"];
   readonly hostControl?: AgentPorts["hostControl"];
   /** Wraps the files of the shared state. */
@@ -197,6 +198,7 @@ export class SimulatedHost {
       transports: this.surroundings.transports?.() ?? loneTransports,
       peers,
       unitWatch: new FakeUnitWatch(machine),
+      gauges: this.surroundings.gauges,
       isRestart: this.surroundings.isRestart,
       hostControl: this.surroundings.hostControl,
       openTrees: (signal) => new MemoryTrees(files, faults, signal),

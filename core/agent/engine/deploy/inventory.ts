@@ -15,13 +15,8 @@ import {
 import type { HostSpec } from "../../../store/mod.ts";
 import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { findMissing } from "./missing_commands.ts";
 
 export interface InventoryOptions {
-  /** Report which of these commands the local host lacks. */
-  readonly commands?: readonly string[];
-  /** The subset of `commands` that systemd starts. */
-  readonly unitCommands?: ReadonlySet<string>;
   /** Report the resource requests of all other services. This reads every service. */
   readonly requests?: { readonly except: ServiceRef };
   /** Report if a host's agent is too old for one of these plugins. */
@@ -40,17 +35,15 @@ export async function takeInventory(
   context: EngineContext,
   options: InventoryOptions = {},
 ): Promise<HostInventory[]> {
-  const { commands = [], unitCommands, requests } = options;
-  const [ids, used, missing] = await Promise.all([
+  const { requests } = options;
+  const [ids, used] = await Promise.all([
     context.store.hosts(),
     requests ? requestsOfOthers(context, requests) : new Map<string, Resources>(),
-    findMissing(context.processes, commands, unitCommands),
   ]);
   const hosts = await mapConcurrently(ids, hostConcurrency, async (id) => {
     const known = await readHost(context, id, options);
     if (known === undefined) return [];
-    const local = id === context.host && missing;
-    return [{ ...known, ...(used.has(id) && { used: used.get(id) }), ...local }];
+    return [{ ...known, ...(used.has(id) && { used: used.get(id) }) }];
   });
   return hosts.flat();
 }

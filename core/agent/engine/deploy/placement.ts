@@ -18,6 +18,7 @@ import { heldData } from "../../services/data/held_data.ts";
 import { buildItems } from "../../services/items/items.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
+import { commandRequirement } from "../../services/packages/requirement_checker.ts";
 import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
@@ -85,7 +86,7 @@ export async function preparePlacement(
   const instances = promoted
     ? promoteSurges({ clout, instances: state.instances }, promoted)
     : state.instances;
-  const { needs, unitCommands, requirements, problems } = await collectPlacementNeeds(
+  const { needs, requirements, problems } = await collectPlacementNeeds(
     context,
     request,
   );
@@ -110,8 +111,6 @@ export async function preparePlacement(
     ...change,
   };
   const inventory: InventoryOptions = {
-    commands: [...needs.values()].flatMap((each) => each.commands),
-    unitCommands,
     plugins: resolver.all,
     listeners: [...needs.values()].some(({ claims }) => claims.length > 0),
     ...(asksForResources(clout) && { requests: { except: ref } }),
@@ -166,7 +165,7 @@ async function collectPlacementNeeds(
   { snapshots, planner, host, hostChecks }: EngineContext,
   { state: { ref }, clout, resolver, artifacts }: PlacementRequest,
 ): Promise<
-  & { needs: Map<string, PlacementNeeds>; unitCommands: Set<string> }
+  & { needs: Map<string, PlacementNeeds> }
   & Pick<PreparedPlacement, "requirements" | "problems">
 > {
   const placeholders = placeholderInstances(clout, resolver, host);
@@ -182,8 +181,8 @@ async function collectPlacementNeeds(
   const items = buildItems(snapshot, planner.host).filter(({ item }) => item.kind === "instance");
   const { responses, problems } = await planner.ask("place", resolver, items);
   const needs = new Map<string, PlacementNeeds>();
-  const unitCommands = new Set<string>();
-  const requirements = new Set<HostRequirement>();
+  const requirements = new Map<string, HostRequirement>();
+  const warnings = new Map<string, Problem>();
   for (const { id, vertex, plugin } of placeholders) {
     const response = responses.get(id);
     if (response === undefined) continue;
@@ -192,25 +191,31 @@ async function collectPlacementNeeds(
     const isPrepared = clout.vertexes.get(vertex)!.edges.some(({ target }) =>
       hasTrait(clout.vertexes.get(target) ?? { types: [] }, "preparesHost")
     );
-    const required = isPrepared ? [] : await hostChecks.requirementsIn(response.data, manifest);
-    for (const each of required) requirements.add(each);
+    const { declared, warning } = await hostChecks.requirementsIn(response.data, manifest);
+    if (warning) warnings.set(warning.what, warning);
+    const named = isPrepared ? [] : declared;
     const commands = [
       ...response.needsCommands ?? [],
-      ...required.flatMap(({ programs }) => programs),
+      ...named.flatMap(({ programs }) => programs),
     ];
+    const hasUnit = planner.host.systemd !== "none" && manifest.calls.includes("systemd");
+    const required = [...named, ...commands.map((each) => commandRequirement(each, hasUnit))];
+    for (const each of required) requirements.set(each.id, each);
     needs.set(vertex, {
       claims: response.claims ?? [],
       commands,
       requirements: required.map(({ id }) => id),
     });
-    if (planner.host.systemd === "none" || !manifest.calls.includes("systemd")) continue;
-    for (const command of commands) unitCommands.add(command);
   }
   addNeedsOfFollowers(clout, needs);
   // Ignore the problems of items with unresolved values. The host plan reports them once the values are known.
   const isResolved = new Map(items.map(({ item, waitsFor }) => [item.id, waitsFor === undefined]));
   const found = [...problems].filter(([id]) => isResolved.get(id)).map(([, each]) => each);
-  return { needs, unitCommands, requirements: [...requirements], problems: [...new Set(found)] };
+  return {
+    needs,
+    requirements: [...requirements.values()],
+    problems: [...new Set(found), ...warnings.values()],
+  };
 }
 
 /** A network has no placement of its own, so its users must choose hosts that meet its requirements. */

@@ -47,6 +47,9 @@ const predictionRoundsMax = 16;
 /** A plugin's memory, its deadline and its commands' timeouts are limited per call, so one call has at most this many items. */
 const itemsPerCallMax = 256;
 
+/** If a check of the host has failed, each retry with a single item may last as long as the check's timeout. */
+const slowRetriesMax = 4;
+
 /** The retry interval for a plugin server that is unavailable. */
 const pluginRetryMs = 3_000;
 /** Cache options that store new responses and reuse stored responses. */
@@ -210,7 +213,11 @@ export class HostPlanner {
       wrapped = await hooks.wrapSteps?.(wrapped, start) ?? wrapped;
     }
     const obstacles = items.flatMap((each) => obstacleProblem(each, this.host.id));
-    const problems = [...obstacles, ...new Set(answers.problems.values())];
+    // A failed check does not refuse a deploy, because the agent repeats the check before it changes anything.
+    const failures = [...new Set(answers.problems.values())].map((each): Problem =>
+      each.code === "PLUGIN_CANNOT_CHECK" ? { ...each, severity: "warning" } : each
+    );
+    const problems = [...obstacles, ...failures];
     const unordered = {
       host: this.host.id,
       ref: snapshot.ref,
@@ -287,7 +294,9 @@ export class HostPlanner {
       return mergeResponses(...all);
     };
     const answers = await ask(itemsPerCallMax);
-    const canRetry = items.length > 1 && items.length <= itemsPerCallMax;
+    const isSlow = answers.problems.values().some(({ code }) => code === "PLUGIN_CANNOT_CHECK");
+    const canRetry = items.length > 1 &&
+      items.length <= (isSlow ? slowRetriesMax : itemsPerCallMax);
     return canRetry && answers.problems.size > 0 ? await ask(1) : answers;
   }
 

@@ -7,6 +7,7 @@ import { withoutNode } from "../host_plan/released.ts";
 import { type Finding, type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import { hasPendingMigration } from "../../services/state/pending_changes.ts";
+import { findingOfUnknown } from "./unknown_state.ts";
 
 /** The delay before retrying a configuration update that failed. */
 const staleRetryMs = 30_000;
@@ -14,11 +15,23 @@ const staleRetryMs = 30_000;
 export async function collectFindings(pass: PassState): Promise<Findings> {
   const findings = new Map<string, Finding>();
   await Promise.all(pass.items.map(async ({ item: { id, want } }) => {
-    const finding = await findingOf(pass, id, want === "absent");
-    const trial = pendingUptimeCheck(pass, id, finding);
-    const { busy } = pass.records.of(id);
+    const record = pass.records.of(id);
+    const unknown = record.problem ? undefined : record.unknown;
+    if (!unknown) pass.memory.unknownSince.delete(id);
+    const finding = unknown
+      ? await findingOfUnknown(pass, id, unknown)
+      : await findingOf(pass, id, want === "absent");
+    const { request } = pass.rollingUpdate;
+    const trial = !unknown
+      ? pendingUptimeCheck(pass, id, finding)
+      : pass.memory.uptimeChecks.isPending(id, request)
+      ? request
+      : undefined;
+    const busy = finding.busy ?? record.busy;
     // Attributes are not redacted, because other instances use their values.
-    const { attributes, ...reported } = want === "stopped" ? asStopped(finding) : finding;
+    const { attributes, ...reported } = want === "stopped" && !unknown
+      ? asStopped(finding)
+      : finding;
     findings.set(id, {
       ...pass.redact({ ...reported, busy }),
       attributes,

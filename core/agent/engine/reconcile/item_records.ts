@@ -7,6 +7,11 @@ export function reasonOf({ code, what }: Problem): WaitReason {
   return { code, why: what };
 }
 
+/** Whether a plugin's failure says nothing about its items, because the host is overloaded or broken. */
+export function isUnknown({ code }: Problem): boolean {
+  return code === "PLUGIN_CANNOT_CHECK" || code === "PLUGIN_WORKER";
+}
+
 /** A pass's findings and decisions for one item. */
 export interface ItemRecord {
   /** The item is held until a dependency has its new version. Its downloads and builds run meanwhile. */
@@ -17,6 +22,8 @@ export interface ItemRecord {
   answer?: ItemResponse;
   /** The problem that prevents the item from reaching its desired state. */
   problem?: Problem;
+  /** Why the item's state could not be checked. */
+  unknown?: Problem;
   /** Why the item is left unchanged for the rest of the pass. */
   held?: WaitReason;
   /** Why the item's steps are postponed. */

@@ -27,7 +27,7 @@ import {
 import { wire } from "../../services/state/wiring.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { ItemHealth } from "./item_health.ts";
-import { isPartOf, type ItemRecords } from "./item_records.ts";
+import { isPartOf, isUnknown, type ItemRecords } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
 import { failedProblem, type Observation, type ReadinessOptions, waitFor } from "./readiness.ts";
@@ -259,8 +259,21 @@ export class ItemWatch {
     const runState = await readRunState(this.#context.store, this.#state, [this.#context.host]);
     for (const { item } of here) {
       const response = responses.get(item.id);
+      const failure = problems.get(item.id);
+      if (failure && (isUnknown(failure) || failure.code === "PLUGIN_DEADLINE")) {
+        // The item is neither ready nor stopped, so no gate opens.
+        const { why } = failure;
+        observations.set(item.id, {
+          phase: "starting",
+          why,
+          unknown: failure,
+          attributes: {},
+          runs: true,
+        });
+        continue;
+      }
       if (response === undefined) {
-        const why = problems.get(item.id)?.what ??
+        const why = failure?.what ??
           "its plugin reported no status for this instance";
         observations.set(item.id, { phase: "pending", why, attributes: {}, runs: false });
         continue;

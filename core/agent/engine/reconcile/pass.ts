@@ -6,7 +6,7 @@ import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman
 import type { PluginResponses } from "../host_plan/response_cache.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
 import { withEarlySteps } from "./early_steps.ts";
-import { isPartOf, type ItemRecord, reasonOf } from "./item_records.ts";
+import { isPartOf, isUnknown, type ItemRecord, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import { InterimStatus } from "./interim_status.ts";
 import { planRollingUpdate, planRound, startedBy } from "./pass_planner.ts";
@@ -103,8 +103,11 @@ export async function stopForbidden(pass: PassState, forbidden: readonly Instanc
   const { plan, items, answers } = await planRollingUpdate(pass, snapshot);
   pass.update(snapshot, items);
   for (const [id, response] of answers.responses) pass.records.of(id).answer = response;
-  if (plan.steps.length === 0 || pass.signal.aborted) return;
-  await releaseRemoved(pass, plan, await runPlan(pass, interimStatus, plan));
+  if (plan.steps.length > 0 && !pass.signal.aborted) {
+    await releaseRemoved(pass, plan, await runPlan(pass, interimStatus, plan));
+  }
+  const unknown = answers.problems.values().find(isUnknown);
+  if (unknown) throw new ProblemError(unknown);
 }
 
 /** Restores the restart counts and minimum-uptime checks from this host's last status. */
@@ -246,7 +249,10 @@ async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
 
 function recordAnswers(pass: PassState, plan: HostPlan, answers: PluginResponses): void {
   const { records } = pass;
-  for (const [id, each] of answers.problems) records.of(id).problem = each;
+  for (const [id, each] of answers.problems) {
+    if (isUnknown(each)) pass.holdUnknown(id, each);
+    else records.of(id).problem = each;
+  }
   records.clear("waiting");
   for (const { item, why, code = "WAIT_PLUGIN" } of plan.later) {
     if (!records.has(item, "held")) records.of(item).waiting = { code, why };

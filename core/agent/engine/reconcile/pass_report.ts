@@ -1,5 +1,5 @@
 import { type Problem, toProblem } from "../../../base/mod.ts";
-import type { Step } from "../../../plan/mod.ts";
+import { servesSites, type Step } from "../../../plan/mod.ts";
 import type { ObservedSpec } from "../../../store/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
@@ -44,6 +44,7 @@ export async function reportPass(
     isOutdated: (id) => records.has(id, "outdated"),
   });
   pass.requeueAfter(requeueAfterMs);
+  recordLoadedSites(pass, pending);
   const hostFacts = { boot: pass.boot, ...pass.slots.field, ...pass.builds() };
   const current = { acted, hostFacts, items, findings, removed, at, holds, draining };
   const status = buildStatus(previousStatus, current);
@@ -101,6 +102,21 @@ async function finishIfComplete(
   pass.isWaitingForTurn = true;
   const { obsolete, promoted } = completeUpdates(state);
   if (obsolete.size + promoted.size > 0) return await pass.memory.finishUpdate(pass.generation);
+}
+
+function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {
+  const {
+    context: { host, siteWatcher },
+    subject: { snapshot: { clout, front, instances, ref } },
+  } = pass;
+  if (front?.found === undefined) return;
+  const fronts = instances.filter((each) =>
+    each.host === host && each.want === "running" && servesSites(clout.vertexes.get(each.vertex))
+  );
+  const hasLoaded = fronts.every(({ id }) =>
+    !pass.isDown(id) && hasLoadedConfiguration(pass, id, pending)
+  );
+  if (fronts.length > 0 && hasLoaded) siteWatcher.recordLoaded(ref, front.found.sites);
 }
 
 /** Whether a local program has loaded its latest configuration, or is not running. */

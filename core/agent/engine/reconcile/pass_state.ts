@@ -152,6 +152,7 @@ export class PassState {
         record.busy = observation.busy;
       }
       record.observation = observation;
+      if (observation.unknown) this.holdUnknown(id, observation.unknown);
       this.attributes.set(id, { ...this.attributes.get(id), ...observation.attributes });
     }
   }
@@ -182,6 +183,11 @@ export class PassState {
   /** Records an item's problem, and leaves the item unchanged for the rest of the pass. */
   block(id: string, problem: Problem): void {
     Object.assign(this.records.of(id), { problem, held: reasonOf(problem) });
+  }
+
+  /** Leaves an item unchanged for the rest of the pass, because its state could not be checked. */
+  holdUnknown(id: string, cause: Problem): void {
+    Object.assign(this.records.of(id), { unknown: cause, held: reasonOf(cause) });
   }
 
   /** Whether an item was up to date and running in this generation, so that starting it again counts as a restart. */

@@ -59,6 +59,8 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   deletion?: { readonly generation: number; readonly sinceMs: number };
   /** When each updated instance became unhealthy, on the monotonic clock, by `<generation> <id>`. */
   readonly unreadySince: Map<string, number>;
+  /** Since when each item's state cannot be checked, on the monotonic clock. */
+  readonly unknownSince: Map<string, number>;
   /** Whether a deploy of the service is in progress on this host. */
   readonly isDeploying: () => boolean;
   /** The service's claims on this host when it last converged. */

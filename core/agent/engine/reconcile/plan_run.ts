@@ -8,7 +8,7 @@ import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type ExecutionResult, isStillRunning } from "../execute/execute.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
-import { reasonOf } from "./item_records.ts";
+import { isUnknown, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import type { InterimStatus } from "./interim_status.ts";
 import type { PassState } from "./pass_state.ts";
@@ -128,6 +128,7 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
       const cause = outcome.problem.cause ?? outcome.problem;
       records.of(item).waiting = records.of(item).held = reasonOf(cause);
       if (cause.code === "AGENT_STEP_LASTS") markBusy(pass, item, cause);
+      if (isUnknown(cause)) pass.holdUnknown(item, cause);
     }
   }
   // Keep the dependencies of instances that failed to stop, so that a port in use is not given to another service.
@@ -193,6 +194,7 @@ async function awaitReady(pass: PassState, id: string): Promise<void> {
     await pass.record({ item: id, type: "restarted", data });
   }
   if (failure === undefined) return;
+  if (isUnknown(failure)) return pass.holdUnknown(id, failure);
   record.held = reasonOf(failure);
   delayRestart(pass, id);
   recordFailure(pass, id, failure);

@@ -19,6 +19,8 @@ export interface Observation {
   readonly why?: string;
   /** The fix that the plugin suggests. */
   readonly fix?: string;
+  /** Why the plugin could not check the item. */
+  readonly unknown?: Problem;
   /** The exit details, if the plugin knows them. */
   readonly ended?: ItemResponse["ended"];
   readonly attributes: JsonObject;
@@ -143,6 +145,7 @@ async function judge(
   const observations = await options.observe(items);
   return await Promise.all(items.map((item) => {
     const observation = observations.get(item);
+    if (observation?.unknown) return { item, passed: false, problem: observation.unknown };
     if (gate === "stop") return judgeStopped(item, observation);
     return observation
       ? judgeStarted(item, observation, options, signal)

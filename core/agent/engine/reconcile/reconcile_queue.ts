@@ -8,6 +8,7 @@ import {
   formatServiceRef,
   mapConcurrently,
   type Problem,
+  ProblemError,
   type ServiceRef,
   toProblem,
 } from "../../../base/mod.ts";
@@ -23,10 +24,14 @@ import { runOfHint } from "../../runtime/members/hint_text.ts";
 import type { Hint } from "../../runtime/members/membership.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { isBootGateOpen, openBootGate } from "./boot_gate.ts";
+import { isUnknown } from "./item_records.ts";
 import { type ReconcilerDeployer, ServiceReconciler } from "./service_reconciler.ts";
 
 /** The number of services that are reconciled concurrently. */
 const parallelMax = 4;
+
+/** A booting host is often slow, so a boot check is repeated if a plugin cannot check the host. */
+const bootCheckAttemptsMax = 5;
 
 /** The range of the random interval between resyncs. */
 const resyncMinMs = 30_000;
@@ -177,9 +182,14 @@ export class ReconcileQueue {
         const action = `stop the instances of "${
           formatServiceRef(ref)
         }" that must not run on this host`;
-        await reconciler.runBootChecks(signal, isSameBoot).catch((error) =>
-          this.#logError(error, action)
-        );
+        for (let attempt = 1; attempt <= bootCheckAttemptsMax && !signal.aborted; attempt++) {
+          try {
+            return await reconciler.runBootChecks(signal, isSameBoot);
+          } catch (error) {
+            this.#logError(error, action);
+            if (!(error instanceof ProblemError && isUnknown(error.problem))) return;
+          }
+        }
       });
       // If shared storage is unreachable, the checks cannot run. The gate then opens after its own timeout.
       if (!this.#context.isolation.problem && !signal.aborted) {

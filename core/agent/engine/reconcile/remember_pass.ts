@@ -28,6 +28,7 @@ export function pruneItemMemory(memory: PassMemory, ids: ReadonlySet<string>): v
   const { backoff, checkHistory, crashLoops, logs, pendingReload, provenChecks, uptimeChecks } =
     memory;
   for (const id of pendingReload) if (!ids.has(id)) pendingReload.delete(id);
+  for (const id of memory.unknownSince.keys()) if (!ids.has(id)) memory.unknownSince.delete(id);
   for (const tracker of [backoff, checkHistory, crashLoops, logs, provenChecks, uptimeChecks]) {
     tracker.keepOnly(ids);
   }

@@ -91,6 +91,7 @@ export class ServiceReconciler {
       acknowledgements: [],
       pendingReload: new Set(),
       unreadySince: new Map(),
+      unknownSince: new Map(),
       unitNames: new Set(),
       changedUnits: new Set(),
       unitChangeCount: 0,

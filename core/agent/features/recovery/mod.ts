@@ -5,6 +5,7 @@
 
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
+import { examineMirror } from "./examine_mirror.ts";
 import { Mirror } from "./mirror.ts";
 import { examineFolders } from "./missing_folders.ts";
 import { recoveryHandlers } from "./operations.ts";
@@ -24,7 +25,12 @@ export async function recoveryFeature(kernel: Kernel, publishHost: () => Promise
     controllers: [mirror.controller(checkRestore), restore.controller(), stateBackups.controller()],
     hooks: { verifyState: (state) => restore.verify(state) },
     handlers: recoveryHandlers(stateBackups),
-    status: { doctor: () => examineFolders(kernel.store) },
+    status: {
+      doctor: async () => [
+        ...await examineFolders(kernel.store),
+        ...await examineMirror(kernel, restore.skipped),
+      ],
+    },
     peerRequests: { look: () => isolation.problem ? undefined : checkRestore() },
   } satisfies Feature;
 }

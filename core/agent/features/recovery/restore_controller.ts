@@ -27,6 +27,7 @@ import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { notifyMaintenanceChange } from "../../runtime/members/peer_requests.ts";
 import { trySettleSites } from "../../services/sites/site_claims.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
+import { damagedMirrorFiles } from "./examine_mirror.ts";
 import type { Mirror } from "./mirror.ts";
 import { outlineOf, replayMirror, retakeClaims } from "./replay_mirror.ts";
 
@@ -37,6 +38,8 @@ const pollsPerNotification = 10;
 const deadHostWaitMs = 60_000;
 
 export class RestoreController {
+  /** The damaged mirror files that the last restore could not use. */
+  skipped: readonly string[] = [];
   readonly #queue: WorkQueue;
   /** By service: the graph that was last read from a state that had not been restored. */
   readonly #verified = new Map<string, string>();
@@ -104,8 +107,9 @@ export class RestoreController {
     const { mirror, publishHost } = this;
     const restore = await this.#findOrDeclare();
     if (restore === undefined) return;
+    const damaged = this.skipped = await damagedMirrorFiles(this.context);
     // A host that joins later has no part in the restore.
-    if (restore.graphs === undefined || mirror.index.sequence > 0) {
+    if (restore.graphs === undefined || mirror.index.sequence > 0 || damaged.length > 0) {
       await publishHost();
       const sequence = await mirror.publishedSequence() ?? 0;
       const services = await replayMirror(this.context, mirror.index, restore, sequence);
@@ -114,7 +118,10 @@ export class RestoreController {
       await this.#awaitCompletion(restore.id, signal);
       await retakeClaims(this.context);
       for (const ref of await store.services()) await trySettleSites(this.context, ref);
-      await recorder.record({ type: "state-restored", data: { host: options.hostName, services } });
+      await recorder.record({
+        type: "state-restored",
+        data: { host: options.hostName, services, ...(damaged.length > 0 && { damaged }) },
+      });
     }
     await mirror.completeRestore(restore.id);
   }

@@ -1,18 +1,33 @@
-/** Checks and claims the sites of a deploy. `services/sites/` has the claims and the lists from which fronts are configured. */
+/** Claims the sites of a deploy, and checks that they work. `services/sites/` has the claims and the lists from which fronts are configured. */
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
+import { checkSites } from "../../services/sites/check_sites.ts";
 import { missingFrontWarnings } from "../../services/sites/fronts.ts";
+import { checkLocalFronts } from "../../services/sites/local_site_check.ts";
 import {
   hasOtherSiteClaims,
   siteConflicts,
   takeSites,
   trySettleSites,
 } from "../../services/sites/site_claims.ts";
+import { SiteMonitor } from "./site_monitor.ts";
 
 export function sitesFeature(kernel: Kernel) {
   const { membership, store } = kernel;
   return {
-    controllers: [kernel.siteWatcher.controller()],
+    controllers: [kernel.siteWatcher.controller(), new SiteMonitor(kernel).controller()],
+    peerRequests: {
+      sites: async (request) => ({ siteFault: await checkLocalFronts(kernel, request) }),
+    },
+    status: {
+      async why(state) {
+        const { failure, unknown } = await checkSites(kernel, state);
+        const lines = [...failure ? [failure] : [], ...unknown].map(({ what, why }) =>
+          `${what}. ${why}`
+        );
+        return { lines, fix: failure?.fix, isDegraded: failure !== undefined };
+      },
+    },
     deployHooks: {
       async validate({ clout, instances, isRequested, state }) {
         if (instances === undefined) return [];

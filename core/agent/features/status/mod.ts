@@ -1,6 +1,6 @@
 /**
  * Status: everything that reports on the cluster without changing it. That is `why`, `doctor`, logs and events (`inspect/`), the cluster
- * overview (`overview/`), event summaries, metrics and alerts. Other features contribute through their `StatusSource`.
+ * overview (`overview/`), full disks and out-of-memory kills (`pressure/`), event summaries, metrics and alerts. Other features contribute through their `StatusSource`.
  */
 
 import type { Feature } from "../../engine/feature.ts";
@@ -9,19 +9,25 @@ import { withoutRebooting } from "../hosts/reboots/round.ts";
 import { AlertController } from "./alerts/alert_controller.ts";
 import { type StatusDependencies, statusHandlers } from "./operations.ts";
 import { OverviewHandler } from "./overview/overview_handler.ts";
+import { PressureController } from "./pressure/pressure_controller.ts";
 
 export function statusFeature(kernel: Kernel, dependencies: StatusDependencies) {
   const { deployer, heartbeat, isolation } = kernel;
+  const pressure = new PressureController(
+    kernel,
+    () => dependencies.data.context.setAsideStore.list(),
+  );
   const overview = new OverviewHandler(kernel, {
     guard: (work) => isolation.guard(work),
     isolated: () => isolation.problem,
     unwritten: () => heartbeat.problem,
+    pressure: () => pressure.failures,
     refusals: (ref) => deployer.placementFailures(ref),
   });
   const causes = async () => withoutRebooting(kernel, await overview.causes());
   const alerts = new AlertController(kernel, causes, dependencies.security.openSecret);
   return {
-    controllers: [alerts.controller()],
+    controllers: [alerts.controller(), ...pressure.controllers()],
     handlers: statusHandlers(kernel, dependencies, overview, alerts),
     peerRequests: { look: () => alerts.reload(), state: () => alerts.outageStatus() },
   } satisfies Feature;

@@ -6,6 +6,7 @@ import type { ClusterSpec, LocalStore } from "../../../store/mod.ts";
 import type { Fence } from "../fencing/fence.ts";
 import type { Heartbeat } from "../fencing/heartbeat.ts";
 import type { Isolation } from "../fencing/isolation.ts";
+import type { LoadMeter } from "../fencing/load_meter.ts";
 import type { MembersContext } from "../members/members_context.ts";
 import type { AgentOptions, AgentPorts } from "./agent_ports.ts";
 import type { Bus } from "./bus.ts";
@@ -29,6 +30,8 @@ export interface AgentContext extends
   readonly counters: Counters;
   readonly fence: Fence;
   readonly heartbeat: Heartbeat;
+  /** Absent in most simulations. */
+  readonly meter?: Pick<LoadMeter, "disks">;
   readonly isolation: Isolation;
   /** Aborted when the agent stops. */
   readonly shutdown: AbortController;

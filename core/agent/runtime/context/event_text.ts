@@ -141,9 +141,13 @@ const texts: {
     `Host "${host}" could not reach shared storage for ${
       formatDurationMs(Math.round(durationMs / 1_000) * 1_000)
     }${stopped.length === 0 ? "" : `, and stopped ${stopped.join(", ")}`}`,
-  "state-restored": ({ host, services }) =>
+  "state-restored": ({ host, services, damaged }) =>
     `Host "${host}" uses the restored state${
       services.length === 0 ? "" : `, and added its changes to ${services.join(", ")}`
+    }${
+      damaged
+        ? `. Changes may be missing, because these files are damaged: ${damaged.join(", ")}`
+        : ""
     }`,
 
   registered: (data) =>

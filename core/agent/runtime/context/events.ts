@@ -107,7 +107,11 @@ export interface EventValues extends Record<Phase, PhaseValues> {
     readonly stopped: readonly string[];
   };
   /** The host has resumed after a restore of the state. `services` lists the services for which it had newer changes than the backup. */
-  readonly "state-restored": { readonly host: string; readonly services: readonly string[] };
+  readonly "state-restored": {
+    readonly host: string;
+    readonly services: readonly string[];
+    readonly damaged?: readonly string[];
+  };
 
   readonly registered:
     | { readonly kind: string; readonly name: string; readonly digest: string }

@@ -1,5 +1,5 @@
 import { mapConcurrently } from "../../../base/mod.ts";
-import type { Clock, Files, Gauges, Logger, Usage } from "../../../ports/mod.ts";
+import type { Clock, DiskUsage, Files, Gauges, Logger, Usage } from "../../../ports/mod.ts";
 import {
   isInMemory,
   isShared,
@@ -24,6 +24,12 @@ const disksMax = 100;
 
 const readsMax = 16;
 
+export interface MeasuredDisk extends DiskUsage {
+  /** The shortest of the disk's mount points. */
+  readonly at: string;
+  readonly mountPoints: readonly string[];
+}
+
 interface LoadMeterParts {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly gauges: Gauges;
@@ -39,6 +45,8 @@ interface LoadMeterParts {
  * are skipped.
  */
 export class LoadMeter {
+  /** The latest usage of each disk, or `undefined` before the first measurement. */
+  disks: readonly MeasuredDisk[] | undefined;
   #measuredMs = -Infinity;
   #foundMs = -Infinity;
   #processors: Usage | undefined;
@@ -98,9 +106,10 @@ export class LoadMeter {
     }
     const uses = await Promise.all(this.#disks.map((at) =>
       // The disk may have been unmounted.
-      this.parts.gauges.disk(at).then(fractionUsed, () => 0)
+      this.parts.gauges.disk(at).then((usage) => [{ ...usage, at }], () => [])
     ));
-    this.#disk = Math.max(0, ...uses);
+    this.disks = distinctDisks(uses.flat());
+    this.#disk = Math.max(0, ...this.disks.map(fractionUsed));
   }
 
   async #findDisks(): Promise<string[]> {
@@ -117,12 +126,30 @@ export class LoadMeter {
     const { ledger } = this.parts;
     const items = await mapConcurrently(await ledger.services(), readsMax, (ref) => ledger.of(ref));
     const resources = items.flatMap((each) => [...each.values()].flat());
-    return resources.filter((each) => each.startsWith(directoryPrefix))
-      .map((each) => each.slice(directoryPrefix.length));
+    return directoryPrefixes.flatMap((prefix) =>
+      resources.filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length))
+    );
   }
 }
 
-const directoryPrefix = "directory:";
+/** The prefixes of the directories in the ledger. */
+export const directoryPrefixes: readonly string[] = ["directory:", "other:kept-directory:"];
+
+/** Merges bind mounts, subvolumes and overlays of one disk. They have different devices, but the same size and usage. */
+function distinctDisks(mounts: readonly Omit<MeasuredDisk, "mountPoints">[]): MeasuredDisk[] {
+  const disks: (MeasuredDisk & { mountPoints: string[] })[] = [];
+  for (const mount of mounts.toSorted((a, b) => a.at.length - b.at.length)) {
+    const same = disks.find((each) => isAlike(each, mount) && isAlike(each.inodes, mount.inodes));
+    if (same) same.mountPoints.push(mount.at);
+    else disks.push({ ...mount, mountPoints: [mount.at] });
+  }
+  return disks;
+}
+
+/** Allows for the writes between two measurements. */
+function isAlike(a: Usage = { used: 0, total: 0 }, b: Usage = { used: 0, total: 0 }): boolean {
+  return Math.abs(a.total - b.total) + Math.abs(a.used - b.used) <= a.total / 10_000;
+}
 
 /**
  * Returns the local mount points that contain the directories. Skips mounts below a network mount, because accessing
@@ -136,7 +163,7 @@ export function localDisks(mounts: readonly Mount[], directories: readonly strin
   const isReached = (mount: Mount) =>
     mounts.every((each) => isLocal(each) || !leadsTo(each, mount));
   const used = new Set(directories.flatMap((each) => mountOf(mounts, each) ?? []));
-  const local = [...used].filter(isReached);
+  const local = [...used].filter((each) => isReached(each) && !each.options.includes("ro"));
   const persistent = local.filter((each) => !isInMemory(each));
   return [...new Set((persistent.length > 0 ? persistent : local).map(({ at }) => at))];
 }

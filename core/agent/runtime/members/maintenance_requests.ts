@@ -42,6 +42,7 @@ const challenges = z.strictObject({
 export const upkeepRequest = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("look") }),
   z.strictObject({ ask: z.literal("state") }),
+  z.strictObject({ ask: z.literal("sites"), service: z.string(), sites: z.array(z.string()) }),
   z.strictObject({ ask: z.literal("reboot"), withData: z.literal(true).optional() }),
   z.strictObject({ ask: z.literal("challenges"), challenges }),
   z.strictObject({
@@ -53,11 +54,26 @@ export const upkeepRequest = z.discriminatedUnion("ask", [
 ]).meta({ id: "UpkeepRequest" });
 export type UpkeepRequest = Infer<typeof upkeepRequest>;
 
+/** The reason why a host's front cannot serve a site. */
+const siteFault = z.strictObject({
+  site: z.string(),
+  kind: z.enum(["no-route", "no-replica", "no-connection"]),
+  /** For `no-connection`: a replica, and the result of the connection attempt. */
+  replica: z.strictObject({
+    id: z.string(),
+    host: z.string(),
+    port: z.number(),
+    detail: z.string(),
+  }).optional(),
+});
+export type SiteFault = Infer<typeof siteFault>;
+
 export const upkeepAnswer = z.strictObject({
   /** The host cannot write to shared storage. */
   hasLostState: z.boolean().optional(),
   /** The host also failed to send the alert about the storage outage. */
   cannotSend: z.boolean().optional(),
+  siteFault: siteFault.optional(),
   needsReboot: z.boolean().optional(),
   backups: z.array(backupResult).optional(),
 }).meta({ id: "UpkeepAnswer" });

@@ -1,17 +1,12 @@
-import {
-  formatServiceRef,
-  mapConcurrently,
-  parseEndpoint,
-  ProblemError,
-} from "../../../base/mod.ts";
+import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { LocalStore } from "../../../store/mod.ts";
+import { askHosts } from "./ask_hosts.ts";
 import type { MembersContext } from "./members_context.ts";
 import type { OwnedThere, OwnedWanted } from "./peers.ts";
 
 /** The total timeout for all hosts. A host that answers later is omitted. */
 const responseTimeoutMs = 2_000;
-const hostsAtOnceMax = 16;
 /** Limits concurrent ledger reads, because thousands may be uncached after a start. */
 const readsMax = 16;
 
@@ -47,35 +42,15 @@ export async function askOwned(
   wanted: OwnedWanted,
 ): Promise<OwnedBy> {
   const known = new Map<string, readonly string[]>();
-  const answered = new AbortController();
-  const late = context.clock.sleep(responseTimeoutMs, answered.signal).then(() => {}, () => {});
-  let isLate = false;
-  late.then(() => isLate = true);
-  const asked = mapConcurrently([...new Set(hosts)], hostsAtOnceMax, async (host) => {
-    if (isLate && host !== context.host) return;
-    for (const { ref, instance, owned } of await queryHost(context, host, wanted, late)) {
+  const answers = await askHosts<readonly OwnedThere[]>(context, hosts, {
+    timeoutMs: responseTimeoutMs,
+    local: () => ownedHere(context, wanted),
+    remote: (peer) => peer.owned(wanted),
+  });
+  for (const [host, { value = [] }] of answers) {
+    for (const { ref, instance, owned } of value) {
       known.set(`${host} ${formatServiceRef(ref)}/${instance}`, owned);
     }
-  });
-  await asked.finally(() => answered.abort());
-  return (host, service, instance) => known.get(`${host} ${service}/${instance}`) ?? [];
-}
-
-async function queryHost(
-  context: OwningContext,
-  host: string,
-  wanted: OwnedWanted,
-  late: Promise<void>,
-): Promise<readonly OwnedThere[]> {
-  if (host === context.host) return await ownedHere(context, wanted);
-  const { membership, peers, store } = context;
-  if (membership.liveness(host) !== "alive") return [];
-  const api = membership.api(host) ?? parseEndpoint((await store.host(host).read())?.api ?? "");
-  if (api === undefined) return [];
-  try {
-    return await Promise.race([peers.of({ id: host, api }).owned(wanted), late.then(() => [])]);
-  } catch (error) {
-    if (error instanceof ProblemError) return [];
-    throw error;
   }
+  return (host, service, instance) => known.get(`${host} ${service}/${instance}`) ?? [];
 }

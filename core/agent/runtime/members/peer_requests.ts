@@ -1,12 +1,6 @@
-import {
-  fail,
-  hasCapability,
-  parseEndpoint,
-  problem,
-  ProblemError,
-  refuseOlderAgent,
-} from "../../../base/mod.ts";
+import { fail, hasCapability, ProblemError, refuseOlderAgent } from "../../../base/mod.ts";
 import type { HostPlan } from "../../../plan/mod.ts";
+import { askHost, unknownHostWarning } from "./ask_hosts.ts";
 import type { MembersContext } from "./members_context.ts";
 import type { HostPlanRequest } from "./peers.ts";
 import type { UpkeepAnswer, UpkeepRequest } from "./maintenance_requests.ts";
@@ -17,40 +11,22 @@ import { isAway } from "./liveness.ts";
  * not delayed.
  */
 export async function requestHostPlan(
-  { membership, store, peers }: MembersContext,
+  context: MembersContext,
   host: string,
   request: HostPlanRequest,
 ): Promise<HostPlan> {
-  const spec = await store.host(host).read();
-  const api = parseEndpoint(spec?.api ?? "");
-  const unknown = (why: string): HostPlan => {
-    const what = `The steps on host "${spec?.name ?? host}" are unknown`;
-    const warning = problem("AGENT_HOST_UNKNOWN", {
-      severity: "warning",
-      what,
-      where: { host },
-      why,
-    });
-    return { host, ref: request.ref, steps: [], waits: [], later: [], problems: [warning] };
-  };
-  if (api === undefined) {
-    return unknown(
-      spec ? "Its agent has not published its address" : "It is not a member of the cluster",
-    );
-  }
-  const liveness = membership.liveness(host);
-  if (isAway(liveness)) return unknown(liveness === "dead" ? "It is down" : "It has left");
+  const spec = await context.store.host(host).read();
   // Older agents reject unknown fields.
-  const instances = hasCapability(spec!, "pinned-images")
+  const instances = spec && hasCapability(spec, "pinned-images")
     ? request.instances
     : request.instances.map(({ imageRevision: _, ...each }) => each);
-  try {
-    return await peers.of({ id: host, api }).hostPlan({ ...request, instances });
-  } catch (error) {
-    if (!(error instanceof ProblemError)) throw error;
-    const { what, why } = error.problem;
-    return unknown(why ? `${what}: ${why}` : what);
-  }
+  const answer = spec &&
+    await askHost(context, host, (peer) => peer.hostPlan({ ...request, instances }));
+  if (answer?.value) return answer.value;
+  const what = `The steps on host "${spec?.name ?? host}" are unknown`;
+  const cause = answer?.unknown ?? { what: "It is not a member of the cluster" };
+  const problems = [unknownHostWarning(what, host, cause)];
+  return { host, ref: request.ref, steps: [], waits: [], later: [], problems };
 }
 
 /** Sends a maintenance request without reading shared storage. `action` completes "Cannot …" in errors. */

@@ -105,7 +105,7 @@ export const requirementsRequest = z.strictObject({
 });
 
 export const unmetRequirements = z.array(
-  z.strictObject({ id: z.string(), why: z.string(), fix: z.string() }),
+  z.strictObject({ id: z.string(), why: z.string(), fix: z.string(), path: z.string().optional() }),
 );
 
 export const copyName = z.string().min(1).max(255);

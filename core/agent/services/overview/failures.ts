@@ -25,11 +25,11 @@ export async function recordMaintenanceFailure(
 /** Clears the recorded failures whose keys match. */
 export async function clearMaintenanceFailures(
   store: Store,
-  matches: (key: string) => boolean,
+  matches: (key: string, failure: FailureSpec) => boolean,
 ): Promise<void> {
   await changeDocument(store.maintenance.failures(), (before) => {
     const all = Object.entries(before?.failures ?? {});
-    const kept = all.filter(([key]) => !matches(key));
+    const kept = all.filter(([key, failure]) => !matches(key, failure));
     return kept.length < all.length ? { failures: Object.fromEntries(kept) } : undefined;
   });
 }
@@ -38,29 +38,38 @@ export async function clearMaintenanceFailures(
 export interface FailureCause {
   readonly namespace?: string;
   readonly cause: CauseView;
+  /** For a failure of a whole host: the cause as every namespace may see it. */
+  readonly forAll?: CauseView;
 }
 
-/** Returns the recorded maintenance failures as causes. */
-export async function failuresAsCauses(store: Store): Promise<FailureCause[]> {
+/**
+ * Returns the recorded maintenance failures as causes. `liveHosts` has the names of the hosts that are up, by id. `unrecorded` are
+ * failures of this host that may be missing from the state, because its disk is full.
+ */
+export async function failuresAsCauses(
+  store: Store,
+  liveHosts: ReadonlyMap<string, string> = new Map(),
+  unrecorded: Readonly<Record<string, FailureSpec>> = {},
+): Promise<FailureCause[]> {
   const { failures = {} } = (await store.maintenance.failures().listed())?.spec ?? {};
-  return (await relevantFailures(store, failures)).map((
-    [key, { kind, of, title, why, fix, since }],
-  ) => ({
-    namespace: of?.ref.namespace,
-    cause: {
-      id: causeId(kind, key),
-      kind,
-      title,
-      since,
-      reason: why,
-      ...(fix !== undefined && { fix }),
-      log: [],
-      failed: [],
-      count: 0,
-      waiting: [],
-      ...(of && { command: `khutulun why ${formatServiceRef(of.ref)}` }),
+  const all = await relevantFailures(store, { ...unrecorded, ...failures });
+  return all.filter(([, { host }]) => host === undefined || liveHosts.has(host)).map(
+    ([key, { kind, of, host, title, why, details, fix, since }]) => {
+      const name = of ? undefined : liveHosts.get(host ?? "");
+      const cause: CauseView = {
+        ...{ id: causeId(kind, key), kind, title, since, reason: why },
+        ...(fix !== undefined && { fix }),
+        ...{ log: [], failed: [], count: 0, waiting: [] },
+        ...(of && { command: `khutulun why ${formatServiceRef(of.ref)}` }),
+        ...(name && { host: name, command: `khutulun host show ${name}` }),
+      };
+      return {
+        namespace: of?.ref.namespace,
+        cause: details ? { ...cause, reason: `${why}. ${details}` } : cause,
+        ...(name && { forAll: cause }),
+      };
     },
-  }));
+  );
 }
 
 /** Omits failures whose policy, node or instance no longer exists. */

@@ -2,7 +2,7 @@
  * Finds and calls the plugins that implement the verbs of `host_checks`. Built-in plugins are loaded
  * from the executable, because during an upgrade shared storage still has the previous version.
  */
-import { commonNamespace, type JsonObject } from "../../../base/mod.ts";
+import { commonNamespace, type JsonObject, type Problem, problem } from "../../../base/mod.ts";
 import type { HostFacts, HostRequirement, Item, Manifest } from "../../../plugin/mod.ts";
 import type { PluginRuntime } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
@@ -65,15 +65,28 @@ export class HostCheckPlugins {
   }
 
   /** Returns the requirements that a plugin has named in the `data` of its response to `place`. */
-  async requirementsIn(data: unknown, { hostChecks, name }: Manifest): Promise<HostRequirement[]> {
+  async requirementsIn(
+    data: unknown,
+    { hostChecks, name }: Manifest,
+  ): Promise<{ declared: HostRequirement[]; warning?: Problem }> {
     const names = (data as JsonObject | undefined)?.requires;
-    if (!Array.isArray(names)) return [];
+    if (!Array.isArray(names)) return { declared: [] };
     // The registered copy of a built-in manifest has no host checks.
     const checks = hostChecks ??
       (await this.builtIn()).find(({ manifest }) => manifest.name === name)?.manifest.hostChecks;
-    return checks?.requirements?.filter(({ id }) =>
-      names.some((each) => id === `${name}/${each}`)
-    ) ?? [];
+    const find = (each: unknown) =>
+      checks?.requirements?.find(({ id }) => id === `${name}/${each}`);
+    const declared = names.flatMap((each) => find(each) ?? []);
+    const unknown = names.find((each) => !find(each));
+    // An agent without an executable cannot know the checks of the built-in plugins.
+    if (unknown === undefined || !checks && !this.context.options.builtIn) return { declared };
+    const warning = problem("PLUGIN_MANIFEST", {
+      severity: "warning",
+      what: `Hosts are not checked for the requirement "${unknown}" of plugin "${name}"`,
+      why: "The plugin's manifest has no such entry under host_checks.requirements",
+      fix: "Report it to the author of the plugin",
+    });
+    return { declared, warning };
   }
 
   /** Calls a host check, and returns the `data` of the answer. */

@@ -3,9 +3,25 @@ import { LruCache } from "../../../base/mod.ts";
 import type { UnmetRequirement } from "../../../plan/mod.ts";
 import type { HostRequirement } from "../../../plugin/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { findStrayCommand } from "./stray_commands.ts";
 
 const versionTimeoutMs = 10_000;
 const versionsMax = 100;
+
+/** Returns the requirement for a command of `needsCommands`. A unit's command must also be in systemd's search path. */
+export function commandRequirement(command: string, isOfUnit: boolean): HostRequirement {
+  const id = `${isOfUnit ? unitPrefix : commandPrefix}${command}`;
+  return { id, feature: command, isOptional: false, programs: [command] };
+}
+
+const commandPrefix = "command:";
+const unitPrefix = "unit-command:";
+
+/** Returns the command of a `commandRequirement`, or `undefined` for any other requirement. */
+export function requiredCommand({ id }: { readonly id: string }): string | undefined {
+  const prefix = [commandPrefix, unitPrefix].find((each) => id.startsWith(each));
+  return prefix && id.slice(prefix.length);
+}
 
 export class RequirementChecker {
   /** Versions by the identity of the program's file, so that an upgrade is noticed. */
@@ -17,7 +33,8 @@ export class RequirementChecker {
   async unmet(requirements: readonly HostRequirement[]): Promise<UnmetRequirement[]> {
     const unmet: UnmetRequirement[] = [];
     for (const each of requirements) {
-      const found = await this.#checkPrograms(each) ?? await this.#checkKernel(each);
+      const found = await this.#checkPrograms(each) ?? await this.#checkKernel(each) ??
+        await this.#checkSearchPath(each);
       if (found) unmet.push({ id: each.id, ...found });
     }
     return unmet;
@@ -43,6 +60,16 @@ export class RequirementChecker {
       }" has version ${version}, but ${oldest} or newer is needed${purpose}`,
       fix: `upgrade "${programs[0]}"`,
     };
+  }
+
+  async #checkSearchPath(
+    { id, programs }: HostRequirement,
+  ): Promise<Omit<UnmetRequirement, "id"> | undefined> {
+    if (!id.startsWith(unitPrefix)) return undefined;
+    const path = await findStrayCommand(this.context.processes, programs[0]);
+    return path
+      ? { why: `systemd does not find "${path}"`, fix: "use the full path", path }
+      : undefined;
   }
 
   #installCommand({ apt, dnf }: HostRequirement): string | undefined {

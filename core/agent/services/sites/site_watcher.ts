@@ -4,6 +4,7 @@
  */
 import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
+import type { ServedSite } from "../../../mesh/mod.ts";
 import { isSitePort, servesSites } from "../../../plan/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Signal } from "../../runtime/context/bus.ts";
@@ -27,6 +28,8 @@ export class SiteWatcher {
   readonly #fronts = new Map<string, ServiceRef>();
   /** The services that have a port on this host that is open to the fronts' hosts, by name. */
   readonly #opened = new Map<string, ServiceRef>();
+  /** The sites that each local front service has loaded, by name. */
+  readonly #loaded = new Map<string, readonly ServedSite[]>();
   /** The result of the last `frontHosts`. */
   #known: { readonly hosts: string; readonly services: ReadonlySet<string> } | undefined;
 
@@ -41,11 +44,22 @@ export class SiteWatcher {
     const record = (services: Map<string, ServiceRef>, isMember: boolean) =>
       isMember ? services.set(formatServiceRef(ref), ref) : services.delete(formatServiceRef(ref));
     record(this.#fronts, here.some(servesSites));
+    if (!here.some(servesSites)) this.#loaded.delete(formatServiceRef(ref));
     record(this.#opened, here.some((each) => isSitePort(each) && isOpenToConnections(each)));
     if (here.length === 0 || !await hasUnsettledSites(store, ref, clout!)) return;
     if (!await trySettleSites(this.context, ref)) return;
     bus.publish({ kind: "observed", ref, host: "" });
     membership.hint({ ref, generation: graph!.generation });
+  }
+
+  /** Records that a service's fronts on this host have loaded their configuration for these sites. */
+  recordLoaded(front: ServiceRef, sites: readonly ServedSite[]): void {
+    this.#loaded.set(formatServiceRef(front), sites);
+  }
+
+  /** The loaded sites of each front service on this host. */
+  get loaded(): readonly (readonly ServedSite[])[] {
+    return [...this.#loaded.values()];
   }
 
   /** Returns the hosts to which a graph's site ports must be open. Reads nothing if no such port restricts its clients. */

@@ -4,7 +4,7 @@
  * `BackupHandler` sends requests to hosts, `BackupController` runs requested and scheduled backups, `BackupQueue`
  * orders the hosts that share a repository, and `BackupRun` makes one backup.
  */
-import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import { formatServiceRef, type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import { hasBackups } from "../../../../plan/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
@@ -210,7 +210,10 @@ export class BackupController {
       }
     };
     const name = formatServiceRef(state.ref);
-    if (!this.#recoveries.has(name)) this.#recoveries.set(name, run().catch(() => {}));
-    return this.#recoveries.get(name)!;
+    return this.#recoveries.getOrInsertComputed(name, () =>
+      run().catch((error) => {
+        const { what, why } = toProblem(error, "finish an interrupted backup");
+        this.#context.logger.log("warning", what, { ...state.ref, why });
+      }));
   }
 }

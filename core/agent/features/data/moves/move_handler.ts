@@ -30,6 +30,7 @@ import type { MoveRef } from "../directories/outgoing_moves.ts";
 import type { MoveOptions } from "./requests.ts";
 
 const idBytes = 6;
+const hostsTriedMax = 32;
 
 /** Handles move requests, and the source host's side of a move. `IncomingMoves` copies the data. */
 export class MoveHandler {
@@ -149,16 +150,39 @@ export class MoveHandler {
     );
     const from = moved.find(({ id }) => id === instance)?.host;
     if (found && found.host !== from) return found.host;
-    const cause = problems.find(({ where }) => where?.subject === instance);
+    let cause = problems.find(({ where }) => where?.subject === instance);
+    // Placement never moves an instance that fits where it is, so each other host is tried.
+    for (const to of cause ? [] : await this.#otherHosts(from)) {
+      const tried = await this.#context.deployer.change(
+        ref,
+        { action: "move", instance, to },
+        (state) =>
+          placement(movedWith(state, findMovableInstance(state, instance)), { id: "", to }),
+        { dryRun: true },
+      );
+      if (!hasErrors(tried.problems)) return to;
+      cause ??= tried.problems.find(({ severity }) => severity === "error");
+    }
     fail("AGENT_MOVE", {
       what: `Cannot move ${instance}: it cannot be placed on any other host`,
       where: { subject: instance },
-      why: cause?.why ?? "The instance fits on its current host, and no other host is better",
+      why: cause?.why ?? "No other host is alive",
       // An error would also occur with a named host, so suggest the error's own fix.
       fix: cause?.severity === "error" && cause.fix !== undefined
         ? cause.fix
         : `Name a host: khutulun service move ${formatServiceRef(ref)} ${instance} --to HOST`,
     });
+  }
+
+  /** Returns the live hosts with the emptiest disks. */
+  async #otherHosts(from: string | undefined): Promise<string[]> {
+    const { loads, membership, store } = this.#context;
+    const hosts = (await store.hosts()).filter((id) =>
+      id !== from && membership.liveness(id) === "alive"
+    );
+    const known = await loads.of(hosts);
+    const diskOf = (id: string): number => known.get(id)?.disk ?? 1;
+    return hosts.sort((a, b) => diskOf(a) - diskOf(b)).slice(0, hostsTriedMax);
   }
 }
 

@@ -48,7 +48,7 @@ export async function buildClusterStatus(
   );
   const isReady = heartbeatProblem === undefined &&
     hosts.every(({ liveness }) => liveness === "alive") &&
-    services.every(isHealthy);
+    services.every(isHealthy) && !causes.some(({ kind }) => kind === "disk" || kind === "site");
   return {
     ...{ id, name, mode, created },
     phase: isReady ? "ready" : "degraded",

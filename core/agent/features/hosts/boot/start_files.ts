@@ -3,7 +3,7 @@
  * secrets.
  */
 
-import type { ServiceRef } from "../../../../base/mod.ts";
+import { ProblemError, type ServiceRef } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";
 import type { HostFacts, Item } from "../../../../plugin/mod.ts";
@@ -123,7 +123,12 @@ export class StartFiles {
     for (const built of prepared) {
       const { secrets, awaited, mounts } = preparationOf(built, items, checks);
       const commands = await Promise.all(awaited.map(async ({ built, check }) => {
-        const command = await commandOf(check, built, enter).catch(() => undefined);
+        const command = await commandOf(check, built, enter).catch((error) => {
+          // A script without the check would be wrong, unless the plugin can never run the check.
+          if (error instanceof ProblemError && temporaryCodes.includes(error.problem.code)) {
+            throw error;
+          }
+        });
         return command ? [{ item: built.item.id, command }] : [];
       }));
       surrounding.set(
@@ -277,3 +282,9 @@ function withDependencies(step: Step, others: readonly Step[]): Step {
   if (others.length === 0) return step;
   return { ...step, needs: [...step.needs, ...others.map(({ key }) => key)] };
 }
+
+const temporaryCodes: readonly string[] = [
+  "PLUGIN_CANNOT_CHECK",
+  "PLUGIN_DEADLINE",
+  "PLUGIN_WORKER",
+];

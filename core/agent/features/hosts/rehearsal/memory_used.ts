@@ -1,18 +1,11 @@
-import {
-  formatServiceRef,
-  mapConcurrently,
-  parseEndpoint,
-  type Problem,
-  problem,
-  ProblemError,
-} from "../../../../base/mod.ts";
+import { formatServiceRef, type Problem, problem } from "../../../../base/mod.ts";
 import { isDownOrLeft } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
+import { askHosts } from "../../../runtime/members/ask_hosts.ts";
 import type { UsedMemory } from "../../../runtime/members/peers.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 
 const commandMsMax = 10_000;
-const hostConcurrency = 16;
 /** The maximum number of units in one `systemctl show` command. */
 const unitsMax = 500;
 
@@ -76,23 +69,20 @@ export interface MeasuredMemory {
 }
 
 export async function measureMemory(context: EngineContext): Promise<MeasuredMemory> {
-  const { host: self, membership, peers, store } = context;
+  const { membership, store } = context;
   const problems: Problem[] = [];
   const ids = (await store.hosts()).filter((id) =>
     !isDownOrLeft({ liveness: membership.liveness(id) })
   );
-  const all = await mapConcurrently(ids, hostConcurrency, async (id) => {
-    if (id === self) return await localMemoryUse(context);
-    const spec = await store.host(id).read();
-    const api = parseEndpoint(spec?.api ?? "");
-    try {
-      if (api) return await peers.of({ id, api }).memoryUsed();
-    } catch (error) {
-      if (!(error instanceof ProblemError)) throw error;
-      problems.push(unmeasured(spec?.name ?? id, error.problem));
-    }
-    return [];
+  const answers = await askHosts(context, ids, {
+    timeoutMs: 2 * commandMsMax,
+    local: () => localMemoryUse(context),
+    remote: (peer) => peer.memoryUsed(),
   });
+  for (const [id, { unknown }] of answers) {
+    if (unknown) problems.push(unmeasured((await store.host(id).read())?.name ?? id, unknown));
+  }
+  const all = [...answers.values()].map(({ value = [] }) => value);
   if (all.every((each) => each.length === 0)) problems.push(nothingMeasured);
   const byInstance = new Map(
     all.flat().map(({ ref, instance, bytes }) => [`${formatServiceRef(ref)}/${instance}`, bytes]),

@@ -21,6 +21,10 @@ interface Change {
   readonly done: Set<string>;
   readonly failed: Set<string>;
   isMove: boolean;
+  /** For a move: the instance, until the graph has it on the new host. Until then, it may stop and start on its old host. */
+  leaving?: string;
+  /** For a move: the new host. */
+  readonly to?: string;
   times: number;
 }
 
@@ -48,6 +52,10 @@ export class ChangeSummariser {
       case "rolled-back":
         return this.#add(event, ref, change, "The change failed and was rolled back");
       case "moved":
+        if (change?.leaving !== undefined && change.leaving === item) {
+          change.leaving = undefined;
+          change.waiting.add(item);
+        }
         return this.#add(event, ref, change, `${item ?? "An instance"} moved to ${data.to}`);
       case "move-failed":
       case "stranded":
@@ -72,8 +80,10 @@ export class ChangeSummariser {
    * event.
    */
   finish(isReady: (ref: ServiceRef) => boolean): void {
-    for (const { draft } of this.#newest.values()) {
-      if (draft.state === "waits" && isReady(draft.ref!)) draft.state = "ready";
+    for (const { draft, leaving } of this.#newest.values()) {
+      if (draft.state === "waits" && leaving === undefined && isReady(draft.ref!)) {
+        draft.state = "ready";
+      }
     }
   }
 
@@ -85,7 +95,11 @@ export class ChangeSummariser {
     const isAutomaticRollback = action === "roll-back" && numberIn(data, "to") === undefined;
     if (before && (isAutomaticRollback || continuingActions.has(action ?? ""))) {
       before.draft.add(event);
-      if (action === "cancel-move") before.draft.setLine("cancelled", "The move was cancelled");
+      if (action === "cancel-move") {
+        before.draft.setLine("cancelled", "The move was cancelled");
+        before.draft.title = `${before.leaving ?? "An instance"} of ${key} was not moved`;
+        if (before.draft.state !== "failed") before.draft.state = "stopped";
+      }
       return;
     }
     if (before && action === "propose" && isRepeated(before, event, data)) {
@@ -107,11 +121,12 @@ export class ChangeSummariser {
       done: new Set(),
       failed: new Set(),
       isMove: action === "move",
+      ...(action === "move" && { leaving: textIn(data, "instance"), to: textIn(data, "to") }),
       times: 1,
     };
     this.#newest.set(key, change);
     const [changes, instances] = [numberIn(data, "changes") ?? 0, numberIn(data, "instances") ?? 0];
-    draft.state = changes > 0 ? "waits" : "ready";
+    draft.state = changes > 0 || change.isMove ? "waits" : "ready";
     draft.title = change.titles.inProgress;
     draft.item = textIn(data, "instance");
     if (!isNew && changes > 0 && action === "deploy") {
@@ -152,6 +167,8 @@ export class ChangeSummariser {
 function applyInstanceEvent(change: Change, event: StateEvent, item: string): void {
   const { waiting, done, failed, draft } = change;
   if (done.has(item)) return;
+  const isOnOldHost = item === draft.item && change.to !== undefined && event.host !== change.to;
+  if (change.leaving !== undefined || isOnOldHost) return;
   switch (event.type as EventType) {
     case "pending":
     case "starting":

@@ -223,3 +223,20 @@ Deno.test("for random event sequences, every failure appears in a summary, and i
     }
   }
 });
+
+Deno.test("a move is complete only when the instance is ready on its new host", () => {
+  const found = events(
+    ["0 shop changed", { action: "move", instance: "db-0", to: "bravo", generation: 2 }],
+    ["1 shop/db-0 stopped"],
+    ["2 shop/db-0 ready"],
+    ["3 shop/db-0 moved", { from: "alpha", to: "bravo", generation: 3 }],
+    ["4 shop/db-0 removed"],
+    ["5 shop/db-0 ready"],
+  );
+  for (let count = 1; count < found.length; count++) {
+    assert.deepEqual(summarised(found.slice(0, count)), ["waits db-0 of shop is moving to bravo"]);
+  }
+  assert.deepEqual(summarised(found.with(5, { ...found[5], host: "bravo" })), [
+    "moved db-0 of shop moved to bravo",
+  ]);
+});

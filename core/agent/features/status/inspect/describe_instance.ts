@@ -186,6 +186,10 @@ function suggestFix(
     return `See its log: khutulun service logs ${service} ${id}. ${update}If it hangs: ` +
       `khutulun service restart ${service} ${id}`;
   }
+  if (phase === "stopped" && instance.want === "running") {
+    return reported.fix ??
+      `It is not restarted automatically. To start it: khutulun service restart ${service} ${id}`;
+  }
   return reported.fix ??
     "Fix the problem above: the agent tries again automatically. If you change the template, " +
       "deploy it again";

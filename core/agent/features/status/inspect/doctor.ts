@@ -13,7 +13,7 @@ import { examinePlugins } from "./examine_plugins.ts";
 import { examineShareServer } from "./examine_share.ts";
 import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
-import { failed, ok, problemMessage, warning } from "./finding.ts";
+import { failed, ok, orUnknown, problemMessage, warning } from "./finding.ts";
 
 /**
  * Runs the `doctor` checks, which verify the agent's prerequisites and suggest fixes. The only write is a probe of the
@@ -40,12 +40,12 @@ export async function examine(
       processes: context.processes,
       uid: context.options.facts.uid as number | undefined,
     }),
-    ...await examineShareServer(context),
+    ...await orUnknown("state: server", examineShareServer(context)),
     ...await examineTrust(context, trust),
     ...await examineAccess(context),
     ...await examineVersions(context),
     await examineCommands(context),
-    ...await examinePlugins(context, context.hostChecks),
+    ...await orUnknown("plugins", examinePlugins(context, context.hostChecks)),
     ...await examineLogs(context),
     ...await examineHandEdits(context),
     ...await examineServices(context),

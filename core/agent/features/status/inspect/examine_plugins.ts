@@ -8,6 +8,7 @@ import {
   readOneOf,
   readText,
 } from "../../../../plugin/mod.ts";
+import { skipDamaged } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
@@ -79,7 +80,7 @@ async function examineRequirements(
 async function wantedInstances({ host, store }: Parts): Promise<WantedInstance[]> {
   const found: WantedInstance[] = [];
   for (const ref of await store.services()) {
-    const graph = await store.graph(ref).listed().catch(() => undefined);
+    const graph = await store.graph(ref).listed().catch(skipDamaged);
     for (const { id, host: on, vertex, want } of instancesOf(graph)) {
       const node = graph!.spec.clout.vertexes.get(vertex);
       if (on !== host || want !== "running" || !node) continue;

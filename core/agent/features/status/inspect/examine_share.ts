@@ -1,3 +1,4 @@
+import { ifMissing } from "../../../../ports/mod.ts";
 import { mountAt } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
@@ -18,12 +19,12 @@ export async function examineShareServer(context: EngineContext): Promise<Doctor
 async function servingHost(
   { files, options, stateFiles, store }: EngineContext,
 ): Promise<string | undefined> {
-  const path = await stateFiles.realPath(options.state).catch(() => options.state);
+  const path = await stateFiles.realPath(options.state);
   const mount = await mountAt(files, path);
   const address = mount?.options.find((each) => each.startsWith("addr="))?.slice("addr=".length);
   if (address === undefined) {
     // exportfs(8) lists the active exports in this file, with the path first.
-    const exports = await files.readText("/var/lib/nfs/etab").catch(() => "");
+    const exports = await files.readText("/var/lib/nfs/etab").catch(ifMissing(""));
     const isExported = exports.split("\n").some((line) =>
       line !== "" && `${path}/`.startsWith(`${line.split("\t")[0]}/`)
     );
@@ -32,7 +33,7 @@ async function servingHost(
   if (/^(127\.|::1$)/.test(address)) return options.hostName;
   const name = mount!.source.slice(0, mount!.source.indexOf(":/")).split(".")[0];
   for (const id of await store.hosts()) {
-    const host = await store.host(id).read().catch(() => undefined);
+    const host = await store.host(id).read();
     if (host?.address === address || id === name) return host?.name ?? id;
   }
 }

@@ -1,7 +1,8 @@
+import { ifMissing } from "../../../../ports/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { installedPaths } from "../../../../install/mod.ts";
-import { failed, ok, warning } from "./finding.ts";
+import { failed, ok, orUnknown, warning } from "./finding.ts";
 
 type Parts = Pick<EngineContext, "files" | "options" | "processes">;
 
@@ -11,7 +12,7 @@ export async function examineSystem(parts: Parts): Promise<DoctorFinding[]> {
     await examineDistribution(parts),
     ...await examineSystemd(parts),
     ...await examineLinger(parts),
-    ...await examineSelinux(parts),
+    ...await orUnknown("SELinux", examineSelinux(parts)),
   ];
 }
 
@@ -97,7 +98,7 @@ const dataLabel = /^[^:]*:[^:]*:(\w*(?:home|tmp|var_lib)_t)\b/;
 /** Under SELinux, systemd may not execute a template's files directly, so units start them through `env`. */
 async function examineSelinux({ files, options, processes }: Parts): Promise<DoctorFinding[]> {
   const check = "SELinux";
-  const enforce = await files.readText("/sys/fs/selinux/enforce").catch(() => undefined);
+  const enforce = await files.readText("/sys/fs/selinux/enforce").catch(ifMissing(undefined));
   if (enforce === undefined) return [ok(check, "Off")];
   const mode = enforce.trim() === "1" ? "Enforcing" : "Permissive";
   if (options.systemd !== "system") return [ok(check, mode)];

@@ -93,6 +93,7 @@ async function explainAmong(
   const missing = problems.filter((each) => concerns(each, subject));
   const explained = {
     ...base,
+    ...(base.phase === "ready" && added.some((each) => each.isDegraded) && { phase: "degraded" }),
     lines,
     ...(fix !== undefined && { fix }),
     ...(waitsFor.length > 0 && { waitsFor }),

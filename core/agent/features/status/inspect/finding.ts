@@ -1,6 +1,6 @@
 /** Constructors for the results of `doctor` checks. */
 
-import type { Problem } from "../../../../base/mod.ts";
+import { type Problem, ProblemError } from "../../../../base/mod.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 
 export function ok(check: string, message: string): DoctorFinding {
@@ -17,4 +17,23 @@ export function failed(check: string, message: string, fix?: string): DoctorFind
 
 export function problemMessage({ what, why }: Problem): string {
   return why ? `${what}: ${why}` : what;
+}
+
+/** Reports a check that cannot run as a warning, so that it neither counts as passed nor hides the other checks. */
+export async function orUnknown(
+  check: string,
+  findings: Promise<DoctorFinding[]>,
+): Promise<DoctorFinding[]> {
+  return await findings.catch((error) => {
+    const why = error instanceof ProblemError
+      ? problemMessage(error.problem)
+      : String(error.message);
+    return [
+      warning(
+        check,
+        `The check could not run: ${why}`,
+        "Correct the error, and run the command again",
+      ),
+    ];
+  });
 }

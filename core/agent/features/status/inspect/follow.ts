@@ -28,6 +28,7 @@ import { blockedInstances } from "../../../services/state/blocked_instances.ts";
 import { describeHold } from "../../../services/state/held_update.ts";
 import { statusDelayMs } from "../../../services/state/local_state.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
+import { awaitSites } from "./await_sites.ts";
 import { ReleaseRows } from "./release_rows.ts";
 import { remoteFingerprints, remoteProgress } from "./remote_progress.ts";
 import { supersededProblem } from "./superseded.ts";
@@ -76,10 +77,12 @@ export async function* follow(
         yield { ...progress, kind: "phase", message: each.what, problem: each };
       }
     }
-    const { problem: cause } = progress;
-    yield cause && isCompose(state.asked?.spec.template)
-      ? { ...progress, problem: problemInComposeTerms(cause) }
+    const end = progress.kind === "settled" && progress.phase !== "held"
+      ? yield* awaitSites(context, state, progress, signal)
       : progress;
+    yield end.problem && isCompose(state.asked?.spec.template)
+      ? { ...end, problem: problemInComposeTerms(end.problem) }
+      : end;
   }
 }
 
@@ -226,10 +229,16 @@ function remoteFailure(
   for (const instance of state.instances) {
     const { id, host, want, vertex } = instance;
     const observed = state.observed.get(host);
-    if (want === "absent" || host === self || (observed?.acted ?? 0) < generation) continue;
+    // A lasting failure of a check is no problem of the local pass, and never causes a rollback.
+    const isUnchecked = observedHere(state, instance)?.code === "PLUGIN_CANNOT_CHECK";
+    if (want === "absent" || host === self && !isUnchecked || (observed?.acted ?? 0) < generation) {
+      continue;
+    }
     if (phaseOf(state, instance) !== "failed") continue;
     const rule = rules.get(state.graph!.spec.clout.vertexes.get(vertex)?.name ?? "");
-    if (rule?.rollback && !instance.onHold && triggersRollback(state, instance)) continue;
+    if (rule?.rollback && !isUnchecked && !instance.onHold && triggersRollback(state, instance)) {
+      continue;
+    }
     return problem("AGENT_INSTANCE_FAILED", {
       what: `Instance "${id}" has failed on host "${host}"`,
       where: { host, subject: id },

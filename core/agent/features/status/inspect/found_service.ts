@@ -127,7 +127,17 @@ async function portsIn(
   { files, processes }: Parts,
   matches: (group: string) => boolean,
 ): Promise<readonly string[]> {
-  const { stdout } = await processes.run({ argv: ["ss", "-Hlntupe"], timeoutMs: 5_000 });
+  const { exit, failure, stderr, stdout } = await processes.run({
+    argv: ["ss", "-Hlntupe"],
+    timeoutMs: commandTimeoutMs,
+  });
+  if (exit !== 0 && failure !== "not-found") {
+    fail("PLUGIN_CANNOT_CHECK", {
+      what: "Cannot find the ports on which the program listens",
+      why: `The command "ss" failed: ${failure ?? stderr.trim()}`,
+      fix: "Try again",
+    });
+  }
   const found: string[] = [];
   for (const { key, pid } of parseListeners(stdout)) {
     const [protocol, port] = key.split("/");

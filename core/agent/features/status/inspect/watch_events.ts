@@ -67,7 +67,7 @@ export function watchEvents(
  * shortly before `id` are included, although the client may already have them.
  */
 async function eventsSince({ store }: EngineContext, id: string): Promise<StateEvent[]> {
-  const events = await store.events.read({ limit: missedMax }).catch(() => []);
+  const events = await store.events.read({ limit: missedMax });
   const at = events.findIndex((each) => each.id === id);
   if (at < 0) return events;
   const { at: lastAt, host } = events[at];

@@ -1,12 +1,6 @@
 /** The cluster overview: all hosts, services and root causes. The dashboard, metrics and alerts read it. */
-import {
-  formatServiceRef,
-  mapConcurrently,
-  type Problem,
-  ProblemError,
-  sameJson,
-} from "../../../../base/mod.ts";
-import { skipDamaged } from "../../../../store/mod.ts";
+import { formatServiceRef, mapConcurrently, type Problem, sameJson } from "../../../../base/mod.ts";
+import { type FailureSpec, skipDamaged } from "../../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 import type { HostFacts } from "../../../services/overview/cause.ts";
@@ -30,6 +24,8 @@ export interface OverviewOptions {
   /** Returns the problem if writes to shared storage fail. */
   readonly unwritten: () => Problem | undefined;
   readonly refusals: FindPlacementFailures;
+  /** Returns this host's lack of disk space and memory. */
+  readonly pressure?: () => Readonly<Record<string, FailureSpec>>;
 }
 
 /** The part of the overview that is cached until a host or service changes. */
@@ -102,18 +98,20 @@ export class OverviewHandler {
     const overview = same
       ? { ...same.overview, hosts }
       : { ...buildOverview(services, hosts), causes: findCauses(symptoms) };
-    const failures = await failuresAsCauses(this.context.store);
+    const live = hosts.filter(({ liveness }) => liveness === undefined || liveness === "suspect");
+    const names = new Map(live.map(({ name, id = name }) => [id, name]));
+    const failures = await failuresAsCauses(this.context.store, names, this.parts.pressure?.());
     const withFailures = failures.length > 0
-      ? { ...overview, causes: [...overview.causes, ...failures.map(({ cause }) => cause)] }
+      ? {
+        ...overview,
+        causes: withFailureCauses(overview.causes, failures.map(({ cause }) => cause)),
+      }
       : overview;
     return this.#last = { facts, symptoms, failures, overview, withFailures };
   }
 
   async #symptomsOf({ hosts, services, unwritten }: OverviewInputs): Promise<Symptoms> {
-    const refusals = await this.#placementFailures.of(services, hosts).catch((error) => {
-      if (error instanceof ProblemError) return [];
-      throw error;
-    });
+    const refusals = await this.#placementFailures.of(services, hosts);
     const facts = hosts.map(async (host): Promise<HostFacts> => {
       const { name, id = name, liveness = "alive" as const, lost: isLost } = host;
       const since = liveness === "dead"
@@ -187,8 +185,20 @@ function overviewOf(
   });
   return {
     ...buildOverview(facts.services.filter(({ view }) => isVisible(view.ref)), facts.hosts),
-    causes: [...causes, ...failures.filter(isVisible).map(({ cause }) => cause)],
+    causes: withFailureCauses(
+      causes,
+      failures.flatMap((each) => isVisible(each) ? each.cause : each.forAll ?? []),
+    ),
   };
+}
+
+/** A lack of disk space or memory comes first, because it often explains the other causes. */
+function withFailureCauses(
+  causes: readonly CauseView[],
+  failures: readonly CauseView[],
+): CauseView[] {
+  const isFirst = ({ kind }: CauseView): boolean => kind === "disk" || kind === "memory";
+  return [...failures.filter(isFirst), ...causes, ...failures.filter((each) => !isFirst(each))];
 }
 
 /**

@@ -1,4 +1,10 @@
-import { formatServiceRef, type Problem, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Problem,
+  ProblemError,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { instanceId } from "../../../../plan/mod.ts";
 import type { Clock } from "../../../../ports/mod.ts";
 import type { PlacementFailure } from "../../../services/overview/find_causes.ts";
 import type { OverviewHost } from "../../../services/overview/views.ts";
@@ -40,17 +46,33 @@ export class PlacementFailureCache {
     const known = new Map<string, CacheEntry>();
     const nowMs = this.clock.monotonicMs();
     const found: PlacementFailure[] = [];
-    for (const { view: { ref, generation } } of stuck) {
+    for (const { view: { ref, generation }, standing: { copies } } of stuck) {
+      const programs = Object.values(copies).flatMap(Object.keys).map((node) =>
+        instanceId(node, 0)
+      );
       const name = formatServiceRef(ref);
       const key = `${generation} ${hostsKey}`;
       const before = this.#cache.get(name);
       const isCached = before?.key === key && nowMs - before.computedMs < cacheTtlMs;
-      const now = isCached ? before : { key, problems: await this.find(ref), computedMs: nowMs };
+      const now = isCached
+        ? before
+        : { key, problems: await this.#problemsOf(ref, programs), computedMs: nowMs };
       known.set(name, now);
       found.push(...now.problems.flatMap((each) => toPlacementFailure(ref, each) ?? []));
     }
     this.#cache = known;
     return found;
+  }
+
+  /** If a service cannot be planned, that error is the reason why its instances stay. */
+  async #problemsOf(ref: ServiceRef, subjects: readonly string[]): Promise<readonly Problem[]> {
+    try {
+      return await this.find(ref);
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error;
+      const { what, why } = error.problem;
+      return [{ ...error.problem, where: { subjects }, why: why ? `${what}: ${why}` : what }];
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Command, CommandResult } from "../../../ports/mod.ts";
-import { findMissing } from "./missing_commands.ts";
+import { findStrayCommand } from "./stray_commands.ts";
 
 const files = [
   ...["/usr/bin/python3", "/home/alice/.local/bin/python3"],
@@ -21,11 +21,8 @@ const processes = {
   },
 };
 
-Deno.test("findMissing() reports unit commands that are in the agent's PATH but not in systemd's search path", async () => {
+Deno.test("findStrayCommand() reports unit commands that are in the agent's PATH but not in systemd's search path", async () => {
   const commands = ["python3", "certbot", "caddy", "nothing"];
-  assert.deepEqual(await findMissing(processes, commands, new Set(commands)), {
-    missingCommands: ["nothing"],
-    strayCommands: new Map([["certbot", "/snap/bin/certbot"]]),
-  });
-  assert.equal((await findMissing(processes, commands)).strayCommands.size, 0);
+  const found = await Promise.all(commands.map((each) => findStrayCommand(processes, each)));
+  assert.deepEqual(found, [undefined, "/snap/bin/certbot", undefined, undefined]);
 });

@@ -1,0 +1,94 @@
+/**
+ * Reports a site whose ready replicas accept no connection from this host's front, as a cause in the cluster overview. A site is probed
+ * only until it works, and again after its replicas have changed.
+ */
+import { mapConcurrently, stableJson } from "../../../base/mod.ts";
+import type { ServedSite } from "../../../mesh/mod.ts";
+import { partsOfInstanceId } from "../../../plan/mod.ts";
+import { type Controller, onHeartbeat } from "../../runtime/controllers/controller.ts";
+import {
+  clearMaintenanceFailures,
+  recordMaintenanceFailure,
+} from "../../services/overview/failures.ts";
+import type { ServicesContext } from "../../services/services_context.ts";
+import { checkReplicas, siteProblem } from "../../services/sites/local_site_check.ts";
+
+const beats = 5;
+/** Together with `beats`, this gives a program 40 seconds to listen. */
+const failuresMin = 5;
+const probesMax = 16;
+
+export class SiteMonitor {
+  /** The consecutive failures of each backend's current replicas. 0 means that the backend works. */
+  #failures = new Map<string, number>();
+
+  constructor(private readonly context: ServicesContext) {}
+
+  controller(): Controller {
+    const { heartbeat, siteWatcher } = this.context;
+    return {
+      name: "site-checks",
+      action: "check the sites",
+      triggers: [
+        (enqueue) =>
+          onHeartbeat(heartbeat, beats)(() =>
+            siteWatcher.loaded.length + this.#failures.size > 0 && enqueue()
+          ),
+      ],
+      retryDelay: { beats },
+      reconcile: () => this.#check(),
+    };
+  }
+
+  async #check(): Promise<void> {
+    const { host, siteWatcher, store } = this.context;
+    const served = siteWatcher.loaded.flat().filter(({ to }) =>
+      to.some(({ phase }) => phase === "ready")
+    );
+    const routes = new Map(served.map((each) => [stableJson([each.backend, each.to]), each]));
+    if (
+      routes.size === this.#failures.size &&
+      routes.keys().every((key) => this.#failures.get(key) === 0)
+    ) return;
+    const failing = new Set<string>();
+    const counts = await mapConcurrently([...routes], probesMax, async ([key, route]) => {
+      const before = this.#failures.get(key);
+      const count = before === 0 ? 0 : await this.#probe(route, (before ?? 0) + 1);
+      if (count > 0) failing.add(keyOf(route));
+      return [key, count] as const;
+    });
+    await clearMaintenanceFailures(
+      store,
+      (key, failure) => failure.kind === "site" && failure.host === host && !failing.has(key),
+    );
+    this.#failures = new Map(counts);
+  }
+
+  /** Returns `count` if the probe fails, and otherwise 0. */
+  async #probe(route: ServedSite, count: number): Promise<number> {
+    const { host, membership, store } = this.context;
+    const fault = await checkReplicas(this.context, route);
+    if (fault === undefined) return 0;
+    if (count < failuresMin) return count;
+    // One front's report is enough.
+    const reporter =
+      (await store.maintenance.failures().listed())?.spec.failures[keyOf(route)]?.host ?? host;
+    if (reporter !== host && membership.liveness(reporter) === "alive") return count;
+    const ref = { namespace: route.namespace, service: route.service };
+    const { what: title, why, fix } = siteProblem(ref, host, fault);
+    const of = { ref, name: partsOfInstanceId(route.to[0].instance).node };
+    await recordMaintenanceFailure(this.context, keyOf(route), {
+      kind: "site",
+      host,
+      of,
+      title,
+      why: why!,
+      fix,
+    });
+    return count;
+  }
+}
+
+function keyOf({ backend }: ServedSite): string {
+  return `site ${backend}`;
+}

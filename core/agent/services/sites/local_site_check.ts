@@ -1,0 +1,85 @@
+/** Checks sites from the position of this host's fronts. */
+import {
+  formatServiceRef,
+  formatSite,
+  type Problem,
+  problem,
+  type ServiceRef,
+} from "../../../base/mod.ts";
+import type { ServedSite } from "../../../mesh/mod.ts";
+import type { SiteFault } from "../../runtime/members/maintenance_requests.ts";
+import type { ServicesContext } from "../services_context.ts";
+
+const connectTimeoutMs = 2_000;
+const replicasTriedMax = 4;
+
+/** Returns the first of a service's sites that a front on this host has not loaded, or cannot forward to any replica. */
+export async function checkLocalFronts(
+  context: ServicesContext,
+  { service, sites }: { readonly service: string; readonly sites: readonly string[] },
+): Promise<SiteFault | undefined> {
+  const { loaded } = context.siteWatcher;
+  for (const all of loaded.length > 0 ? loaded : [[]]) {
+    const own = all.filter((each) => formatServiceRef(each) === service);
+    const routes = new Map(own.map((each) => [formatSite(each), each]));
+    const reached = new Set<string>();
+    for (const site of sites) {
+      const route = routes.get(site);
+      if (route === undefined) return { site, kind: "no-route" };
+      const fault = reached.has(route.backend) ? undefined : await checkReplicas(context, route);
+      if (fault) return fault;
+      reached.add(route.backend);
+    }
+  }
+}
+
+/** Returns `undefined` if a replica of the site accepts a connection. */
+export async function checkReplicas(
+  { probes }: Pick<ServicesContext, "probes">,
+  route: ServedSite,
+): Promise<SiteFault | undefined> {
+  const site = formatSite(route);
+  if (route.to.length === 0) return { site, kind: "no-replica" };
+  const results = await Promise.all(
+    route.to.slice(0, replicasTriedMax).map(({ address, port }) =>
+      probes.tcp(address, port!, connectTimeoutMs)
+    ),
+  );
+  if (results.some(({ ok }) => ok)) return undefined;
+  const [{ instance: id, host, port }] = route.to;
+  return {
+    site,
+    kind: "no-connection",
+    replica: { id, host, port: port!, detail: results[0].detail },
+  };
+}
+
+export function siteProblem(
+  ref: ServiceRef,
+  frontHost: string,
+  { site, kind, replica }: SiteFault,
+): Problem {
+  const front = `The front on host "${frontHost}"`;
+  const what = `The site ${site} does not work`;
+  if (replica === undefined) {
+    return problem("AGENT_SITE_UNREACHABLE", {
+      what,
+      why: `${front} has not loaded ${
+        kind === "no-route" ? "the site" : "any replica of the site"
+      }`,
+      fix: "Look for a problem of the front or its host: khutulun cluster status",
+    });
+  }
+  const firewall = replica.host === frontHost
+    ? ""
+    : ", and that no firewall blocks it between the hosts";
+  return problem("AGENT_SITE_UNREACHABLE", {
+    what,
+    why:
+      `${front} cannot connect to ${replica.id} at port ${replica.port} of host "${replica.host}": ${replica.detail}`,
+    fix: `Check that the program listens on the site's port, not only on 127.0.0.1${firewall}. ` +
+      `If it starts slowly, give it a health check. See its log: khutulun service logs ${
+        formatServiceRef(ref)
+      } ${replica.id}`,
+  });
+}
