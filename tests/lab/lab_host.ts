@@ -88,6 +88,16 @@ export abstract class LabHost {
     await Deno.writeTextFile(`${this.group}/cgroup.freeze`, "0");
   }
 
+  /** Starves the host of CPU: its processes run for 30 ms in each second. Unlike a busy loop, this slows no other host. */
+  async starve(durationMs: number): Promise<void> {
+    for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 1000) {
+      await this.pause();
+      await sleep(970);
+      await this.resume();
+      await sleep(30);
+    }
+  }
+
   /** Disconnects the host from the network. */
   async cut(): Promise<void> {
     await must(["ip", "link", "set", this.resourceName, "down"]);

@@ -65,6 +65,7 @@ async function playAction(
   log: (line: string) => void,
 ): Promise<void> {
   log(`lab> ${action} ${host.name}${forMs === undefined ? "" : ` for ${forMs / 1000}s`}`);
+  if (action === "starve") return await host.starve(forMs!);
   await host[action]();
   if (forMs === undefined) return;
   await new Promise((resolve) => setTimeout(resolve, forMs));

@@ -18,6 +18,7 @@ import { type Area, parseArea } from "./areas.ts";
  *     lab> start h1
  *     lab> revive h1
  *     lab> pause h1 for 3s
+ *     lab> starve h1 for 20s
  *
  * A prompt ends in `#` (root), `$` (alice, in her own systemd manager) or `%` (root in `system` mode; alice in `user`
  * mode, with `systemctl` and `journalctl` addressing her own manager). A line that starts with `#` after a blank line
@@ -101,7 +102,7 @@ export interface LabEntry {
   readonly line: number;
   readonly action: LabAction;
   readonly host: string;
-  /** The duration of a pause or a network cut. If absent, the fault lasts until `resume` or `heal`. */
+  /** The duration of a fault. If absent, the fault lasts until `resume` or `heal`. */
   readonly forMs?: number;
 }
 
@@ -114,7 +115,17 @@ export interface Expected {
 }
 
 const defaultDurationMs = 20_000;
-const labActions = ["start", "kill", "reboot", "revive", "pause", "resume", "cut", "heal"] as const;
+const labActions = [
+  "start",
+  "kill",
+  "reboot",
+  "revive",
+  "pause",
+  "resume",
+  "cut",
+  "heal",
+  "starve",
+] as const;
 const accounts: Readonly<Record<string, Account>> = { "#": "root", "$": "user", "%": "mode" };
 
 /** Parses a transcript. A syntax error names its line number. `follow` returns the entries of a page of the manual. */
@@ -184,9 +195,12 @@ export function parseTranscript(text: string, follow?: (page: string) => Entry[]
 export function labEntry(line: number, action: string, host: string, seconds?: string): LabEntry {
   const known = labActions.find((each) => each === action);
   if (!known) throw new Error(`Line ${line}: "${action}" is not one of ${labActions.join(", ")}`);
+  if (known === "starve" && !seconds) throw new Error(`Line ${line}: "starve" needs "for"`);
   if (seconds === undefined) return { kind: "lab", line, action: known, host };
-  if (known !== "pause" && known !== "cut") {
-    throw new Error(`Line ${line}: "${action}" has no duration: only pause and cut accept "for"`);
+  if (known !== "pause" && known !== "cut" && known !== "starve") {
+    throw new Error(
+      `Line ${line}: "${action}" has no duration: only pause, cut and starve accept "for"`,
+    );
   }
   return { kind: "lab", line, action: known, host, forMs: Number(seconds) * 1000 };
 }

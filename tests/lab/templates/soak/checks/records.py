@@ -1,0 +1,33 @@
+"""The files that the soak test's hosts share, and the names of its services."""
+import json
+import subprocess
+from pathlib import Path
+
+folder = Path("/mnt/lab/soak")
+state = Path("/mnt/lab/state")
+hosts = ["h1", "h2", "h3"]
+services = {"prod": "prod/shop", "staging": "staging/shop", "api": "api"}
+shops = ["prod", "staging"]
+
+
+def append(name, record):
+    with open(folder / f"{name}.jsonl", "a") as file:
+        file.write(json.dumps(record) + "\n")
+
+
+def read(name):
+    path = folder / f"{name}.jsonl"
+    # Another host may be writing the last line.
+    return [json.loads(line) for line in path.read_text().split("\n")[:-1]] if path.exists() else []
+
+
+def violation(text):
+    """Records a broken invariant, once. The command "verdict" fails if there is any."""
+    if all(each["text"] != text for each in read("violations")):
+        append("violations", {"operation": len(read("operations")) - 1, "text": text})
+        print("violation:", text)
+
+
+def shell(command):
+    result = subprocess.run(["bash", "-c", command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    return result.stdout

@@ -1,0 +1,49 @@
+"""Compares the product's status with the clients' view, and runs the commands that "why" suggests."""
+import json
+import re
+import time
+
+import client
+from records import services, shell, violation
+
+# After a fault, the status may lag behind by three health checks.
+disagreement_seconds_max = 100
+recovery_seconds_max = 300
+advice_interval_seconds = 20
+
+
+def ready_services():
+    output = shell("khutulun service list -o json 2> /dev/null")
+    listed = json.loads(output or "[]")
+    return {f"{each['ref']['namespace']}/{each['ref']['service']}".removeprefix("default/") for each in listed if each["phase"] == "ready"}
+
+
+def follow_advice(service):
+    """Runs the first suggested command that repairs something without giving up data."""
+    text = shell(f"khutulun why {service}")
+    found = re.search(r"khutulun (service (restart|start|rollback)|job run|host uncordon)( [-\w/]+)+", text)
+    print(text)
+    if found:
+        print("#", found[0], shell(f"{found[0]} --timeout 2m"), sep="\n")
+
+
+def recover(after_fault):
+    start = advised = agreed = time.monotonic()
+    while True:
+        ready = ready_services()
+        waiting = [each for each in ["front", *services.values()] if each not in ready]
+        errors = [] if waiting else [f"{site}: {error}" for site in services for error in client.errors(site)]
+        now = time.monotonic()
+        if waiting:
+            agreed = now
+        elif not errors:
+            return
+        elif not after_fault or now - agreed > disagreement_seconds_max:
+            return violation(f"All services are ready, but clients get errors: {errors}")
+        if now - start > recovery_seconds_max:
+            return violation(f"The suggested commands do not recover {waiting}")
+        if now - advised > advice_interval_seconds:
+            for each in waiting:
+                follow_advice(each)
+            advised = time.monotonic()
+        time.sleep(2)

@@ -1,0 +1,69 @@
+#!/usr/bin/env python3
+"""The checks of the soak test.
+
+  soak begin [KEY=A,B…]     starts an operation. Keys: the sites that it "changes", those that may have "downtime", those
+                            that get a "backup" or a "restore", and the hosts that it "disturbs"
+  soak client               sends requests and writes rows, until it is stopped
+  soak serves SITE PATTERN  checks now that all fronts and replicas serve one page, which has a word that matches
+  soak unchanged SITE       checks now that the site serves the same release as at the start of the operation
+  soak succeeds COMMAND…    runs a command that must succeed
+  soak fails COMMAND…       runs a command that must exit with 1
+  soak recover [--fault]    waits until all services are ready, and compares that status with the clients' view
+  soak record               records the units, journal and disk of this host
+  soak check                checks the invariants
+  soak inventory            records the resources of this host
+  soak leftovers            checks that this host has no other resources
+  soak verdict              fails if a check has failed
+"""
+import re
+import subprocess
+import sys
+import time
+
+import client
+import host_facts
+import invariants
+import recovery
+from records import append, read, services, violation
+
+
+def begin(*arguments):
+    lists = {key: [] for key in ["changes", "downtime", "backup", "restore", "disturbs"]}
+    for key, values in (each.split("=") for each in arguments):
+        lists[key] += values.split(",")
+    pages = {site: client.request(site) for site in services} if read("operations") else {}
+    append("operations", {**lists, "start": time.time(), "pages": pages, "state_files": len(invariants.state_files()[1])})
+    print(time.strftime("%T"))
+
+
+def serves(site, pattern):
+    pages = sorted(client.pages(site))
+    if len(pages) > 1 or not any(re.fullmatch(pattern, word) for word in pages[0].split()):
+        violation(f"{site} should serve {pattern}, but serves {pages}")
+
+
+def exits_with(expected, command):
+    code = subprocess.run(command).returncode
+    if code != expected:
+        violation(f"Exit code {code} from: {' '.join(command)}")
+
+
+def verdict():
+    found = [f"Operation {each['operation']}: {each['text']}" for each in read("violations")]
+    sys.exit("\n".join(found) or None)
+
+
+{
+    "begin": begin,
+    "client": client.run,
+    "serves": serves,
+    "unchanged": lambda site: serves(site, re.escape(read("operations")[-1]["pages"][site].split()[1])),
+    "succeeds": lambda *command: exits_with(0, command),
+    "fails": lambda *command: exits_with(1, command),
+    "recover": lambda *flags: recovery.recover("--fault" in flags),
+    "record": host_facts.record,
+    "check": invariants.check,
+    "inventory": host_facts.record_inventory,
+    "leftovers": host_facts.check_leftovers,
+    "verdict": verdict,
+}[sys.argv[1]](*sys.argv[2:])

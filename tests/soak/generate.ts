@@ -1,0 +1,215 @@
+/**
+ * Generates the soak test as a lab scenario. The hosts h1 to h3 are the cluster, and h4 runs the clients and the checks
+ * (`tests/lab/templates/soak/checks/soak.py`). A run with fewer operations is a prefix of a longer run with the same seed.
+ */
+import { SeededRandom } from "../../core/sim/mod.ts";
+import { drawFault } from "./faults.ts";
+import { hosts, type Operation, Operations, serviceOf, sites } from "./operations.ts";
+
+export interface SoakOptions {
+  readonly seed: number;
+  readonly operations: number;
+  /** A released commit, whose executable is tested instead of this checkout. */
+  readonly release?: string;
+  /** Continues after a broken invariant, and fails at the end. */
+  readonly keepGoing?: boolean;
+}
+
+/** One numbered part of the scenario. */
+interface Step {
+  readonly title: string;
+  readonly effects: readonly string[];
+  readonly lines: readonly string[];
+}
+
+/** Only limits the time before the lab reports a hang. */
+const secondsPerOperation = 120;
+const allDown = `downtime=${sites.join()}`;
+
+export function generateSoak({ seed, operations: count, release, keepGoing }: SoakOptions): string {
+  const random = new SeededRandom(seed).stream("soak");
+  const operations = new Operations(random);
+  const steps = [firstDeploy(random, operations)];
+  while (steps.length <= count) steps.push(drawStep(random, operations));
+  return [
+    `# Soak test with seed ${seed} and ${count} operations.`,
+    "areas: cluster compose data sites status updates",
+    "hosts: 4",
+    "debian: 13",
+    "kernel: vxlan",
+    `takes: ${count * secondsPerOperation}s`,
+    `needs: khutulun examples${release ? ` khutulun-released\nreleases: ${release}` : ""}`,
+    // The same packages as in the merge check, which has cached their layer.
+    "packages: etcd-client etcd-server haproxy keepalived patroni podman postgresql python3-etcd python3-psycopg2 restic",
+    "",
+    ...createCluster(release ? `khutulun-released-${release}` : "khutulun"),
+    ...steps.flatMap(({ title, effects, lines }, number) => [
+      "",
+      `h4# soak begin ${effects.join(" ")} # Operation ${number}: ${title}`,
+      ...lines,
+      ...onAllHosts("soak record"),
+      `h4# soak check${keepGoing ? "" : " && soak verdict"}`,
+    ]),
+    "",
+    ...purge(),
+    "",
+  ].join("\n");
+}
+
+function createCluster(executable: string): string[] {
+  return [
+    ...onAllHosts(`/mnt/lab/examples/soak/prepare_host /mnt/lab/${executable}`),
+    "h4# /mnt/lab/examples/soak/prepare_host",
+    "h1# khutulun seed --install --name lab --state /mnt/state && khutulun cluster token create > /mnt/lab/token",
+    ...onAllHosts("khutulun join @/mnt/lab/token --install --state /mnt/state").slice(1),
+    ...allHostsAlive(),
+    ...onAllHosts("soak inventory"),
+    "h1# khutulun service deploy front library/front -i address=192.0.2.10/24",
+    "h1# khutulun certificate authority > /mnt/lab/soak/ca.pem",
+  ];
+}
+
+function firstDeploy(random: SeededRandom, operations: Operations): Step {
+  const lines = sites.flatMap((site) => [
+    site === "api"
+      ? "h1# cp -r /mnt/lab/examples/soak/api /mnt/lab/soak; khutulun secret set token <<< token-0"
+      : `h1# cp -r /mnt/lab/examples/soak/shop /mnt/lab/soak/${site}; printf '%s\\n' OWNER=${site} ` +
+        `DB_PASSWORD=secret-${site} FILES_HOST=${random.pick(hosts)} > /mnt/lab/soak/${site}/.env`,
+    `h1# ${operations.deployCommand(site)} && soak serves ${site} r0`,
+  ]);
+  lines.push("h1# soak recover", "h4# systemd-run -q -u client soak client");
+  return { title: "deploy the services", effects: [allDown], lines };
+}
+
+function drawStep(random: SeededRandom, operations: Operations): Step {
+  const host = random.pick(hosts);
+  const draw = random.next();
+  if (draw < 0.12) return twoAtOnce(random, operations);
+  const operation = random.chance(0.1) ? operations.drain() : operations.next(random.pick(sites));
+  if (draw < 0.22) return interrupted(operation, host, random.integer(1, 6));
+  return draw < 0.5 ? withFault(operation, host, random) : undisturbed(operation, host);
+}
+
+function undisturbed(operation: Operation, host: string): Step {
+  const commands = [...succeeding(operation.before), judged(operation), ...completion(operation)];
+  return { ...operation, lines: on(host, [...commands, "soak recover"]) };
+}
+
+function interrupted(operation: Operation, host: string, seconds: number): Step {
+  return {
+    title: `${operation.title}, with Ctrl-C`,
+    effects: operation.effects,
+    lines: on(host, [
+      ...succeeding(operation.before),
+      `timeout -s INT ${seconds} ${operation.command} || true`,
+      ...retry(operation),
+    ]),
+  };
+}
+
+function withFault(operation: Operation, host: string, random: SeededRandom): Step {
+  const victim = random.pick(hosts);
+  const fault = drawFault(random, victim);
+  return {
+    title: `${operation.title}, while ${fault.title}`,
+    effects: [
+      ...operation.effects,
+      allDown,
+      ...(fault.sparesWorkloads ? [] : [`disturbs=${victim}`]),
+    ],
+    lines: [
+      ...on(host, succeeding(operation.before)),
+      `${host}# ${inBackground(operation.command)}; sleep ${random.integer(0, 6)}`,
+      ...fault.lines,
+      ...allHostsAlive(),
+      ...on(host, [awaitBackground, ...retry(operation)]),
+    ],
+  };
+}
+
+/** Two hosts change different services, or release the same service. */
+function twoAtOnce(random: SeededRandom, operations: Operations): Step {
+  const [site, other] = [random.pick(sites), random.pick(sites)];
+  if (site === other) {
+    const [first, second] = [operations.release(site), operations.release(site)];
+    return {
+      title: `two releases of ${site} at once`,
+      effects: first.effects,
+      lines: [
+        `h1# ${inBackground(first.command)}; sleep ${random.integer(0, 6)}`,
+        `h2# ${second.command} || true`,
+        `h1# ${awaitBackground}`,
+        `h1# soak recover && soak serves ${site} '${first.release}|${second.release}'`,
+      ],
+    };
+  }
+  const [first, second] = [operations.next(site), operations.next(other)];
+  return {
+    title: `${first.title}, and ${second.title} at once`,
+    effects: [...first.effects, ...second.effects],
+    lines: [
+      ...on("h1", [...succeeding(first.before), ...succeeding(second.before)]),
+      `h1# ${inBackground(judged(first))}`,
+      ...on("h2", [judged(second), ...completion(second)]),
+      ...on("h1", [awaitBackground, ...completion(first), "soak recover"]),
+    ],
+  };
+}
+
+/** The cluster must recover without a repeated command, unless the operation has further commands. */
+function retry(operation: Operation): string[] {
+  const recover = "soak recover --fault";
+  if (operation.retry === undefined) return [recover];
+  const repeated = succeeding([operation.retry]);
+  return operation.after
+    ? [...repeated, ...succeeding(operation.after), recover, ...checkOf(operation)]
+    : [recover, ...repeated, ...checkOf(operation), "soak recover"];
+}
+
+function purge(): string[] {
+  return [
+    "h4# systemctl stop client # The final purge",
+    ...[...sites.map(serviceOf), "front"].map((service) =>
+      `h1# soak succeeds khutulun service delete ${service} --volumes`
+    ),
+    ...onAllHosts("soak leftovers"),
+    "h4# soak verdict",
+  ];
+}
+
+/** The command holds a lock, which a power cut releases too. */
+function inBackground(command: string): string {
+  return `exec 9> /run/soak; flock 9; (${command} > /run/output 2>&1 &)`;
+}
+
+const awaitBackground = "flock /run/soak cat /run/output || true";
+
+function judged({ command, fails }: Operation): string {
+  return `soak ${fails ? "fails" : "succeeds"} ${command}`;
+}
+
+function completion(operation: Operation): string[] {
+  return [...succeeding(operation.after), ...checkOf(operation)];
+}
+
+function checkOf({ check }: Operation): string[] {
+  return check === undefined ? [] : [check];
+}
+
+function succeeding(commands: readonly string[] = []): string[] {
+  return commands.map((command) => `soak succeeds ${command}`);
+}
+
+function allHostsAlive(): string[] {
+  return hosts.map((host) =>
+    `${host} within 60s# test $(khutulun host list | grep -c alive) = 3 || ! sleep 1`
+  );
+}
+
+function on(host: string, commands: readonly string[]): string[] {
+  return commands.map((command) => `${host}# ${command}`);
+}
+
+function onAllHosts(command: string): string[] {
+  return hosts.map((host) => `${host}# ${command}`);
+}
