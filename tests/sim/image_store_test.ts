@@ -115,8 +115,13 @@ Deno.test("if the builder cannot inspect its image, it records a failure, and th
   await ContainerCluster.with(pair, async (hosts) => {
     for (const { name } of hosts.cluster.hosts) hosts.podman(name).failsExportInspection = true;
     await hosts.request({ replicas: 2, source: "one" });
+    await hosts.pass(40_000);
+    assert.equal(hosts.count(/^podman build/), 1);
     await hosts.until("both hosts run", () => Object.keys(hosts.running()).length === 2);
-    assert.match(await hosts.why(), /cannot publish the image of web: the plugin cannot inspect/);
+    assert.match(
+      await hosts.why(),
+      /cannot publish the image of web: .*"podman image inspect" failed/,
+    );
   });
 });
 

@@ -28,7 +28,7 @@ import type { PassHooks, PathOf } from "../hooks.ts";
 import { ConnectionDrainer } from "./draining/connection_draining.ts";
 import { FencedInstances } from "./fenced_instances.ts";
 import { PredictedAttributes } from "./predicted_attributes.ts";
-import { isPartOf, ItemRecords, reasonOf } from "./item_records.ts";
+import { isPartOf, isUnknown, ItemRecords, reasonOf } from "./item_records.ts";
 import { ItemWatch } from "./item_watch.ts";
 import { isServing } from "./observations.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
@@ -182,6 +182,7 @@ export class PassState {
 
   /** Records an item's problem, and leaves the item unchanged for the rest of the pass. */
   block(id: string, problem: Problem): void {
+    if (isUnknown(problem)) return this.holdUnknown(id, problem);
     Object.assign(this.records.of(id), { problem, held: reasonOf(problem) });
   }
 

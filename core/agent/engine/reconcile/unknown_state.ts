@@ -24,12 +24,15 @@ export async function findingOfUnknown(
   const reason = { why, code: cause.code, fix: cause.fix, attributes };
   const waiting = { ...reason, busy: why };
   const before = servingPhase(previous) as Finding["phase"] | undefined;
-  if (pass.item(id)!.item.want !== "running") {
+  const { epoch, properties, want } = pass.item(id)!.item;
+  if (want !== "running") {
     // Other hosts must not take the item as stopped.
     return { ...waiting, phase: before ?? "pending", outdated: lowerFirst(why) };
   }
   const isTouched = pass.watch.touched().includes(id);
-  const isUp = isServing(before) && !isTouched && !pass.isDown(id);
+  // An earlier success of a migration must not let the new version start.
+  const isUp = isServing(before) && previous?.epoch === epoch && properties.job === undefined &&
+    !isTouched && !pass.isDown(id);
   const isHealthy = isUp &&
     ((await pass.watch.health.checkResult(id, pass.signal))?.ok ?? before === "ready");
   if (lastedMs >= failAfterMs) {

@@ -34,6 +34,8 @@ const leasePollMs = 5_000;
 const buildPollMs = 30_000;
 /** How long the plugin may fail to find a finished build before the export counts as failed. */
 const missingGraceMs = 15_000;
+/** How long the other hosts keep waiting for a host that cannot inspect its image, before they build their own. */
+const unknownGraceMs = 60_000;
 const exportsMax = 4;
 
 interface Watched {
@@ -46,6 +48,8 @@ interface Watched {
   >;
   /** The time since which this host should have each node's built image, in the current generation. */
   readonly builtAtMs: Map<string, number>;
+  /** Since when each node's image cannot be inspected. */
+  readonly unknownSinceMs: Map<string, number>;
   generation: number;
 }
 
@@ -82,7 +86,14 @@ export class ImagePublisher {
     else if (hasImages) {
       const failures = new Map();
       const deleted = new AbortController();
-      this.#services.set(name, { ref, generation, failures, builtAtMs: new Map(), deleted });
+      this.#services.set(name, {
+        ref,
+        generation,
+        failures,
+        builtAtMs: new Map(),
+        unknownSinceMs: new Map(),
+        deleted,
+      });
     }
     this.request(ref);
   }
@@ -184,7 +195,7 @@ export class ImagePublisher {
   /** Publishes an image, and records a failure instead of throwing. Returns the delay until the next attempt. */
   async #attempt(
     run: Run,
-    { builtAtMs, failures, ref }: Watched,
+    { builtAtMs, failures, ref, unknownSinceMs }: Watched,
     built: BuiltItem,
     need: ImageNeed,
   ): Promise<number | undefined> {
@@ -195,11 +206,16 @@ export class ImagePublisher {
     if (leftMs > 0) return leftMs;
     try {
       const image = await describeExport(this.kernel, run.snapshot, built);
+      unknownSinceMs.delete(node);
       if (image) return await this.#publish(run, need, image);
       return need.isBuilt ? await this.#awaitBuild(run, builtAtMs, need) : undefined;
     } catch (error) {
       if (run.signal.aborted) return;
-      const { what, why: cause } = toProblem(error, "publish the image");
+      const { code, what, why: cause } = toProblem(error, "publish the image");
+      if (code === "PLUGIN_CANNOT_CHECK") {
+        const sinceMs = unknownSinceMs.getOrInsert(node, clock.monotonicMs());
+        if (clock.monotonicMs() - sinceMs < unknownGraceMs) return leasePollMs;
+      }
       const why = lowerFirst(cause ?? what);
       logger.log("warning", `Cannot publish the image of ${need.item.id}`, { ...ref, why });
       failures.set(node, { source, why, atMs: clock.monotonicMs() });

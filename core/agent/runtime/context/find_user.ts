@@ -1,4 +1,5 @@
 import type { Processes } from "../../../ports/mod.ts";
+import { runProbe } from "./run_probe.ts";
 
 /** A user's uid and primary gid. */
 export interface HostUser {
@@ -11,7 +12,7 @@ export async function findUser(
   processes: Pick<Processes, "run">,
   name: string,
 ): Promise<HostUser | undefined> {
-  const { stdout, exit } = await processes.run({
+  const { stdout, exit } = await runProbe(processes, {
     argv: ["getent", "passwd", name],
     timeoutMs: 10_000,
   });

@@ -1,6 +1,7 @@
 /** The system user of a service, and the lookup of its account on the local host. */
 import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import type { Processes } from "../../../ports/mod.ts";
+import { runProbe } from "../../runtime/context/run_probe.ts";
 
 /** Above the ids of login users and of systemd's dynamic users, and below the default subordinate ids (subuid(5)). */
 export const serviceUserIds = { min: 70_000, max: 99_999 };
@@ -34,7 +35,7 @@ export async function findConflict(
   };
   for (const database of ["passwd", "group"] as const) {
     const argv = ["getent", database, String(id), name];
-    const { stdout } = await processes.run({ argv, timeoutMs: lookupMsMax });
+    const { stdout } = await runProbe(processes, { argv, timeoutMs: lookupMsMax });
     for (const line of stdout.split("\n").filter((each) => each !== "")) {
       const [found, _password, ...rest] = line.split(":");
       if (`${[found, ...rest].join(":")}:`.startsWith(`${expected[database]}:`)) continue;

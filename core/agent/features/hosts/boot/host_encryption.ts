@@ -1,5 +1,6 @@
 import type { Logger, Processes } from "../../../../ports/mod.ts";
 import { describeFailure } from "../../../runtime/context/commands.ts";
+import { runProbe } from "../../../runtime/context/run_probe.ts";
 
 /** Commands that encrypt a secret for this host (stdin to stdout), and decrypt a file to stdout without Khutulun. */
 export interface Encryption {
@@ -23,9 +24,12 @@ export class HostEncryption {
     private readonly options: { readonly mode: "system" | "user" },
   ) {}
 
-  /** Returns the commands, or `undefined` if this host cannot encrypt. */
+  /** Returns the commands, or `undefined` if this host cannot encrypt. Throws if that is unknown. */
   find(): Promise<Encryption | undefined> {
-    return this.#probeResult ??= this.#probe();
+    return this.#probeResult ??= this.#probe().catch((error) => {
+      this.#probeResult = undefined;
+      throw error;
+    });
   }
 
   async #probe(): Promise<Encryption | undefined> {
@@ -33,7 +37,7 @@ export class HostEncryption {
     const sample = "khutulun";
     let stdin = sample;
     for (const argv of [commands.encrypt(sample), commands.decrypt(sample, "-")]) {
-      const result = await this.processes.run({ argv, stdin, timeoutMs: probeTimeoutMs });
+      const result = await runProbe(this.processes, { argv, stdin, timeoutMs: probeTimeoutMs });
       if (result.exit !== 0) {
         const why = describeFailure(argv, result, probeTimeoutMs);
         this.logger.log("info", "Secrets are stored on this host without encryption", { why });

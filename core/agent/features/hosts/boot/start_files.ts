@@ -11,6 +11,7 @@ import { FileError, type Files, type Processes } from "../../../../ports/mod.ts"
 import type { SecretRef } from "../../../../store/mod.ts";
 import { emptyFiles } from "../../../engine/execute/empty_host.ts";
 import type { PlannedItems } from "../../../engine/hooks.ts";
+import { runProbe } from "../../../runtime/context/run_probe.ts";
 import type { BuiltItem } from "../../../services/items/built_item.ts";
 import { commandOf, readHealthChecks } from "../../../services/items/health.ts";
 import {
@@ -219,7 +220,7 @@ export class StartFiles {
   async #canDecrypt({ open, through, setAt }: StoredSecret): Promise<boolean> {
     const key = `${open.join(" ")} ${setAt}`;
     if (through === undefined || this.#decrypted.has(key)) return true;
-    const result = await this.parts.processes.run({ argv: open, timeoutMs: stepMsMax });
+    const result = await runProbe(this.parts.processes, { argv: open, timeoutMs: stepMsMax });
     if (result.exit === 0) this.#decrypted.add(key);
     return result.exit === 0;
   }

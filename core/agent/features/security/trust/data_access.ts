@@ -9,6 +9,7 @@ import {
   type Processes,
 } from "../../../../ports/mod.ts";
 import { type LocalStore, skipDamaged } from "../../../../store/mod.ts";
+import { runProbe } from "../../../runtime/context/run_probe.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { restrictInstanceFiles, setArtifactModes } from "./instance_files.ts";
 import { type HostUsers, runningUsers, type UserItem, usersOfService } from "./workload_users.ts";
@@ -163,7 +164,7 @@ class DataDirectory {
       { argv: ["systemd-tmpfiles", "--create", "-"], stdin: `a+ ${quoted} - - - - ${acl}\n` },
     ];
     for (const command of commands) {
-      const { exit } = await processes.run({ ...command, timeoutMs: toolMsMax });
+      const { exit } = await runProbe(processes, { ...command, timeoutMs: toolMsMax });
       const mode = (await files.stat(path))?.mode ?? 0;
       if (exit === 0 && (mode & 0o777) === aclMode) return true;
     }

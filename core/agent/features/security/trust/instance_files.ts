@@ -2,6 +2,7 @@
 import { hasTrait, type Item } from "../../../../plugin/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";
+import { runProbe } from "../../../runtime/context/run_probe.ts";
 import { runAsOf } from "../../../services/users/run_as.ts";
 import { hasDynamicUser, userOf } from "./workload_users.ts";
 
@@ -87,7 +88,10 @@ async function accountOf({ processes }: FilePorts, item: Item): Promise<HostUser
   const user = name === undefined ? undefined : await findUser(processes, name);
   const { group } = item.properties;
   if (user === undefined || typeof group !== "string") return user;
-  const { stdout } = await processes.run({ argv: ["getent", "group", group], timeoutMs: 10_000 });
+  const { stdout } = await runProbe(processes, {
+    argv: ["getent", "group", group],
+    timeoutMs: 10_000,
+  });
   const gid = Number(stdout.split(":")[2]);
   return Number.isInteger(gid) ? { ...user, gid } : undefined;
 }

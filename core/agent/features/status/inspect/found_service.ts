@@ -1,6 +1,7 @@
 import { fail } from "../../../../base/mod.ts";
 import { readInteger, readMap, readText, readTexts } from "../../../../plugin/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
+import { runProbe } from "../../../runtime/context/run_probe.ts";
 import { parseListeners } from "../../../services/claims/listeners.ts";
 import type { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
 import type { FoundService } from "./views.ts";
@@ -63,7 +64,7 @@ async function showUnit(
 ): Promise<Readonly<Partial<Record<string, string>>> & { readonly Id: string }> {
   const manager = options.systemd === "user" ? ["--user"] : [];
   const argv = ["systemctl", ...manager, "show", "--timestamp=unix", `--property=${properties}`];
-  const { stdout } = await processes.run({
+  const { stdout } = await runProbe(processes, {
     argv: [...argv, "--", unit],
     timeoutMs: commandTimeoutMs,
   });
