@@ -101,7 +101,7 @@ function interrupted(operation: Operation, host: string, seconds: number): Step 
     effects: operation.effects,
     lines: on(host, [
       ...succeeding(operation.before),
-      `timeout -s INT ${seconds} ${operation.command} || true`,
+      `soak interrupt ${seconds} ${operation.command}`,
       ...retry(operation),
     ]),
   };

@@ -21,7 +21,7 @@ import {
 import { readServices, viewEachService } from "../../services/state/read_services.ts";
 import type { BackupHandler } from "./backups/backup_handler.ts";
 import { viewBackups } from "./backups/backup_status.ts";
-import { backupOptions, backupOutcome, backupView } from "./backups/views.ts";
+import { backupOptions, backupOutcome, backupView, restoreBackupOptions } from "./backups/views.ts";
 import type { DataContext } from "./directories/data_context.ts";
 import type { DataHandler } from "./moves/data_handler.ts";
 import type { DataExports } from "./moves/data_exports.ts";
@@ -146,7 +146,7 @@ export const dataOperations = {
   restoreBackup: operation({
     access: { role: "deployer", scope: "namespace" },
     path: servicePath,
-    body: backupOptions,
+    body: restoreBackupOptions,
     response: backupOutcome,
     handle: ({ backups }, { path, body }, { by }) => backups.restore(refOf(path), { ...body, by }),
   }),

@@ -14,6 +14,7 @@ import {
 } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
 import { awaitChange } from "../service/await_change.ts";
+import { cancelRestore } from "./cancel_restore.ts";
 import type { DataFlags } from "./data.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { WatchFlags } from "../../parser/flags.ts";
@@ -200,6 +201,14 @@ async function pollUntilDone(
       } while (outcome.underway);
     }));
   if (outcome && !outcome.underway) return outcome;
+  if (operation === "restoreBackup") {
+    await cancelRestore(
+      env,
+      flags,
+      ref,
+      (client) => client.call(operation, { path, body: { ...input.body, cancel: true } }),
+    );
+  }
   env.stderr.write(`${interrupted}\n`);
 }
 

@@ -8,6 +8,7 @@ import { printProblems } from "../../render/problems.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+import { cancelRestore } from "./cancel_restore.ts";
 
 /** Restores data from a set-aside copy or a backup, or starts a service with an empty directory. */
 export async function restoreData(
@@ -86,6 +87,18 @@ async function requestRestore(
     }
   } catch (error) {
     if (!interrupted.signal.aborted) throw error;
+    unsubscribe();
+    const { path, body } = input;
+    await cancelRestore(
+      env,
+      flags,
+      { namespace: path.namespace, service: path.name },
+      (client) =>
+        client.call("restoreData", {
+          path,
+          body: { ...body, from: { ...body.from!, cancel: true } },
+        }),
+    );
     env.stderr.write("Nothing was restored: the data is unchanged\n");
     return undefined;
   } finally {

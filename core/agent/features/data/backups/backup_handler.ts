@@ -8,17 +8,19 @@ import {
 import { changeDocument } from "../../../../store/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { RequestedBy } from "../../../runtime/context/progress.ts";
+import { askHost } from "../../../runtime/members/ask_hosts.ts";
 import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import type { BackupResult, BackupTask } from "../../../runtime/members/maintenance_requests.ts";
 import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../directories/data_context.ts";
+import { RestoreCancellations } from "../directories/restore_cancellations.ts";
 import { restoreChangeOf } from "../moves/restored_data.ts";
 import type { BackupController } from "./backup_controller.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
 import { type Series, seriesOf } from "./series.ts";
-import type { BackupOptions, BackupOutcome } from "./views.ts";
+import type { BackupOptions, BackupOutcome, RestoreBackupOptions } from "./views.ts";
 
 const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;
 
@@ -30,6 +32,7 @@ interface PlacedSeries extends Series {
 /** Handles API requests to make, test and restore backups, by sending tasks to the hosts. */
 export class BackupHandler {
   readonly #context: DataContext;
+  readonly #cancellations = new RestoreCancellations();
   readonly #controller: Pick<BackupController, "runTask">;
 
   constructor(context: DataContext, controller: Pick<BackupController, "runTask">) {
@@ -50,7 +53,15 @@ export class BackupHandler {
     );
   }
 
-  async restore(ref: ServiceRef, options: BackupOptions & RequestedBy): Promise<BackupOutcome> {
+  async restore(
+    ref: ServiceRef,
+    options: RestoreBackupOptions & RequestedBy,
+  ): Promise<BackupOutcome> {
+    if (options.cancel) {
+      this.#cancellations.cancel(ref, options.id);
+      return { results: [] };
+    }
+    this.#cancellations.begin(ref, options.id);
     const all = firstPerDirectory(await this.#selectSeries(ref, options));
     const { deployer } = this.#context;
     const change = (keyOf: (directory: string) => string, dryRun: boolean) =>
@@ -66,6 +77,17 @@ export class BackupHandler {
     if (fetched.underway) return fetched;
     const { results } = fetched;
     const copyOf = (id: string) => results.find(({ directory }) => directory === id)!.copy!;
+    await this.#cancellations.commit(
+      ref,
+      options.id,
+      () =>
+        Promise.all(all.map(({ directory, host }) => {
+          const copies = [copyOf(directory.id).copy];
+          return host === this.#context.host
+            ? this.#context.setAsideStore.purge(copies)
+            : askHost(this.#context, host, (peer) => peer.purgeData(copies));
+        })),
+    );
     const { plan: _, ...changed } = await change((id) => restoreKey(copyOf(id)), false);
     if (changed.changed) await this.#recordRestored(ref, results);
     return { results, change: changed };

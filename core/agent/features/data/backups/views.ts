@@ -41,6 +41,12 @@ export const backupOptions = z.strictObject({
   /** Makes the backup even if the repository lacks the earlier backups. */
   newRepository: z.boolean().optional(),
 }).meta({ id: "BackupOptions" });
+
+export const restoreBackupOptions = backupOptions.extend({
+  /** Cancels the restore with this id, or fails if that is too late. */
+  cancel: z.literal(true).optional(),
+});
+export type RestoreBackupOptions = Infer<typeof restoreBackupOptions>;
 export type BackupOptions = Infer<typeof backupOptions>;
 
 export const backupOutcome = z.strictObject({

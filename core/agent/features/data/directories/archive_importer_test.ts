@@ -1,5 +1,5 @@
 /** Tests exports and restores from archives, on a simulated cluster of three hosts. */
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import {
   deployAndFollow,
   follow,
@@ -148,5 +148,23 @@ Deno.test("a restore from a broken, missing or unrelated archive leaves the data
   await clock.advance(60_000);
   deepEqual([(await clock.run(handlers.services.list()))[0].generation, page()], [before, "one "]);
   deepEqual(Object.keys(disk(home).texts()).filter((each) => each.includes(".aside-")), []);
+  await cluster.close();
+});
+
+Deno.test("a cancelled restore keeps the data although its request continues, and a finished restore cannot be cancelled", async () => {
+  const { clock, cluster, disk, handlers, home, page, restore, write } = await serving();
+  write("current");
+  disk(home).makeDirectory("/backup", 0o755, true);
+  disk(home).writeNew("/backup/page", new TextEncoder().encode("old"), 0o644);
+  const request = (id: string, cancel?: true) =>
+    handlers.data.restore(helloRef, { directory: "site-0", from: { path: "/backup", id, cancel } });
+  await clock.run(
+    Promise.all([rejects(request("first"), /was cancelled/), request("first", true)]),
+  );
+  await clock.advance(10_000);
+  equal(page(), "current");
+  deepEqual(Object.keys(disk(home).texts()).filter((path) => path.includes(".aside-")), []);
+  await restore("/backup");
+  await rejects(clock.run(request("/backup", true)), /Cannot cancel/);
   await cluster.close();
 });

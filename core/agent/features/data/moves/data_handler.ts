@@ -21,6 +21,7 @@ import {
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import { type DataContext, isHostDown, livePeer } from "../directories/data_context.ts";
+import { RestoreCancellations } from "../directories/restore_cancellations.ts";
 import { hourMs } from "../directories/set_aside_records.ts";
 import { viewCopy, viewData, viewKept } from "./data_views.ts";
 import type { DataView, PurgeDataAnswer, PurgeDataFilter, RestoreDataOptions } from "./requests.ts";
@@ -41,6 +42,7 @@ type DataPeer = Pick<PeerHandlers, "purgeData" | "takeBackup">;
 /** Handles API requests to list, restore and purge the data of services. */
 export class DataHandler {
   readonly #context: DataContext;
+  readonly #cancellations = new RestoreCancellations();
   readonly #localPeer: DataPeer;
 
   /** `here` handles the peer requests that are addressed to this host. */
@@ -60,6 +62,10 @@ export class DataHandler {
 
   async restore(ref: ServiceRef, options: RestoreDataOptions & RequestedBy): Promise<DeployAnswer> {
     const { directory, copy, empty, to, by } = options;
+    if (options.from?.cancel) {
+      this.#cancellations.cancel(ref, options.from.id);
+      return { generation: 0, changed: false, problems: [] };
+    }
     if (options.from) return await this.#restoreFromBackup(ref, options);
     if (empty) return await this.#restoreEmpty(ref, options);
     if (to !== undefined) {
@@ -124,6 +130,7 @@ export class DataHandler {
     ref: ServiceRef,
     { directory, from, to, copy, empty, by }: RestoreDataOptions & RequestedBy,
   ): Promise<DeployAnswer> {
+    this.#cancellations.begin(ref, from!.id);
     const service = formatServiceRef(ref);
     if (directory === undefined || copy !== undefined || empty) {
       fail("AGENT_DATA_RESTORE", {
@@ -158,6 +165,7 @@ export class DataHandler {
       return { generation: dryRunResult.generation, changed: false, underway: true, problems: [] };
     }
     const drop = () => peer.purgeData([imported.copy!]);
+    await this.#cancellations.commit(ref, from!.id, drop);
     try {
       const answer = await restore(restoreKey({ copy: imported.copy, at: imported.at }), false);
       if (hasErrors(answer.problems)) await drop();

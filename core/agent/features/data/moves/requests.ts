@@ -38,6 +38,8 @@ export const restoreDataOptions = z.strictObject({
   from: z.strictObject({
     path: z.string().startsWith("/", "is not an absolute path"),
     id: z.string().min(1).max(255),
+    /** Cancels the restore with this id, or fails if that is too late. */
+    cancel: z.literal(true).optional(),
   }).optional(),
 }).meta({ id: "RestoreDataOptions" });
 export type RestoreDataOptions = Infer<typeof restoreDataOptions>;

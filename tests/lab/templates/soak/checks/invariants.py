@@ -28,7 +28,7 @@ def given_up(site, operations):
     for operation, end in zip(operations, [each["start"] for each in operations[1:]] + [time.time()]):
         if site in operation["backup"]:
             backup = operation["start"]
-        if site in operation["restore"]:
+        if site in operation["restore"] and operations.index(operation) not in read("cancelled"):
             yield backup, end
 
 

@@ -8,6 +8,7 @@
   soak unchanged SITE       checks now that the site serves the same release as at the start of the operation
   soak succeeds COMMAND…    runs a command that must succeed
   soak fails COMMAND…       runs a command that must exit with 1
+  soak interrupt N COMMAND… presses Ctrl-C after N seconds, and waits until the agent has handled a request that is in progress
   soak recover [--fault]    waits until all services are ready, and compares that status with the clients' view
   soak record               records the units, journal and disk of this host
   soak check                checks the invariants
@@ -24,7 +25,7 @@ import client
 import host_facts
 import invariants
 import recovery
-from records import append, read, services, violation
+from records import append, read, services, shell, violation
 
 
 def begin(*arguments):
@@ -48,6 +49,18 @@ def exits_with(expected, command):
         violation(f"Exit code {code} from: {' '.join(command)}")
 
 
+def interrupt(seconds, *command):
+    start = time.time()
+    result = subprocess.run(["timeout", "-s", "INT", seconds, *command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    print(result.stdout)
+    if "Nothing was restored" in result.stdout:
+        append("cancelled", len(read("operations")) - 1)
+    for _ in range(60 if "CLI_INTERRUPTED" in result.stdout else 0):
+        if shell(f"journalctl -q -u khutulun --since @{start:.6f} | grep 'Audit.*outcome=done'"):
+            return
+        time.sleep(1)
+
+
 def verdict():
     found = [f"Operation {each['operation']}: {each['text']}" for each in read("violations")]
     sys.exit("\n".join(found) or None)
@@ -60,6 +73,7 @@ def verdict():
     "unchanged": lambda site: serves(site, re.escape(read("operations")[-1]["pages"][site].split()[1])),
     "succeeds": lambda *command: exits_with(0, command),
     "fails": lambda *command: exits_with(1, command),
+    "interrupt": interrupt,
     "recover": lambda *flags: recovery.recover("--fault" in flags),
     "record": host_facts.record,
     "check": invariants.check,
