@@ -229,7 +229,8 @@ async function holdUnrecorded(pass: PassState, plan: HostPlan): Promise<boolean>
 
 /**
  * Records a "repaired" event for each ready item whose files were changed outside Khutulun. Expected writes do not count: a
- * rolling update, a longer restart delay after an exit, newly rendered files, and a port that is opened to other hosts.
+ * rolling update, a longer restart delay after an exit, newly rendered files, a port that is opened to other hosts, and a network
+ * whose members have changed.
  */
 async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
   if (pass.subject.previousStatus?.acted !== pass.generation) return;
@@ -238,7 +239,8 @@ async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
     const record = pass.records.of(item);
     const isRepair = "write" in effect &&
       !pass.context.hooks.call("ownsFile", effect.write.path).includes(true) &&
-      !expected.has(item) && !pass.previous(item)?.outdated &&
+      !expected.has(item) && pass.item(item)?.item.properties.overlay === undefined &&
+      !pass.previous(item)?.outdated &&
       pass.memory.crashLoops.exitCount(item) === 0;
     if (!isRepair || record.isRepaired || record.observation?.phase !== "ready") continue;
     record.isRepaired = true;

@@ -10,6 +10,8 @@ import type { RestartPace } from "./restart_backoff.ts";
 
 /** Holds an exited item during its restart backoff. Returns false if the item may be restarted immediately. */
 export function delayRestart(pass: PassState, id: string): boolean {
+  // systemd marks a container as failed if the stop signal has ended it, as in the pause for a move.
+  if (pass.previous(id)?.phase === "stopped" && !pass.records.has(id, "hasBegun")) return false;
   const nowMs = pass.context.clock.monotonicMs();
   const hold = pass.memory.backoff.failed(id, pass.generation, nowMs, restartPace(pass, id));
   const record = pass.records.of(id);
