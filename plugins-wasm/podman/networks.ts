@@ -59,8 +59,11 @@ export class WithNetworks extends Plugin {
   override remove(request: Request): Answer[] {
     const networks = takeNetworks(request);
     const answers = request.items.length > 0 ? this.inner.remove(request) : [];
-    for (let i = 0; i < networks.length; i++) answers.push(networks[i].remove());
-    callSystemd("remove", networks);
+    const units = callSystemd("remove", networks);
+    for (let i = 0; i < networks.length; i++) {
+      const id = networks[i].item.id;
+      answers.push(networks[i].remove(units.has(id) ? units.get(id) : null));
+    }
     return answers;
   }
 

@@ -131,6 +131,13 @@ commands:
       dst,
       "/[\\da-f.:]+/",
     ]
+  - change: [
+      sh,
+      -ec,
+      'root=$(mktemp -d); podman run --rm "--network=$1" --rootfs "$root" /none 2> /dev/null || :; rm -rf --one-file-system "$root"',
+      release,
+      "/[^-].*/",
+    ]
   - change: [podman, network, rm, "/[^-].*/"]
   - observe: [podman, container, "/inspect|exists|ls/", "**"]
   - observe: [podman, update, --help]

@@ -136,18 +136,36 @@ export class Network {
       .owned(owned.concat(unit.textsOr("owned", [])));
   }
 
-  /** Appends the steps that remove the network. */
-  remove(): Answer {
+  /**
+   * Appends the steps that remove the network.
+   *
+   * @param unit The systemd plugin's answer for the removal of the network's unit.
+   */
+  remove(unit: Json | null): Answer {
+    const before: string[] = [];
+    if (unit !== null && this.item.owns(networkPrefix + this.name)) {
+      before.push(`release network ${this.name}`);
+      new Step(before[0], this.item.id, `remove podman's firewall rules for "${this.name}"`).gated(
+        "stop",
+      )
+        .needingAll(unit.objectOr("data").textsOr("steps", [])).exec([
+          "sh",
+          "-ec",
+          releaseScript,
+          "release",
+          this.name,
+        ]);
+    }
     this.removeNetwork(this.formerName);
-    this.removeNetwork(this.name);
+    this.removeNetwork(this.name, before);
     return new Answer(this.item.id).phase("absent").owned([]);
   }
 
   /** Podman exits with 1 if the network is missing, and with 2 if it is still in use. */
-  private removeNetwork(name: string): void {
+  private removeNetwork(name: string, before: string[] = []): void {
     if (!this.item.owns(networkPrefix + name)) return;
     new Step(`remove network ${name}`, this.item.id, `remove the network "${name}"`)
-      .gated("stop").sole(networkPrefix + name).fix(
+      .gated("stop").needingAll(before).sole(networkPrefix + name).fix(
         `Remove the containers on the network; podman ps --all --filter network=${name} lists them. ` +
           "The agent then removes the network automatically",
       ).exec(["podman", "network", "rm", name], [1]);
@@ -187,6 +205,13 @@ export class Network {
     return this.span === null ? answer : answer.attribute("unit", Json.text(this.unit));
   }
 }
+
+/**
+ * Podman removes a network's firewall rules when a container leaves the bridge empty, which the VXLAN device has prevented. A container
+ * that fails to start triggers that removal, with any firewall driver.
+ */
+const releaseScript =
+  'root=$(mktemp -d); podman run --rm "--network=$1" --rootfs "$root" /none 2> /dev/null || :; rm -rf --one-file-system "$root"';
 
 /** Returns the MTU with which the network was created, or 0. Podman cannot change a network's MTU. */
 function recordedMtu(item: Item): i32 {

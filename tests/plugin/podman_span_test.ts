@@ -78,7 +78,15 @@ Deno.test("a cross-host network connects its hosts, and updates its VXLAN peers 
     assert.deepEqual(started.steps.map(({ key }) => key), [`start ${unit}`]);
 
     const gone = ["back-1", "web-0"].map((id) => item({ id, want: "absent" }));
-    await host.apply("podman", "remove", gone);
+    const { steps } = await host.apply("podman", "remove", gone);
+    // Podman removes its firewall rules only if the VXLAN device has left the bridge.
+    const release = steps.find(({ key }) => key.startsWith("release network"))!;
+    assert.ok(release.needs.includes(`stop ${unit}`), release.needs.join());
+    assert.ok(
+      steps.some(({ key, needs }) =>
+        key.startsWith("remove network") && needs.includes(release.key)
+      ),
+    );
     assert.deepEqual([...podman.networks], []);
     assert.equal(host.machine.disk.texts()[`/etc/systemd/system/${unit}`], undefined);
   });

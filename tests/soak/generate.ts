@@ -172,6 +172,7 @@ function purge(): string[] {
     ...[...sites.map(serviceOf), "front"].map((service) =>
       `h1# soak succeeds khutulun service delete ${service} --volumes`
     ),
+    "h1# for each in prod staging; do khutulun data purge $each/shop --confirm; done; sleep 5",
     ...onAllHosts("soak leftovers"),
     "h4# soak verdict",
   ];

@@ -16,6 +16,7 @@ export function fakeBridge(hosts: Set<string>): FakeCommand {
 
 /** A fake `sh` that runs the script which replaces the file of remote names: `sh -ec SCRIPT PATH LINE…`. */
 export const fakeNamesScript: FakeCommand = ([, , , path, ...lines], { disk }) => {
+  if (path === "release") return {};
   disk.makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o700, true);
   if (path in disk.texts()) disk.remove(path);
   disk.writeNew(path, new TextEncoder().encode(`${lines.join("\n")}\n`), 0o600);

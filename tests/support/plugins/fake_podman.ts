@@ -62,6 +62,7 @@ export class FakePodman {
 
   /** sh -ec SCRIPT load FORMAT DIRECTORY NAME, or sh -ec SCRIPT export DIRECTORY ID */
   readonly #script: FakeCommand = ([, , , verb, ...words], machine) => {
+    if (verb === "release") return {};
     if (verb !== "load" && verb !== "export") return { failure: "not-found" };
     this.lines.push([verb, ...words].join(" "));
     const path = words.at(-2)!;
