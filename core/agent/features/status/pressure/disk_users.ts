@@ -33,11 +33,28 @@ export async function findDiskUsers(
   ]);
   const mounts = parseMounts(await files.readText("/proc/self/mountinfo"));
   const same = meter?.disks?.find(({ at }) => at === mountPoint)?.mountPoints ?? [];
-  const paths = [...owners.keys()].filter((path) => same.includes(mountOf(mounts, path)?.at ?? ""));
+  // Container storage is a bind mount of its own.
+  const devices = same.map((at) => mountOf(mounts, at)?.source).filter((each) =>
+    each?.includes("/")
+  );
+  const isOnDisk = ({ at = "", source = "" } = {}): boolean =>
+    same.includes(at) || devices.includes(source);
+  const paths = [...owners.keys()].filter((path) => isOnDisk(mountOf(mounts, path)));
+  // The option --one-file-system would skip all files of an overlay.
+  const nested = mounts.filter(({ at }) => paths.some((path) => at.startsWith(`${path}/`))).map((
+    { at },
+  ) => `--exclude=${at}`);
   if (paths.length === 0) return [];
   // du also fails if a file disappears meanwhile, so its exit code says nothing about the totals.
   const { failure, stdout } = await processes.run({
-    argv: ["nice", "du", "-sx0", unit === "bytes" ? "-B1" : "--inodes", "--files0-from=-"],
+    argv: [
+      "nice",
+      "du",
+      "-s0",
+      ...nested,
+      unit === "bytes" ? "-B1" : "--inodes",
+      "--files0-from=-",
+    ],
     stdin: paths.join("\0"),
     timeoutMs,
   }, shutdown.signal);
