@@ -78,12 +78,12 @@ Deno.test("a cross-host network connects its hosts, and updates its VXLAN peers 
     assert.deepEqual(started.steps.map(({ key }) => key), [`start ${unit}`]);
 
     const gone = ["back-1", "web-0"].map((id) => item({ id, want: "absent" }));
-    const { steps } = await host.apply("podman", "remove", gone);
+    const { steps: removal } = await host.apply("podman", "remove", gone);
     // Podman removes its firewall rules only if the VXLAN device has left the bridge.
-    const release = steps.find(({ key }) => key.startsWith("release network"))!;
+    const release = removal.find(({ key }) => key.startsWith("release network"))!;
     assert.ok(release.needs.includes(`stop ${unit}`), release.needs.join());
     assert.ok(
-      steps.some(({ key, needs }) =>
+      removal.some(({ key, needs }) =>
         key.startsWith("remove network") && needs.includes(release.key)
       ),
     );

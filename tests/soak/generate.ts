@@ -51,7 +51,7 @@ export function generateSoak({ seed, operations: count, release, keepGoing }: So
       `h4# soak check${keepGoing ? "" : " && soak verdict"}`,
     ]),
     "",
-    ...purge(),
+    ...purge(release ? "--purge" : "--volumes"),
     "",
   ].join("\n");
 }
@@ -63,6 +63,11 @@ function createCluster(executable: string): string[] {
     "h1# khutulun seed --install --name lab --state /mnt/state && khutulun cluster token create > /mnt/lab/token",
     ...onAllHosts("khutulun join @/mnt/lab/token --install --state /mnt/state").slice(1),
     ...allHostsAlive(),
+    ...hosts.map((host) =>
+      `h1# khutulun host label ${host} ${
+        hosts.filter((each) => each !== host).map((each) => `not-${each}=yes`).join(" ")
+      }`
+    ),
     ...onAllHosts("soak inventory"),
     "h1# khutulun service deploy front library/front -i address=192.0.2.10/24",
     "h1# khutulun certificate authority > /mnt/lab/soak/ca.pem",
@@ -166,11 +171,11 @@ function retry(operation: Operation): string[] {
     : [recover, ...repeated, ...checkOf(operation), "soak recover"];
 }
 
-function purge(): string[] {
+function purge(option: string): string[] {
   return [
     "h4# systemctl stop client # The final purge",
     ...[...sites.map(serviceOf), "front"].map((service) =>
-      `h1# soak succeeds khutulun service delete ${service} --volumes`
+      `h1# soak succeeds khutulun service delete ${service} ${option}`
     ),
     "h1# for each in prod staging; do khutulun data purge $each/shop --confirm; done; sleep 5",
     ...onAllHosts("soak leftovers"),

@@ -36,6 +36,8 @@ services:
     command: [app, migrate]
     restart: "no"
     depends_on: { db: { condition: service_healthy } }
+    # A program that needs the migration always runs on another host.
+    deploy: { placement: { constraints: ["node.labels.not-${FILES_HOST} == yes"] } }
   web:
     <<: *app
     command: [app, web]
@@ -48,7 +50,15 @@ services:
   files:
     image: localhost/psql:1
     restart: always
-    command: [sh, -c, "echo ${OWNER} >> /uploads/owners; trap 'exit 0' TERM; sleep 999999 & wait"]
+    command:
+      - sh
+      - -c
+      - |
+          trap 'exit 0' TERM
+          echo "soak: started ${OWNER} ${RELEASE}"
+          echo ${OWNER} >> /uploads/owners
+          sleep 999999 & wait
+    depends_on: { migrate: { condition: service_completed_successfully } }
     volumes: ["./uploads:/uploads"]
     deploy: { placement: { constraints: ["node.hostname == ${FILES_HOST}"] } }
 
