@@ -361,6 +361,7 @@ function planUnit(
   desired.container.options.form = "inline";
   unit.setText("inlineText", textOf(item, desired.container, desired.image.unitName, host));
   desired.container.variables.describe(unit);
+  unit.setText("container", desired.container.name);
   unit.setText("text", text).set("needs", Json.texts(needs)).set(
     "owns",
     Json.texts(owns.concat(inheritedResources(item))),

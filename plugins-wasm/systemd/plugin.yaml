@@ -37,6 +37,7 @@ commands:
       --user,
       --dryrun,
     ]
+  - observe: [podman, container, exists, "/[^-].*/"]
   - attach: ["**"]
   - spawn: ["**"]
 reads:

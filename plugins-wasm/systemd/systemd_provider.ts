@@ -30,6 +30,7 @@ import {
   signalDelayMs,
   uptimeMs,
 } from "./loaded_files";
+import { probeExists } from "../_shared/probe";
 import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
 import { programText } from "./program_text";
@@ -131,6 +132,27 @@ export class SystemdProvider extends Provider {
     this.observeOptionalFacts();
     if (this.timers.size > 0) this.stamps = new TimerStamps(request.host);
     this.findGeneratorErrors();
+    if (request.verb == "reconcile") this.checkPodman();
+  }
+
+  /** Ends the call if a running container is due for a restart, and podman does not answer. The container would stop and not start. */
+  private checkPodman(): void {
+    for (let i = 0; i < this.request.items.length; i++) {
+      const item = this.request.items[i];
+      const name = item.properties.objectOr("unit").textOr("container", "");
+      if (
+        name == "" || item.properties.has("job") || !this.stateOf(item).isLive ||
+        this.runningInline(item) !== null
+      ) continue;
+      const asked = unitText(item, new Definition(item, [], false), this.request.host);
+      if (
+        this.isOutdated(item) || anyNeedsWrite(this.variableFiles.get(item.id)) ||
+        programText(this.textOf(item)) != programText(asked)
+      ) {
+        probeExists(["podman", "container", "exists", name]);
+        return;
+      }
+    }
   }
 
   /** Finds quadlet files that the generator rejects. */

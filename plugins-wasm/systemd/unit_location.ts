@@ -5,7 +5,7 @@ import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
  * this with every verb:
  *
  *     unit: {path, text, enabling, known?, name?, owns?: [resource], journal?,
- *            environment?, podmanVariables?, inlineText?}
+ *            environment?, podmanVariables?, inlineText?, container?}
  *
  * - `path` and `text`: the file and its content, without the header comment. If the item has a `restart` policy, the
  *   standard lines for programs are added.
@@ -17,6 +17,7 @@ import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
  * - `journal`: a `NAME=VALUE` filter for the program's log lines, if another process writes them.
  * - `environment` and `podmanVariables`: variables that are written to private files (see `variable_files.ts`).
  * - `inlineText`: `text` with inline variables, as earlier versions wrote it.
+ * - `container`: the name of the podman container that the unit runs.
  */
 export class UnitLocation {
   readonly unit: string;

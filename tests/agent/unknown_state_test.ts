@@ -1,5 +1,5 @@
 /** A check of the host that times out changes nothing, and the status names it. */
-import { deepEqual, equal, match } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
 import { ContainerCluster } from "../support/simulation/container_cluster.ts";
 import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
 import { deployHello, helloRef } from "../support/simulation/simulated_service.ts";
@@ -53,5 +53,26 @@ Deno.test("while systemd does not answer, an instance counts neither as failed n
     await host.clock.advance(20_000);
     deepEqual([await phase(), host.machine.running()], ["stopped", []]);
     await life.stop();
+  });
+});
+
+Deno.test("a running container is not restarted with other variables while podman does not answer", async () => {
+  await ContainerCluster.with(["x86_64"], async (hosts) => {
+    await hosts.deploy(version(1));
+    hosts.podman("alpha").timesOut = /container exists/;
+    const generation = await hosts.request({
+      properties: { ...version(1).properties, environment: { A: "b" } },
+    });
+    await hosts.pass(20_000);
+    match(
+      await hosts.why(),
+      /web-0 is ready in its previous version.*"podman container exists" timed out/,
+    );
+    doesNotMatch(
+      (await hosts.call((handlers) => handlers.why("hello/web-0", "default"))).fix!,
+      /rolling update/,
+    );
+    hosts.podman("alpha").timesOut = undefined;
+    await hosts.settle(generation);
   });
 });

@@ -76,7 +76,7 @@ export function buildStatus(
     items.push({
       id: item.id,
       phase: found.phase,
-      ...(found.phase !== "ready" && reasonOf(found)),
+      ...((found.phase !== "ready" || found.code === "PLUGIN_CANNOT_CHECK") && reasonOf(found)),
       ...(found.serves && { serves: true }),
       ...(found.restarts && { restarts: found.restarts }),
       ...sinceWhen(found, item, isSame ? previous.since : now.at, previous),

@@ -163,7 +163,9 @@ function suggestFix(
   if (phase === "pending" && reported.why === undefined) {
     return `Wait a moment. If it stays pending, check that the agent runs on host "${host}"`;
   }
-  if (reported.code === "AGENT_DATA_MISSING" && reported.fix !== undefined) return reported.fix;
+  const hasOwnFix = reported.code === "AGENT_DATA_MISSING" ||
+    reported.code === "PLUGIN_CANNOT_CHECK";
+  if (hasOwnFix && reported.fix !== undefined) return reported.fix;
   if (whyOutdated(state, instance) !== undefined) {
     return `Wait: the rolling update has not reached this instance. To see which instance delays the update: khutulun why ${service}`;
   }
