@@ -28,7 +28,7 @@ Deno.test("a deploy waits until every front routes the site, and the program lis
     deepEqual([...web.servers().keys()].map((each) => web.isHealthy(each)), [true]);
   }));
 
-Deno.test("the deploy, why and the overview name a program that never listens, until it does", () =>
+Deno.test("the deploy, why and the overview name a program that does not listen, at first or later", () =>
   withFronts(async (web) => {
     const status = async () => [
       (await web.run(web.handlers.why("shop", "default"))).phase,
@@ -42,6 +42,10 @@ Deno.test("the deploy, why and the overview name a program that never listens, u
     web.passwords = ["old"];
     await web.cluster.clock.advance(15_000);
     deepEqual(await status(), ["ready"]);
+    // The list of replicas stays the same.
+    web.passwords = [];
+    await web.cluster.clock.advance(80_000);
+    deepEqual(await status(), ["degraded", "The site example.org does not work"]);
   }));
 
 Deno.test("a front whose host does not answer causes a warning, if another front serves the site", () =>

@@ -1,6 +1,5 @@
 /**
- * Reports a site whose ready replicas accept no connection from this host's front, as a cause in the cluster overview. A site is probed
- * only until it works, and again after its replicas have changed.
+ * Reports a site whose ready replicas accept no connection from this host's front, as a cause in the cluster overview.
  */
 import { mapConcurrently, stableJson } from "../../../base/mod.ts";
 import type { ServedSite } from "../../../mesh/mod.ts";
@@ -16,11 +15,14 @@ import { checkReplicas, siteProblem } from "../../services/sites/local_site_chec
 const beats = 5;
 /** Together with `beats`, this gives a program 40 seconds to listen. */
 const failuresMin = 5;
+/** A site that works is probed only in every third round. */
+const workingRounds = 3;
 const probesMax = 16;
 
 export class SiteMonitor {
   /** The consecutive failures of each backend's current replicas. 0 means that the backend works. */
   #failures = new Map<string, number>();
+  #round = 0;
 
   constructor(private readonly context: ServicesContext) {}
 
@@ -46,17 +48,18 @@ export class SiteMonitor {
       to.some(({ phase }) => phase === "ready")
     );
     const routes = new Map(served.map((each) => [stableJson([each.backend, each.to]), each]));
-    if (
-      routes.size === this.#failures.size &&
-      routes.keys().every((key) => this.#failures.get(key) === 0)
-    ) return;
+    const isFullRound = ++this.#round % workingRounds === 0;
     const failing = new Set<string>();
     const counts = await mapConcurrently([...routes], probesMax, async ([key, route]) => {
       const before = this.#failures.get(key);
-      const count = before === 0 ? 0 : await this.#probe(route, (before ?? 0) + 1);
+      const count = before === 0 && !isFullRound ? 0 : await this.#probe(route, (before ?? 0) + 1);
       if (count > 0) failing.add(keyOf(route));
       return [key, count] as const;
     });
+    if (
+      counts.length === this.#failures.size &&
+      counts.every(([key, count]) => this.#failures.get(key) === count)
+    ) return;
     await clearMaintenanceFailures(
       store,
       (key, failure) => failure.kind === "site" && failure.host === host && !failing.has(key),
