@@ -173,7 +173,8 @@ const purge = command<PurgeFlags, [string?, string?]>({
         parse: parseDurationText,
         optional: true,
         placeholder: "DURATION",
-        brief: "Delete only data that was set aside at least this long ago, as 7d",
+        brief:
+          "Delete only data that was set aside at least this long ago, as 7d (the agent counts ages in whole hours)",
       },
       volumes: switchFlag("Also delete the kept volumes of the service, and then its passwords"),
       confirm: switchFlag("Delete the data instead of listing it"),

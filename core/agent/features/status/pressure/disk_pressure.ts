@@ -9,7 +9,7 @@ const fullPercent = 90;
 /** Hysteresis, so that a disk at the threshold raises one alert. */
 const recoveredPercent = 88;
 
-/** Finding the users reads every directory, so it is repeated only after this time or this much change. */
+/** Finding the users reads every directory, so it is repeated only after this time, this much change, or a move of data. */
 const usersMaxAgeMs = 30 * 60_000;
 const usersChangePercent = 3;
 const usersNamedMax = 3;
@@ -17,6 +17,7 @@ const usersNamedMax = 3;
 interface FullDisk {
   percent: number;
   measuredMs: number;
+  setAsideCount?: number;
   isMeasuring?: boolean;
   details?: string;
 }
@@ -32,7 +33,10 @@ export class DiskPressure {
     ) => Promise<readonly DiskUser[]>,
   ) {}
 
-  failuresOf(disks: readonly MeasuredDisk[]): Record<string, Omit<FailureSpec, "since">> {
+  failuresOf(
+    disks: readonly MeasuredDisk[],
+    setAsideCount: number,
+  ): Record<string, Omit<FailureSpec, "since">> {
     const { host, options: { hostName } } = this.context;
     const failures: Record<string, Omit<FailureSpec, "since">> = {};
     for (const disk of disks) {
@@ -41,6 +45,9 @@ export class DiskPressure {
         const percent = usage?.total ? Math.round(100 * usage.used / usage.total) : 0;
         if (!usage || percent < (this.#full.has(key) ? recoveredPercent : fullPercent)) continue;
         const full = this.#full.getOrInsert(key, { percent, measuredMs: -Infinity });
+        if (full.setAsideCount !== setAsideCount) {
+          Object.assign(full, { setAsideCount, measuredMs: -Infinity });
+        }
         this.#refreshUsers(full, percent, disk.at, unit, usage.used);
         const du = shellLine([
           "du",
@@ -56,7 +63,8 @@ export class DiskPressure {
           } "${disk.at}" on ${hostName} is ${percent < 100 ? "nearly " : ""}full`,
           why: `${percent} % of ${formatAmount(usage.total, unit)} are used`,
           fix:
-            `Delete files, or move a service to another host. To find the largest directories, run on ${hostName}: ${du} | sort -h | tail`,
+            `Delete files; "${du} | sort -h | tail" on ${hostName} lists the largest directories. ` +
+            "A move frees space only after you purge the set-aside copy. See: khutulun data list",
         };
       }
     }

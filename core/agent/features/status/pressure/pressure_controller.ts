@@ -22,7 +22,7 @@ export class PressureController {
   readonly #disks: DiskPressure;
   readonly #kills: OomKills;
 
-  constructor(private readonly context: AgentContext, setAside: ListSetAside) {
+  constructor(private readonly context: AgentContext, private readonly setAside: ListSetAside) {
     this.#disks = new DiskPressure(
       context,
       (disk, unit) => findDiskUsers(context, setAside, disk, unit),
@@ -40,8 +40,9 @@ export class PressureController {
       retryDelay: { beats },
       reconcile: async () => {
         if (meter.disks) {
+          const copies = Object.keys(this.failures).length > 0 ? await this.setAside() : [];
           await this.#publish({
-            ...this.#disks.failuresOf(meter.disks),
+            ...this.#disks.failuresOf(meter.disks, copies.length),
             ...await this.#kills.failures(),
           });
         }
