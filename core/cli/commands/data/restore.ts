@@ -17,7 +17,21 @@ export async function restoreData(
   name: string,
   directory?: string,
 ): Promise<number> {
-  const ref = parseRef(name, flags.namespace);
+  // Without a listener, Ctrl-C between two stages would end the command without saying what happens to the data.
+  const unsubscribe = env.onInterrupt(() => {});
+  try {
+    return await restore(env, flags, parseRef(name, flags.namespace), directory);
+  } finally {
+    unsubscribe();
+  }
+}
+
+async function restore(
+  env: CliEnvironment,
+  flags: RestoreFlags,
+  ref: ServiceRef,
+  directory: string | undefined,
+): Promise<number> {
   if (flags.backup !== undefined || flags.policy !== undefined || flags.trial) {
     return await restoreBackup(env, flags, ref, directory);
   }
