@@ -60,10 +60,13 @@ testWith(
     withExample("autoscaler", async (agent) => {
       const instances: { id: string; claims: string[] }[] = await agent.ask("instance", "list");
       const port = instances.find(({ id }) => id === "http-0")!.claims[0].replace("tcp/", "");
+      const request = async () => (await fetch(`http://127.0.0.1:${port}`)).body?.cancel();
+      // The server has no health check, so it can be ready before it listens.
+      await eventually(() => request().then(() => true, () => false));
       let isBusy = true;
       const asking = (async () => {
         while (isBusy) {
-          await (await fetch(`http://127.0.0.1:${port}`)).body?.cancel();
+          await request();
           await new Promise((resolve) => setTimeout(resolve, 20));
         }
       })();

@@ -24,7 +24,10 @@ testWith(
       match(await said("service", "deploy", "banners", `${example}/service.yaml`), /is ready/);
       match(await said("plugin", "register", example), /is served by: plugin of banners/);
       equal((await agent.run(["profile", "register", `${example}/profile.yaml`])).code, 0);
-      match(await said("service", "plan", "hello", `${example}/hello.yaml`), /banner-0\.txt/);
+      // The server has no health check, so it can be ready before it listens.
+      await eventually(async () =>
+        /banner-0\.txt/.test(await said("service", "plan", "hello", `${example}/hello.yaml`))
+      );
       match(await said("service", "deploy", "hello", `${example}/hello.yaml`), /is ready/);
       const path = `${agent.directory}/var/data/khutulun.hello.banner-0.txt`;
       equal(await Deno.readTextFile(path), "hello");
