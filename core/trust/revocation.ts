@@ -56,7 +56,7 @@ export function revokedProblem(
       ? "The host was removed from the cluster"
       : `The context was revoked at ${new Date(found.beforeMs).toISOString()}`,
     fix: role === "host"
-      ? "Let the host join again: khutulun leave there, then khutulun join"
+      ? "Let the host join again: khutulun leave there, then khutulun join there"
       : "Create a new context on a host of the cluster: khutulun context create",
   });
 }

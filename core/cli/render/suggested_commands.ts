@@ -19,6 +19,9 @@ export type FindOptions = (
 /** The commands that act on the host on which they run. */
 const hostCommands = /^(seed|join|leave|install|uninstall|cluster restore|adopt)\b/;
 
+/** The words after a command that is meant for another host, whose root may differ. */
+const onOtherHost = /^( TOKEN)? (there|on)\b/;
+
 /** A command with the text up to the next command. A path or a unit name that ends with the program's name is no command. */
 const suggestion = /(?<![\w./-])khutulun (--context \S+ )?([a-z](?:(?!\bkhutulun [-a-z]).)*)/g;
 
@@ -39,7 +42,9 @@ export function qualifyCommands(
       / --[a-z]+ (\d+)$/.exec(rest)?.[1] === namespace;
     const before = context && !given && !hostCommands.test(name) ? ["--context", context] : [];
     const after = [
-      ...root && !context && !given && !rest.includes(" --root ") ? ["--root", root] : [],
+      ...root && !context && !given && !rest.includes(" --root ") && !onOtherHost.test(rest)
+        ? ["--root", root]
+        : [],
       ...namespace && !hasNamespace && found.options.includes("namespace")
         ? ["--namespace", namespace]
         : [],

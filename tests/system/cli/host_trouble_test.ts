@@ -85,7 +85,7 @@ Deno.test("on Ctrl-C, service deploy reports that the deploy continues in the ag
     assert.equal(code, 130, stderr);
     assert.match(
       stderr,
-      /The deploy continues in the agent\. To follow it: .*\nTo undo it: .* delete a\n$/,
+      /The deploy continues in the agent\. To follow it: .*\nTo undo it: .* delete --root \S+ a\n$/,
     );
     const why = async () => (await agent.run(["why", "a"])).stdout;
     await eventually(async () => /health check/.test(await why()));

@@ -103,7 +103,7 @@ Deno.test("an empty host can leave and rejoin, and a host with a wrong clock can
     const deployed = await alpha.run(["service", "deploy", "job", source]);
     assert.equal(deployed.code, 0, deployed.stderr);
     const busy = await beta.run(["leave"]);
-    assert.match(busy.stderr, /TRUST_HOST_USED[^]*job-0[^]*host drain beta/);
+    assert.match(busy.stderr, /TRUST_HOST_USED[^]*job-0[^]*host drain --root \S+ beta/);
     await alpha.run(["service", "delete", "job"]);
     const left = await beta.run(["leave"]);
     assert.equal(left.code, 0, left.stderr);

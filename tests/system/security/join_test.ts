@@ -70,7 +70,7 @@ Deno.test("a host can join after leaving and after failed seed attempts", async 
     await beta.stop();
     // After a leave, the unit of an installed agent would run this command.
     const again = await beta.run(["seed", "--state", cluster.state]);
-    assert.match(again.stderr, /AGENT_ALREADY_SEEDED[^]*khutulun join TOKEN/);
+    assert.match(again.stderr, /AGENT_ALREADY_SEEDED[^]*khutulun join --root \S+ TOKEN/);
     assert.deepEqual([...Deno.readDirSync(`${beta.directory}/etc`)], []);
     // A seed that fails at a later stage has already recorded that it started.
     await beta.write("photos/one.jpg", "x");

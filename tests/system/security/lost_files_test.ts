@@ -17,10 +17,16 @@ Deno.test("a host with damaged local files recovers automatically or by the fix 
     await beta.stop();
     await Deno.writeTextFile(config, "host: beta\n");
     const damaged = await beta.run(["seed"]);
-    assert.match(damaged.stderr, /STATE_DAMAGED[^]*move the file away.*seed --state DIR/);
+    assert.match(
+      damaged.stderr,
+      /STATE_DAMAGED[^]*move the file away.*seed --root \S+ --state DIR/,
+    );
     await Deno.remove(config);
     const other = await beta.run(["seed"]);
-    assert.match(other.stderr, /TRUST_HOST_BELONGS[^]*khutulun seed --state DIR.* rm -rf /);
+    assert.match(
+      other.stderr,
+      /TRUST_HOST_BELONGS[^]*khutulun seed --root \S+ --state DIR.* rm -rf /,
+    );
     assert.deepEqual([...Deno.readDirSync(`${beta.directory}/etc`)], []);
     await beta.start(["--state", cluster.state]);
     await cluster.untilAllAlive();
@@ -38,7 +44,10 @@ Deno.test("a host with damaged local files recovers automatically or by the fix 
     await beta.stop("SIGKILL");
     await Deno.writeTextFile(`${trust}/ca.key`, "");
     const refused = await beta.run(["seed"]);
-    assert.match(refused.stderr, /TRUST_CERTIFICATE_INVALID[^]*join again: .* khutulun join TOKEN/);
+    assert.match(
+      refused.stderr,
+      /TRUST_CERTIFICATE_INVALID[^]*join again: .* khutulun join --root \S+ TOKEN/,
+    );
     await eventually(async () => {
       const hosts: HostView[] = await alpha.ask("host", "list");
       return hosts.some(({ name, liveness }) => name === "beta" && liveness === "dead");

@@ -133,7 +133,7 @@ Deno.test("secret set, secret show and why list the instances that still use an 
     assert.equal(await outdated(), undefined);
 
     const path = await alpha.write("value", "second");
-    const command = /khutulun (service restart shop job-0)/;
+    const command = /khutulun (service restart --root \S+ shop job-0)/;
     assert.match(
       (await alpha.run(["secret", "set", "db-password", "--file", path])).stderr,
       command,
