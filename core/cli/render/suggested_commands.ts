@@ -30,7 +30,7 @@ export function qualifyCommands(
   { context, root, namespace }: CommandScope,
   find: FindOptions,
 ): string {
-  return text.replace(suggestion, (whole, given: string | undefined, line: string) => {
+  return text.replace(suggestion, (whole, given: string | undefined, line: string, at: number) => {
     const words = /^[a-z -]+/.exec(line)![0].split(" ");
     const found = find(words);
     if (!found?.options.includes("root")) return whole;
@@ -40,7 +40,13 @@ export function qualifyCommands(
     const hasNamespace = /^ [\w-]+\/| (-n|--namespace)[ =]| library\/front/.test(rest) ||
       // The suggestion corrects `-n 5` to `--lines 5`.
       / --[a-z]+ (\d+)$/.exec(rest)?.[1] === namespace;
-    const before = context && !given && !hostCommands.test(name) ? ["--context", context] : [];
+    // An administrator has another context than the user who was refused.
+    const isForOthers = /\b[Aa]sk an administrator[^.;\n]*$/.test(
+      text.slice(text.lastIndexOf("\n", at) + 1, at),
+    );
+    const before = context && !given && !isForOthers && !hostCommands.test(name)
+      ? ["--context", context]
+      : [];
     const after = [
       ...root && !context && !given && !rest.includes(" --root ") && !onOtherHost.test(rest)
         ? ["--root", root]
