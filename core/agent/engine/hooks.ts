@@ -51,6 +51,8 @@ export interface PlanHooks {
     items: readonly BuiltItem[],
     snapshot: ServiceSnapshot,
   ): Promise<readonly BuiltItem[]>;
+  /** Runs only for a printed plan, which can be requested before the service's first pass. */
+  beforePrintedPlan?(items: readonly BuiltItem[]): Promise<void>;
   beforePluginCall?(): Promise<void>;
   /** Rewrites the steps that would delete data. */
   protectData?(planned: PlannedRemovals): Promise<ReturnType<typeof keepData>>;

@@ -26,6 +26,7 @@ export async function planLocalHost(
   const planner = request.isFresh ? context.freshPlanner : context.planner;
   const snapshot = await snapshotOf(context, request, clout);
   const { snapshot: predicted } = await planner.predictAttributes(snapshot);
+  await planner.hooks.run("beforePrintedPlan", planner.items(predicted));
   const { plan: basePlan, items, answers } = await planner.plan(predicted, undefined, {
     keeps: true,
     commands: request.isFresh ? undefined : context.responseCache.draftCommands(request.ref),

@@ -110,6 +110,8 @@ async function securityHooks(
   });
   return {
     describeItems: (items) => trustedFiles.describe(items),
+    beforePrintedPlan: (items) =>
+      trustedFiles.untilDescribed(items, (ms) => kernel.clock.sleep(ms, kernel.shutdown.signal)),
     provideSecrets: (items) => secrets.provide(items),
     async provideFiles(built, state) {
       const items = built.map(({ item }) => item);

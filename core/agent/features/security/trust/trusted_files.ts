@@ -97,6 +97,9 @@ interface WrittenFiles {
 /** The poll interval while a former client is still stopping. */
 const leavingPollMs = 15_000;
 
+const firstPassWaitMs = 20_000;
+const firstPassPollMs = 250;
+
 const requeueMsMax = 24 * 60 * 60 * 1_000;
 
 /** A change of this variable restarts a program that cannot reload its renewed certificates. */
@@ -226,6 +229,28 @@ export class TrustedFiles {
       };
       return { ...built, item: { ...item, properties: { ...item.properties, ...properties } } };
     });
+  }
+
+  /**
+   * After the agent's start, waits until `provide` has read the items' existing certificates. Until then, `describe` lacks their
+   * digests, and a plan would show reloads that never happen.
+   */
+  async untilDescribed(
+    items: readonly TrustedItem[],
+    sleep: (ms: number) => Promise<void>,
+  ): Promise<void> {
+    let leftMs = firstPassWaitMs;
+    for (const { item, trusted } of items) {
+      const first = trusted?.ends[0] ?? trusted?.certificates[0];
+      if (
+        !first || item.want !== "running" || item.owned.length === 0 || this.#written.has(item.name)
+      ) continue;
+      // The pass reports a certificate that cannot be read.
+      if (!await this.#folders.certificate(item, first.folder).catch(() => undefined)) continue;
+      for (; leftMs > 0 && !this.#written.has(item.name); leftMs -= firstPassPollMs) {
+        await sleep(firstPassPollMs);
+      }
+    }
   }
 
   /** Returns the delay until the items' certificates must be checked again. */

@@ -78,18 +78,20 @@ class Hosts {
     const readers = new ReaderFiles({ files, processes: {} as Processes });
     const parts = { ...ports, logger, readers, host, data: own, systemd };
     const certificateOf = () => Promise.reject(new Error("None of these items has a Certificate"));
-    const trusted = new TrustedFiles({
-      ...parts,
-      certificateOf,
-      siteCertificatesOf: certificateOf,
-      authorities: () => authorities,
-    });
+    const start = () =>
+      new TrustedFiles({
+        ...parts,
+        certificateOf,
+        siteCertificatesOf: certificateOf,
+        authorities: () => authorities,
+      });
+    const trusted = start();
     const provide = (...items: readonly TrustedItem[]) =>
       trusted.provide(items, () => () => Promise.resolve(this.holding));
     const path = (item: string, file: string) =>
       `${own}/trusted/khutulun.shop.${item}/files/${file}`;
     const read = (item: string, file: string) => Deno.readTextFile(path(item, file));
-    return { authorities, logger, own, path, provide, read, trust, trusted };
+    return { authorities, logger, own, path, provide, read, start, trust, trusted };
   }
 }
 
@@ -275,5 +277,22 @@ Deno.test("a CA that no host can decrypt is replaced for both client and server"
     const after = await again.read("db-0", "own/authority.pem");
     assert.notEqual(after, before);
     assert.equal(await again.read("web-0", "connection.0/authority.pem"), after);
+  });
+});
+
+Deno.test("after the agent's start, a printed plan waits for the digests of existing certificates only", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    const items = [
+      instance("web-0", {}, { owned: ["unit:web"], properties: { reload_signal: "HUP" } }),
+    ];
+    await alpha.trusted.untilDescribed(items, () => assert.fail("It waits"));
+    await alpha.provide(...items);
+    const restarted = alpha.start();
+    assert.notDeepEqual(restarted.describe(items), alpha.trusted.describe(items));
+    await restarted.untilDescribed(items, async () => {
+      await restarted.provide(items, () => () => Promise.resolve("there"));
+    });
+    assert.deepEqual(restarted.describe(items), alpha.trusted.describe(items));
   });
 });
