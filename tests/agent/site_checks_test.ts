@@ -30,8 +30,15 @@ Deno.test("a deploy waits until every front routes the site, and the program lis
 
 Deno.test("the deploy, why and the overview name a program that does not listen, at first or later", () =>
   withFronts(async (web) => {
+    const ref = { namespace: "default", service: "shop" };
+    const phases = async () => [
+      (await web.handlers.why("shop", "default")).phase,
+      (await web.handlers.services.get(ref)).phase,
+      (await web.handlers.services.list()).at(-1)!.phase,
+      (await web.handlers.board()).services.find(({ name }) => name === "shop")!.phase ?? "ready",
+    ];
     const status = async () => [
-      (await web.run(web.handlers.why("shop", "default"))).phase,
+      ...new Set(await web.run(phases())),
       ...(await web.run(web.handlers.board())).causes.map(({ title }) => title),
     ];
     web.passwords = [];

@@ -77,7 +77,8 @@ export function siteProblem(
     what,
     why:
       `${front} cannot connect to ${replica.id} at port ${replica.port} of host "${replica.host}": ${replica.detail}`,
-    fix: `Check that the program listens on the site's port, not only on 127.0.0.1${firewall}. ` +
+    fix:
+      `Check that the program listens on the site's port (in a container: the container's port), not only on 127.0.0.1${firewall}. ` +
       `If it starts slowly, give it a health check. See its log: khutulun service logs ${
         formatServiceRef(ref)
       } ${replica.id}`,

@@ -10,6 +10,7 @@ import { askOwned } from "../../../runtime/members/owned_resources.ts";
 import type { OwnedWanted } from "../../../runtime/members/peers.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { checkFilters } from "../../../services/items/run_time_filters.ts";
+import { withSitePhases } from "../../../services/sites/site_phases.ts";
 import { viewInstances, viewService } from "../../../services/state/make_views.ts";
 import {
   hideSecretInputs,
@@ -35,8 +36,9 @@ export async function showService(context: EngineContext, ref: ServiceRef): Prom
     history.push({ generation, at, by });
   }
   const { outputs, waiting, problems } = await outputsOf(context, state);
+  const [view] = await withSitePhases(context, [viewService(state)]);
   return await hideSecretInputs(store, state, {
-    ...viewService(state),
+    ...view,
     inputs: maskInputs(state.asked?.spec.inputs ?? {}, secretInputsOf(state)),
     outputs,
     ...(Object.keys(waiting).length > 0 ? { waitingOutputs: waiting } : {}),

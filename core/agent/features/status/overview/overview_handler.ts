@@ -7,6 +7,7 @@ import type { HostFacts } from "../../../services/overview/cause.ts";
 import { type FailureCause, failuresAsCauses } from "../../../services/overview/failures.ts";
 import { findCauses, type Symptoms } from "../../../services/overview/find_causes.ts";
 import type { CauseView, ClusterOverview, OverviewHost } from "../../../services/overview/views.ts";
+import { withSitePhases } from "../../../services/sites/site_phases.ts";
 import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
 import type { ServiceSummaries } from "../../../services/state/summaries.ts";
 import { buildOverview } from "./build_overview.ts";
@@ -91,7 +92,7 @@ export class OverviewHandler {
   }
 
   async #build(): Promise<Snapshot> {
-    const [hosts, services] = await Promise.all([this.#hosts(), this.context.summaries.all()]);
+    const [hosts, services] = await Promise.all([this.#hosts(), this.#services()]);
     const facts = { hosts, services, unwritten: this.parts.unwritten() };
     const same = this.#last && isSame(this.#last.facts, facts) ? this.#last : undefined;
     const symptoms = same?.symptoms ?? await this.#symptomsOf(facts);
@@ -108,6 +109,12 @@ export class OverviewHandler {
       }
       : overview;
     return this.#last = { facts, symptoms, failures, overview, withFailures };
+  }
+
+  async #services(): Promise<ServiceSummary[]> {
+    const all = await this.context.summaries.all();
+    const views = await withSitePhases(this.context, all.map(({ view }) => view));
+    return all.map((each, at) => each.view === views[at] ? each : { ...each, view: views[at] });
   }
 
   async #symptomsOf({ hosts, services, unwritten }: OverviewInputs): Promise<Symptoms> {
