@@ -13,6 +13,8 @@ export interface FileInfo {
   readonly links: number;
   /** The file is on NFS, where the kernel caches missing names and the results of `stat()` for up to a minute. */
   readonly isNfs?: true;
+  /** The file is on GlusterFS, which ignores a sync of a directory. */
+  readonly isGluster?: true;
 }
 
 /** The POSIX error codes that callers distinguish. Any other error is reported as `EIO` with its original message. */

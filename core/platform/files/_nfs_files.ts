@@ -4,45 +4,6 @@
  * NFS needs no alignment for direct I/O.
  */
 
-/** A device number can be reused by a later mount, so its type is looked up again after this long. */
-const deviceCacheMs = 60_000;
-
-const devices = new Map<number, { readonly isNfs: boolean; readonly untilMs: number }>();
-
-/** Whether a device number of stat(2) belongs to an NFS mount. */
-export function isNfsDevice(device: number): boolean {
-  const known = devices.get(device);
-  if (known && known.untilMs > performance.now()) return known.isNfs;
-  const isNfs = listsAsNfs(readMounts(), device);
-  devices.set(device, { isNfs, untilMs: performance.now() + deviceCacheMs });
-  return isNfs;
-}
-
-/** Whether the directory of a path is on NFS; false if the directory does not exist. */
-export function isOnNfs(path: string): boolean {
-  try {
-    return isNfsDevice(Deno.statSync(path.slice(0, path.lastIndexOf("/") + 1)).dev);
-  } catch {
-    return false;
-  }
-}
-
-/** Whether the text of `/proc/PID/mountinfo` lists a device number as an NFS mount. */
-export function listsAsNfs(mounts: string, device: number): boolean {
-  // A file system without a disk has the major number 0, and a minor number of 20 bits.
-  const [major, high] = [device >>> 8 & 0xfff, device >>> 20];
-  const number = `${major}:${high * 0x100 + (device & 0xff)}`;
-  return new RegExp(`^\\d+ \\d+ ${number} .* - nfs4? `, "m").test(mounts);
-}
-
-function readMounts(): string {
-  try {
-    return Deno.readTextFileSync("/proc/self/mountinfo");
-  } catch {
-    return "";
-  }
-}
-
 /** The operations of `syncFiles` that open a file. */
 export const nfsFiles = {
   readText: (path: string): string =>

@@ -1,6 +1,7 @@
 import { FileError, type FileInfo, isSameFile, type ReplaceOptions } from "../../ports/mod.ts";
 import { pathOf, toFileError } from "./file_errors.ts";
-import { isNfsDevice, isOnNfs, nfsFiles } from "./_nfs_files.ts";
+import { nfsFiles } from "./_nfs_files.ts";
+import { isOnNfs, shareTypeOf } from "./_share_types.ts";
 
 /**
  * The time budget for one batch of operations. It keeps a slow network file system from delaying other calls or hitting
@@ -171,6 +172,7 @@ export function runFileOperation(operation: FileOperation, args: readonly unknow
 
 export function toFileInfo(info: Deno.FileInfo): FileInfo {
   const { isFile, isDirectory, isSymlink } = info;
+  const share = shareTypeOf(info.dev);
   return {
     kind: isFile ? "file" : isDirectory ? "directory" : isSymlink ? "symlink" : "other",
     sizeBytes: info.size,
@@ -181,7 +183,8 @@ export function toFileInfo(info: Deno.FileInfo): FileInfo {
     device: info.dev,
     inode: info.ino ?? 0,
     links: info.nlink ?? 1,
-    ...(isNfsDevice(info.dev) && { isNfs: true }),
+    ...(share === "nfs" && { isNfs: true }),
+    ...(share === "gluster" && { isGluster: true }),
   };
 }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { listsAsNfs } from "./_nfs_files.ts";
+import { shareTypeIn } from "./_share_types.ts";
 import { statOpened } from "./_sync_files.ts";
 
 Deno.test("statOpened() opens the directory, so that an NFS client revalidates its attributes", async () => {
@@ -18,14 +18,15 @@ Deno.test("statOpened() opens the directory, so that an NFS client revalidates i
   }
 });
 
-Deno.test("listsAsNfs() recognizes NFS devices, including those with a large minor number", () => {
+Deno.test("shareTypeIn() recognizes NFS and GlusterFS devices, including those with a large minor number", () => {
   const mounts = `22 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw
 36 22 0:45 / /mnt/a\\040b rw shared:2 master:3 - nfs4 nas:/a rw,vers=4.2
 37 22 0:300 / /mnt/old rw - nfs nas:/old rw
 38 22 0:44 / /tmp rw - tmpfs nfs4 rw
+39 22 0:46 / /mnt/state rw - fuse.glusterfs h1:/state rw
 `;
-  const found = [0xfe00, 45, 0x10002c, 44, 30].map((device) => listsAsNfs(mounts, device));
-  assert.deepEqual(found, [false, true, true, false, false]);
+  const found = [0xfe00, 45, 0x10002c, 44, 30, 46].map((device) => shareTypeIn(mounts, device));
+  assert.deepEqual(found, [undefined, "nfs", "nfs", undefined, undefined, "gluster"]);
 });
 
 Deno.test("the file worker imports no Node modules, which would add 5 MB", async () => {

@@ -6,6 +6,7 @@ import {
   readIfThere,
   removeIfThere,
 } from "../files/directories.ts";
+import { linkExclusively } from "../files/exclusive_link.ts";
 import type { DocumentCache } from "./document_cache.ts";
 import {
   epochOf,
@@ -177,7 +178,8 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     try {
       await files.writeNew(temporary, text);
       await this.#checkBase(base, read);
-      await this.#link(temporary, path, base);
+      // The commit point.
+      if (!await linkExclusively(files, temporary, path)) this.#conflict(base);
     } finally {
       // The linked file is unaffected if this fails, and an abandoned temporary file is cleaned up later.
       await removeIfThere(this.#context, temporary).catch(() => {});
@@ -201,27 +203,6 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     const digest = read && digests.get(read);
     const isOther = digest !== undefined && text !== undefined && digestOf(text) !== digest;
     if (text === undefined || isOther) this.#conflict(base);
-  }
-
-  /** The commit point: link(2) fails if the generation already exists. */
-  async #link(temporary: string, path: string, base: number): Promise<void> {
-    const { files } = this.#context;
-    try {
-      await files.link(temporary, path);
-    } catch (error) {
-      // A network file system may create the link, lose the reply, retry, and then report `EEXIST`.
-      if (await this.#isSameFile(temporary, path)) return;
-      if (isFileError(error, "EEXIST")) this.#conflict(base);
-      throw error;
-    }
-  }
-
-  async #isSameFile(temporary: string, path: string): Promise<boolean> {
-    const { files } = this.#context;
-    const ours = await files.stat(temporary);
-    if (ours?.links !== 2) return false;
-    const theirs = await files.stat(path);
-    return theirs?.inode === ours.inode && theirs.device === ours.device;
   }
 
   /**

@@ -10,6 +10,7 @@ import type { StoreContext } from "../files/context.ts";
 import { readIfThere } from "../files/directories.ts";
 import { isDamaged, parseObject } from "../documents/serialization.ts";
 import { isFileError } from "../files/file_problems.ts";
+import { filesOnGluster } from "./gluster.ts";
 import { filesOnNfs } from "./nfs.ts";
 import { Layout } from "../files/layout.ts";
 
@@ -34,10 +35,11 @@ export function whileMounted(context: StoreContext, cluster: string): StoreConte
   const mounted = new MountGuard(context, cluster);
   const { files, locks } = context;
   const isOnNfs = (): boolean => mounted.isNfs;
+  const onNfs = filesOnNfs({ ...context, isOnNfs, files: guardedFiles(mounted, files) });
   return {
     ...context,
     isOnNfs,
-    files: filesOnNfs({ ...context, isOnNfs, files: guardedFiles(mounted, files) }),
+    files: filesOnGluster({ ...context, files: onNfs }, () => mounted.isGluster),
     locks: {
       tryLock: async (path) => {
         await mounted.checkBefore();
@@ -70,6 +72,10 @@ class MountGuard {
 
   get isNfs(): boolean {
     return this.#known?.isNfs === true;
+  }
+
+  get isGluster(): boolean {
+    return this.#known?.isGluster === true;
   }
 
   /** Checks the mount before a write, unless it was checked recently. */

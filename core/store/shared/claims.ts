@@ -8,6 +8,7 @@ import {
   removeIfThere,
 } from "../files/directories.ts";
 import { damaged, parseObject } from "../documents/serialization.ts";
+import { linkExclusively } from "../files/exclusive_link.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { underLock } from "../files/lock.ts";
 import { stampsOf } from "../files/change_stamps.ts";
@@ -127,10 +128,7 @@ export class LinkedClaims implements Claims {
     const temporary = temporaryPath(this.#context, path);
     await files.writeNew(temporary, textOf(claim));
     try {
-      const isMade = await files.link(temporary, path).then(() => true, async (error) => {
-        if (!isFileError(error, "EEXIST")) throw error;
-        return (await files.stat(temporary))?.links === 2; // The link succeeded, but the server's reply was lost.
-      });
+      const isMade = await linkExclusively(files, temporary, path);
       if (isMade) await files.syncDirectory(`${this.#directory}/${encodeName(claim.kind)}`);
       return isMade;
     } finally {

@@ -1,9 +1,10 @@
 import { commonNamespace, defaultNamespace, fail } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
+import { linkExclusively } from "../files/exclusive_link.ts";
 import { readCluster } from "./cluster_file.ts";
 import { contextOf, type StoreContext, type StoreOptions } from "../files/context.ts";
 import { makeDurableDirectory, removeIfThere } from "../files/directories.ts";
-import { guarded, isFileError } from "../files/file_problems.ts";
+import { guarded } from "../files/file_problems.ts";
 import { temporaryPath } from "../files/temporary_files.ts";
 import { whileMounted } from "../mount/mount_guard.ts";
 import { stateFormat } from "../schemas/documents.ts";
@@ -94,11 +95,10 @@ async function linkCluster(
   const { id, name, mode, format, created } = cluster;
   await files.writeNew(temporary, writeYaml({ id, name, mode, format, created }));
   try {
-    await files.link(temporary, layout.cluster);
+    if (!await linkExclusively(files, temporary, layout.cluster)) {
+      await requireEmptyDirectory(context, layout);
+    }
     await files.syncDirectory(root);
-  } catch (error) {
-    if (!isFileError(error, "EEXIST")) throw error;
-    if ((await files.stat(temporary))?.links !== 2) await requireEmptyDirectory(context, layout);
   } finally {
     await removeIfThere(context, temporary).catch(() => {});
   }
