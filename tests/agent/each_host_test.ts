@@ -44,6 +44,8 @@ Deno.test("an each_host node starts on a host that joins, stops when the host is
   deepEqual(services.map(({ problems }) => problems), [[]]);
   await runsOn(cluster, "alpha", "charlie");
   await cluster.clock.run(handlers.hosts.change("bravo", { cordoned: false }));
+  // A script may drain the next host as soon as the service is ready.
+  equal((await cluster.clock.run(handlers.services.list()))[0].eachHost[0].wanted, 3);
   await runsOn(cluster, "alpha", "bravo", "charlie");
   equal(cluster.of("alpha").host.machine.isRunning(before), true);
   const [{ eachHost }] = await cluster.clock.run(handlers.services.list());

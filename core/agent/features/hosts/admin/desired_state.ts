@@ -38,35 +38,48 @@ export class EachHostReplicas {
     this.#desired = desired;
     this.#retryMs = isNew ? backoff.minMs : backoff.nextMs(this.#retryMs);
     this.#nextMs = nowMs + this.#retryMs;
-    const due = await this.#due(desired);
+    const host = { ...desired, id: this.context.host, name: this.context.options.hostName };
+    const due = await servicesWithEachHostChange(this.context, this.deployer, host);
     await replanServices(this.deployer, due, { host: this.context.host });
     if (isNew || due.length > 0) return;
     this.#retryMs = backoff.minMs;
     this.#nextMs = nowMs + resyncIntervalMs;
   }
+}
 
-  async #due({ labels, cordoned, drained }: HostWantedSpec): Promise<ServiceRef[]> {
-    const { host: id, options, store } = this.context;
-    const host: EachHostCandidate = {
-      ...{ id, name: options.hostName, labels, liveness: "alive" },
-      ...{ isCordoned: cordoned, isDraining: drained },
-    };
-    const due: ServiceRef[] = [];
-    for (const ref of await this.#candidates()) {
-      if (this.deployer.isUnderway(ref)) continue;
-      const graph = await store.graph(ref).listed().catch(ignoreUnlessUnreachable);
-      if (graph && needsEachHostReplan(graph.spec.clout, instancesOf(graph), host)) due.push(ref);
-    }
-    return due;
+/** Returns the services that have a missing or surplus `each_host` replica on a live host. */
+export async function servicesWithEachHostChange(
+  context: EngineContext,
+  deployer: Pick<Deployer, "isUnderway">,
+  { id, name, labels, cordoned, drained }: HostWantedSpec & {
+    readonly id: string;
+    readonly name: string;
+  },
+): Promise<ServiceRef[]> {
+  const host: EachHostCandidate = {
+    id,
+    name,
+    labels,
+    liveness: "alive",
+    isCordoned: cordoned,
+    isDraining: drained,
+  };
+  const due: ServiceRef[] = [];
+  for (const ref of await eachHostServices(context)) {
+    if (deployer.isUnderway(ref)) continue;
+    const graph = await context.store.graph(ref).listed().catch(ignoreUnlessUnreachable);
+    if (graph && needsEachHostReplan(graph.spec.clout, instancesOf(graph), host)) due.push(ref);
   }
+  return due;
+}
 
-  /** Returns the services with `each_host` nodes. Falls back to all services if a summary cannot be read. */
-  async #candidates(): Promise<readonly ServiceRef[]> {
-    const { store, summaries } = this.context;
-    const all = await summaries.all().catch(ignoreUnlessUnreachable);
-    return all?.filter(({ view: { phase, eachHost } }) => eachHost && phase !== "deleting")
-      .map(({ view }) => view.ref) ?? await store.services();
-  }
+/** Falls back to all services if a summary cannot be read. */
+async function eachHostServices(
+  { store, summaries }: EngineContext,
+): Promise<readonly ServiceRef[]> {
+  const all = await summaries.all().catch(ignoreUnlessUnreachable);
+  return all?.filter(({ view: { phase, eachHost } }) => eachHost && phase !== "deleting")
+    .map(({ view }) => view.ref) ?? await store.services();
 }
 
 /** Ignores a read error, unless shared storage is unreachable. */

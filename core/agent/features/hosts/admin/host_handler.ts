@@ -24,6 +24,7 @@ import { hideSecretInputs } from "../../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
 import type { MoveHandler } from "../../data/moves/move_handler.ts";
+import { servicesWithEachHostChange } from "./desired_state.ts";
 import { checkDrainKeepsData, replanServices, servicesOn, servicesToDrain } from "./drain.ts";
 import { findHost, listHosts } from "./list_hosts.ts";
 import { heartbeatChanges } from "../enrollment/host_identity.ts";
@@ -77,6 +78,14 @@ export class HostHandler {
     const services = await Promise.all(
       placed.map((each) => this.#handlePinnedData(each, change.data)),
     );
+    if (!now.drained && host.liveness === "alive") {
+      // Until the host's next poll, these services would be ready without their replica. The host retries a failed placement.
+      const due = await servicesWithEachHostChange(this.kernel, this.kernel.deployer, {
+        ...host,
+        ...now,
+      });
+      await replanServices(this.kernel.deployer, due, { host: id });
+    }
     return { changed, host: await this.#find(id), services };
   }
 
