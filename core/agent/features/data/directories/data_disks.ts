@@ -6,7 +6,10 @@ import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { realPathOf } from "./local_directories.ts";
 import { readMounts } from "./read_mounts.ts";
 
-type Parts = Pick<AgentContext, "files" | "logger" | "own">;
+type Parts = Pick<AgentContext, "clock" | "files" | "logger" | "options" | "own" | "processes">;
+
+/** The wait for a mount, and the minimum time between two attempts. The mount continues in systemd after the wait. */
+const mountMs = 5_000;
 
 /** A file system other than the root file system. */
 export interface DataDisk {
@@ -26,6 +29,8 @@ export interface DataDisk {
 export class DataDisks {
   readonly #parts: Parts;
   #known: readonly DiskSpec[] | undefined;
+  /** The monotonic time at which the last attempt to mount each share ended. */
+  readonly #mountedMs = new Map<string, number>();
   readonly #mutex = new Mutex();
 
   constructor(parts: Parts) {
@@ -52,6 +57,17 @@ export class DataDisks {
   async missing(path: string): Promise<DataDisk | undefined> {
     const disk = await this.of(path);
     return disk?.isMounted === false ? disk : undefined;
+  }
+
+  /** Like `missing`, but first starts the mount unit of a share. systemd tries only once, and the server may boot later. */
+  async missingAfterMount(path: string): Promise<DataDisk | undefined> {
+    const { clock, options, processes } = this.#parts;
+    const disk = await this.missing(path);
+    if (!disk?.isShared || options.systemd !== "system") return disk;
+    if (clock.monotonicMs() - (this.#mountedMs.get(disk.at) ?? -Infinity) < mountMs) return disk;
+    await processes.run({ argv: ["systemctl", "start", "--", disk.at], timeoutMs: mountMs });
+    this.#mountedMs.set(disk.at, clock.monotonicMs());
+    return await this.missing(path);
   }
 
   /** Records the disk that a path is on now. A failure is only logged: a full disk must not prevent a start. */

@@ -4,7 +4,13 @@
  * `DirectoryTracker` keeps an instance from starting without its data, `DataDisks` detects unmounted disks,
  * `DisposalPlanner` turns deletions into renames, and `SetAsideStore` manages the renamed directories.
  */
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Problem,
+  problem,
+  type ServiceRef,
+  shellLine,
+} from "../../../../base/mod.ts";
 import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
 import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { PathOf } from "../../../engine/hooks.ts";
@@ -219,10 +225,19 @@ export class DirectoryTracker {
   async #unmountedProblem(directory: Instance, path: string): Promise<Problem | undefined> {
     if (this.#isMountedByService(directory, path)) return undefined;
     const record = this.records.of(directory.id);
-    const mount = record?.path === path
-      ? (await this.#directories.isDiskMissing(record) ? record.mount : undefined)
-      : (await this.#parts.disks.missing(path))?.at;
-    return mount === undefined ? undefined : this.#missingData(directory.id, notMounted(mount));
+    if (record?.path === path) {
+      if (!await this.#directories.isDiskMissing(record)) return undefined;
+      return this.#missingData(directory.id, notMounted(record.mount!));
+    }
+    const disk = await this.#parts.disks.missingAfterMount(path);
+    if (disk === undefined) return undefined;
+    const found = this.#missingData(directory.id, notMounted(disk.at));
+    // An empty local directory would split the data between the hosts.
+    const fix = "Start the share's server, and list the share in /etc/fstab. " +
+      `The service starts once the share is mounted. See: ${
+        shellLine(["systemctl", "status", disk.at])
+      }`;
+    return disk.isShared ? { ...found, fix } : found;
   }
 
   #missingData(id: string, why: string): Problem {

@@ -7,7 +7,8 @@ import {
   helloRef,
   helloRequest,
 } from "../../../../../tests/support/simulation/simulated_service.ts";
-import { parseFstab } from "./data_disks.ts";
+import { MemoryDisk, MemoryFiles, VirtualClock } from "../../../../sim/mod.ts";
+import { DataDisks, parseFstab } from "./data_disks.ts";
 
 const site = "/own/data/khutulun.hello.site-0";
 
@@ -153,4 +154,43 @@ Deno.test("parseFstab() returns mount points, without comments, swap and the roo
     { at: "/srv/my disk", type: "xfs" },
     { at: "/mnt/share", type: "nfs" },
   ]);
+});
+
+Deno.test("an empty directory is not offered instead of a share", async () => {
+  const { cluster, clock, machine: { disk }, deploy, handlers } = await started();
+  disk.makeDirectory("/etc", 0o755, true);
+  const line = "h1:/shared /own/data/share glusterfs nofail 0 0\n";
+  disk.writeNew("/etc/fstab", new TextEncoder().encode(line), 0o644);
+  await deploy("/own/data/share/site");
+  await clock.advance(60_000);
+  const why = JSON.stringify(await clock.run(handlers().why("hello", "default")));
+  match(why, /Start the share's server/);
+  ok(!why.includes("--empty"));
+  await cluster.close();
+});
+
+Deno.test("the mount unit of a missing share is started again, but not that of a disk", async () => {
+  const [clock, files, commands] = [new VirtualClock(), new MemoryFiles(new MemoryDisk()), []];
+  for (const path of ["/etc", "/proc/self"]) await files.makeDirectory(path, { parents: true });
+  await files.append("/etc/fstab", "h1:/shared /share glusterfs\n/dev/sdb /disk ext4\n");
+  await files.append("/proc/self/mountinfo", "1 0 8:1 / / rw - ext4 /dev/sda rw\n");
+  const run = async ({ argv }) => {
+    if (commands.push(argv.join(" ")) === 1) return;
+    await files.append(
+      "/proc/self/mountinfo",
+      "2 1 0:9 / /share rw - fuse.glusterfs h1:/shared rw\n",
+    );
+  };
+  const own = { disks: { read: () => Promise.resolve() } };
+  const disks = new DataDisks({
+    clock,
+    files,
+    options: { systemd: "system" },
+    own,
+    processes: { run },
+  });
+  for (const path of ["/disk/a", "/share/a", "/share/b"]) ok(await disks.missingAfterMount(path));
+  deepEqual(commands, ["systemctl start -- /share"]);
+  await clock.advance(10_000);
+  deepEqual(await disks.missingAfterMount("/share/a"), undefined);
 });
