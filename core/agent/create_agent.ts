@@ -15,6 +15,7 @@ import { meshFeature } from "./features/mesh/mod.ts";
 import { recoveryFeature } from "./features/recovery/mod.ts";
 import { securityFeature } from "./features/security/mod.ts";
 import type { HostTrust } from "./features/security/trust/host_trust.ts";
+import { shareFeature } from "./features/share/mod.ts";
 import { findExec } from "./features/status/inspect/attach_commands.ts";
 import { attachAnywhere } from "./features/status/inspect/remote_commands.ts";
 import { statusFeature } from "./features/status/mod.ts";
@@ -87,7 +88,16 @@ async function assemble(
       ),
   );
   // Hooks run in this order, and status lines appear in this order.
-  const reporting = [recovery, mesh, tasks, data, security, hosts, imagesFeature(kernel)] as const;
+  const reporting = [
+    shareFeature(kernel),
+    recovery,
+    mesh,
+    tasks,
+    data,
+    security,
+    hosts,
+    imagesFeature(kernel),
+  ] as const;
   const sites = sitesFeature(kernel);
   const sources = [sites, ...reporting].flatMap((each: Feature) => each.status ?? []);
   const features = [
@@ -102,7 +112,7 @@ async function assemble(
 
   return {
     membership,
-    handlers: mergeHandlers([...kernelHandlers(kernel), ...features], "handlers"),
+    handlers: mergeHandlers([...kernelHandlers(kernel), ...features] as const, "handlers"),
     peer: { ...kernelPeerHandlers(kernel, features), ...mergeHandlers(features, "peerHandlers") },
     mesh: mesh.mesh,
     apiBefore: entered.apiBefore,

@@ -31,6 +31,7 @@ import { LoadMeter } from "./runtime/fencing/load_meter.ts";
 import { shortBootId } from "./runtime/members/boot_id.ts";
 import { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { HostLoads } from "./runtime/members/host_loads.ts";
+import { StateLocation } from "./runtime/members/state_location.ts";
 
 /**
  * Startup: opens local and shared storage, starts gossip, and writes the host document. `apiBefore` and
@@ -147,7 +148,7 @@ function rethrowStateError(error: unknown, options: AgentOptions): never {
   throw new ProblemError({
     ...problem,
     fix: "Mount the cluster's state directory at that path. If it has moved, run once: " +
-      "khutulun seed --state DIR. If it is lost, restore a backup: khutulun cluster restore FILE. " +
+      "khutulun seed --state DIR. If it is lost, restore a backup: khutulun cluster restore --state DIR. " +
       "If that cluster no longer exists, remove this host's cluster configuration: " +
       forgetClusterCommand(options),
   });
@@ -180,6 +181,13 @@ function createContext(
   if (!options.isRelocated) directories.push("/var/tmp", "/var/log", "/var/lib/containers/storage");
   const meter = gauges &&
     new LoadMeter({ clock, gauges, files, ledger: own.ledger, logger, directories });
+  const stateLocation = new StateLocation({
+    files,
+    host,
+    membership,
+    state: options.state,
+    stateFiles,
+  });
   const context = {
     ...opened,
     ...{ clock, files, logger, peers, probes, processes, random, stateFiles, bus, counters, fence },
@@ -187,7 +195,8 @@ function createContext(
     redactors,
     heartbeat: new Heartbeat({ clock, store }, fence, host, { meter, counters }),
     meter,
-    isolation: new Isolation(logger),
+    isolation: new Isolation(logger, () => stateLocation.hosts),
+    stateLocation,
     loads: new HostLoads(clock, store, membership),
     shutdown: new AbortController(),
   };

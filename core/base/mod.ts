@@ -17,7 +17,8 @@ export {
   supportsContract,
 } from "./capabilities.ts";
 export { mapConcurrently, waitAtMost } from "./concurrency.ts";
-export { nfsSetupLines } from "./nfs_setup.ts";
+export { listOf } from "./list_of.ts";
+export { nfsSetupLines, singleServerWarning } from "./nfs_setup.ts";
 export { awaitedNames } from "./awaited_names.ts";
 export { type ProblemCode, problemCodes } from "./codes/mod.ts";
 export { formatDurationMs, parseDurationMs } from "./duration.ts";

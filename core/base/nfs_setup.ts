@@ -23,5 +23,10 @@ export function nfsSetupLines(
     `  ${escaped} ${client}(${options})`,
     `On ${client}, create the directory, add this line to /etc/fstab, and run mount -a:`,
     `  ${source}:${escaped} ${escaped} nfs hard,_netdev,bg 0 0`,
+    singleServerWarning(server),
   ];
+}
+
+export function singleServerWarning(server: string): string {
+  return `The state depends on ${server}: while that host is down, nothing fails over`;
 }

@@ -284,12 +284,12 @@ export interface CliEnvironment {
     options: JoinOptions,
     onProgress: (doing: string) => void,
   ): Promise<{ readonly host: string; readonly cluster: string; readonly by?: string }>;
-  /** Unpacks a backup into the empty state directory. */
+  /** Unpacks a backup into the empty state directory. The default is this host's newest automatic backup. */
   restoreState(
-    backup: string,
+    backup: string | undefined,
     options: SeedOptions,
     warn: (line: string) => void,
-  ): Promise<{ readonly cluster: string; readonly state: string }>;
+  ): Promise<RestoreOutcome>;
   /** Runs the agent until it receives a stop signal, and returns the exit code. */
   seed(options: SeedOptions): Promise<number>;
   /** The built-in profiles: name (`org.khutulun:1.0`) → path → bytes. */
@@ -338,4 +338,19 @@ export interface CliEnvironment {
   workbench(): Promise<AuthorEnvironment>;
   /** Runs the demo in a temporary directory, and returns its exit code. */
   demo(options: { readonly keep: boolean }): Promise<number>;
+}
+
+export interface RestoreOutcome {
+  readonly cluster: string;
+  readonly state: string;
+  readonly backup: string;
+  /** This host's agent expects the state at another path. */
+  readonly isNewPath: boolean;
+  /** The agent is installed as a systemd unit. */
+  readonly isUnit: boolean;
+  /** Set if the directory is on this host's disk. */
+  readonly disk?: { readonly server: string; readonly mode: "system" | "user" };
+  /** The other hosts that wait for the state, and those that did not answer. Known only for an automatic backup. */
+  readonly waiting?: readonly string[];
+  readonly silent?: readonly string[];
 }

@@ -370,6 +370,10 @@ export interface AgentSpec {
   readonly isAddressGiven?: boolean;
   /** A unique id of the machine that this host runs on. */
   readonly machine?: string;
+  /** The newest copy of the state that this host has heard of, and a host that uses it. */
+  readonly newestCopy?: { readonly serial: number; readonly host: string };
+  /** A host that has reported this host's removal, and its last heartbeat in the copy of the state that it no longer uses. */
+  readonly removedBy?: { readonly host: string; readonly heartbeat: string };
 }
 
 /** The resources that an item owns. */

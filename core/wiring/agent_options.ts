@@ -31,6 +31,7 @@ export function agentOptions(
     },
     state: paths.state,
     own: paths.own,
+    stateBackups: `${paths.own}/state-backups`,
     config: paths.config,
     mode,
     systemd,

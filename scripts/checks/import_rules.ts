@@ -68,6 +68,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     "features/data": agentKernel,
     "features/tasks": agentKernel,
     "features/images": agentKernel,
+    "features/share": agentKernel,
     "features/sites": agentKernel,
     "features/mesh": agentKernel,
     "features/users": agentKernel,

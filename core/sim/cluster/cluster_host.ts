@@ -82,6 +82,8 @@ export class ClusterHost implements NetworkHost {
   readonly machine: FakeMachine;
   readonly nfs?: NfsClient;
   isPowered = true;
+  /** Another copy of the state, which this host mounts instead of the shared disk. Not for NFS. */
+  otherState?: MemoryDisk;
   agentProcess?: AgentProcess;
   /** Invariant violations by this host's agent, such as a crash with an unexpected error. */
   readonly findings: string[] = [];
@@ -161,7 +163,8 @@ export class ClusterHost implements NetworkHost {
     const faults = new Faults({ clock });
     faults.onStop(() => clock.end());
     for (const rule of this.#rules.keys()) this.#rules.set(rule, faults.add(rule));
-    const diskOfState = () => this.#isStateMounted ? this.#environment.shared : this.#below;
+    const diskOfState = () =>
+      this.#isStateMounted ? this.otherState ?? this.#environment.shared : this.#below;
     const mounts = [{
       at: statePath,
       get disk() {

@@ -89,7 +89,7 @@ export interface FailuresSpec {
 }
 
 export interface FailureSpec {
-  readonly kind: "backup" | "certificate" | "reboot" | "site" | "disk" | "memory";
+  readonly kind: "backup" | "certificate" | "reboot" | "site" | "disk" | "memory" | "heal";
   /** The host that has observed the failure. The failure applies only while that host is up. */
   readonly host?: string;
   /** A sentence about services of any namespace, which a caller with limited namespaces may not read. */

@@ -62,3 +62,8 @@ export interface GraphOutline {
   /** A digest of the request's generation and of the instances' hosts. */
   readonly placement: string;
 }
+
+/** Identifies a copy of the state. The copy with the highest serial is the current one. A state that was never restored has serial 0. */
+export interface StateCopySpec {
+  readonly serial: number;
+}

@@ -123,6 +123,11 @@ export class MaintenanceFiles {
     return this.#generations(this.#layout.upkeep("state-backups"), "schedules", "state-backups");
   }
 
+  /** The backups that hosts make on their own disks without a schedule. */
+  automaticBackups(): Generations<StateBackupsSpec> {
+    return this.#generations(this.#layout.upkeep("state-backups"), "automatic", "state-backups");
+  }
+
   backupQueue(): Generations<BackupQueueSpec> {
     return this.#generations(this.#layout.upkeep("backups"), "queue", "backup-queue");
   }

@@ -23,7 +23,7 @@ import {
   type SeenGenerations,
 } from "../documents/generations.ts";
 import { decodeName, encodeName, type Layout } from "../files/layout.ts";
-import type { GenerationCopy, RestoreSpec, ServiceCopy } from "../schemas/mirror.ts";
+import type { GenerationCopy, RestoreSpec, ServiceCopy, StateCopySpec } from "../schemas/mirror.ts";
 
 /** The sequence changes often, and its history is of no use. */
 const sequenceHistoryMs = 10 * 60_000;
@@ -62,6 +62,12 @@ export class MirrorFiles {
   restore(): Generations<RestoreSpec> {
     const [directory, codec] = [this.#layout.upkeep("restore"), plainCodec<RestoreSpec>("restore")];
     return new LinkedGenerations(this.#context, directory, "restore", codec, this.#known);
+  }
+
+  /** Not a part of `restore()`, because older agents rewrite that document without unknown fields. */
+  stateCopy(): Generations<StateCopySpec> {
+    const [directory, codec] = [this.#layout.upkeep("copy"), plainCodec<StateCopySpec>("copy")];
+    return new LinkedGenerations(this.#context, directory, "copy", codec, this.#known);
   }
 
   /** Records that a host has copied its mirror into the restored state. */

@@ -1,7 +1,7 @@
 /** Backups and restores of a simulated cluster's shared disk, as `cluster backup` and `cluster restore` do them. */
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { MemoryDisk, MemoryFiles, MemoryLocks } from "../../../core/sim/mod.ts";
-import { openStore } from "../../../core/store/mod.ts";
+import { changeDocument, openStore } from "../../../core/store/mod.ts";
 
 export function backUpState({ shared }: { readonly shared: MemoryDisk }): MemoryDisk {
   const backup = new MemoryDisk();
@@ -26,6 +26,9 @@ export async function restoreState(
     const writer = { host: "restore", boot: "restore" };
     const store = await clock.run(openStore({ ...ports, root: "/state", writer }));
     await clock.run(store.mirror.restore().write({ id: `at-${clock.monotonicMs()}` }, 0));
+    await clock.run(
+      changeDocument(store.mirror.stateCopy(), () => ({ serial: Math.round(clock.nowMs()) })),
+    );
   }
   for (const name of shared.list("/")) shared.removeAll(`/${name}`);
   copyTree(staging, shared);

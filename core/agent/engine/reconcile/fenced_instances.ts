@@ -80,7 +80,9 @@ export class FencedInstances {
     const { fence, membership } = this.#context;
     if (!fence.isOpen) {
       this.leftMs = Math.min(this.leftMs, closedEveryMs);
-      const why = `${fenced}, and its host has not been able to write a heartbeat recently`;
+      const why = fence.stateCopy === "unconfirmed"
+        ? `${fenced}, and its host is asking the other hosts whether the state was restored`
+        : `${fenced}, and its host has not been able to write a heartbeat recently`;
       return { code: "WAIT_ISOLATED", why };
     }
     const state = this.#state;

@@ -64,15 +64,21 @@ async function replayEntry(
   context: AgentContext,
   ref: ServiceRef,
   entry: MirrorEntry,
-  { graphs }: RestoreSpec,
+  { graphs, id }: RestoreSpec,
 ): Promise<boolean> {
-  const { own, store } = context;
+  const { host, own, store } = context;
   const current = await store.graph(ref).newest();
   const comparison = await store.mirror.compare(entry.graph);
   const isLate = graphs !== undefined;
   const completed = graphs?.[formatServiceRef(ref)];
   const wasChanged = isLate && (current && outlineOf(current).placement) !== completed?.placement;
-  if (wasChanged && comparison !== "same") {
+  // Another host of the service has added every change from before the loss, so a further change was made in the outdated copy.
+  const others = isLate
+    ? (await store.mirror.acknowledged(id)).filter((each) => each !== host)
+    : [];
+  const isComplete = comparison !== "ahead" &&
+    instancesOf(current).some((each) => others.includes(each.host));
+  if ((wasChanged || isComplete) && comparison !== "same") {
     // The cluster's change wins. Its generation may be lower than the last one applied here, which would look like a stale read.
     const applied = await own.placements(ref).read();
     if (applied) await own.placements(ref).write({ ...applied, generation: 0 });

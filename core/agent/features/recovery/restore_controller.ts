@@ -67,14 +67,16 @@ export class RestoreController {
     this.#queue.add();
   }
 
-  /** Called before the host acts on a service. Fails if the graph may come from a backup. */
-  async verify(state: ServiceState): Promise<void> {
-    const { context: { isolation }, mirror } = this;
+  /** Called before the host acts on a service. Fails if the graph may come from a backup. `check` finds the cause of a rollback. */
+  async verify(state: ServiceState, check: () => Promise<void>): Promise<void> {
+    const { context: { fence, isolation }, mirror } = this;
     const name = formatServiceRef(state.ref);
     const version = state.graph && `${state.graph.generation} ${state.graph.writer.boot}`;
     const isNew = mirror.includes(state) && (!version || this.#verified.get(name) !== version);
-    if (isNew && await this.#isRolledBack()) await this.check();
-    if (this.#isPending) throw new ProblemError(isolation.problem!);
+    if (isNew && await this.#isRolledBack()) await check();
+    if (this.#isPending || fence.stateCopy === "outdated") {
+      throw new ProblemError(isolation.problem!);
+    }
     if (!isNew) return;
     if (version) this.#verified.set(name, version);
     else this.#verified.delete(name);

@@ -5,7 +5,7 @@
  * ignore the state until that file exists.
  */
 import { fail } from "../../../base/mod.ts";
-import { openStore } from "../../../store/mod.ts";
+import { type AgentSpec, changeDocument, openStore, type Store } from "../../../store/mod.ts";
 import { checkMounted, RepositoryCommands, whyFailed } from "../../../backup/mod.ts";
 import type { SharePorts } from "../hosts/enrollment/check_share.ts";
 
@@ -19,13 +19,15 @@ export interface RestoredState {
   readonly state: string;
 }
 
-/** @param cluster The id of this host's cluster, if the host belongs to one. */
 export async function restoreState(
   { clock, processes, random, stateFiles, stateLocks }: SharePorts,
-  { backup, cluster, state }: {
+  { backup, member, state, verify }: {
     readonly backup: string;
-    readonly cluster?: string;
+    /** Set if this host belongs to a cluster. */
+    readonly member?: Pick<AgentSpec, "cluster" | "newestCopy">;
     readonly state: string;
+    /** Receives the unpacked backup, and throws to cancel the restore. */
+    readonly verify?: (unpacked: Store) => Promise<unknown>;
   },
 ): Promise<RestoredState> {
   const what = `Cannot restore "${backup}" to "${state}"`;
@@ -57,13 +59,20 @@ export async function restoreState(
     const ports = { clock, random, files: stateFiles, locks: stateLocks };
     const store = await openStore({ ...ports, root: staging, writer });
     const { id, name } = await store.cluster();
-    if (cluster !== undefined && id !== cluster) {
+    if (member && id !== member.cluster) {
       fail("STATE_OTHER_CLUSTER", {
         what,
-        why: `The backup is of cluster "${name}" (${id}); this host belongs to ${cluster}`,
+        why: `The backup is of cluster "${name}" (${id}); this host belongs to ${member.cluster}`,
         fix: "Name a backup of this host's cluster",
       });
     }
+    await verify?.(store);
+    // The time orders two restores on hosts that have not heard of each other.
+    await changeDocument(store.mirror.stateCopy(), (before) => ({
+      serial:
+        Math.max(Math.round(clock.nowMs()), before?.serial ?? 0, member?.newestCopy?.serial ?? 0) +
+        1,
+    }));
     await store.mirror.restore().write({ id: random.bytes(8).toHex() }, 0);
     return { cluster: name, state };
   };
@@ -109,7 +118,12 @@ function refuseBackup(what: string, why: string): never {
 function checkEmpty(what: string, names: readonly string[]): void {
   const fix = "Mount a new, empty share there; or name an empty directory with --state";
   if (names.includes("cluster.yaml")) {
-    fail("STATE_EXISTS", { what, why: "The directory already has the state of a cluster", fix });
+    fail("STATE_EXISTS", {
+      what,
+      why: "The directory already has the state of a cluster",
+      fix:
+        `${fix}. If an earlier restore has filled it, switch this host to it: khutulun seed --install --state DIR`,
+    });
   }
   const other = names.find((name) => !isForeign(name));
   if (other !== undefined && !names.includes(stagingName)) {

@@ -163,9 +163,10 @@ async function findRemoteNodes(kernel: Kernel, state: ServiceState): Promise<Ext
 }
 
 async function readAgentStatus(
-  { options, host, cluster, catalog, isolation }: Kernel,
+  { options, host, cluster, catalog, isolation, membership, stateLocation }: Kernel,
 ): Promise<AgentStatus> {
   const isolated = isolation.problem;
+  const { hosts: servers, needed } = stateLocation;
   const plugins = isolated ? [] : (await catalog.current(commonNamespace)).all;
   return {
     version: options.version,
@@ -173,7 +174,15 @@ async function readAgentStatus(
     cluster: { id: cluster.id, name: cluster.name, mode: cluster.mode },
     state: options.state,
     systemd: options.systemd,
-    ...(isolated && { isolated }),
+    ...(isolated && {
+      isolated,
+      members: membership.list().map(({ id, gossip }) => ({
+        name: id,
+        gossip,
+        storesState: servers.includes(id),
+      })),
+    }),
+    ...(needed.length > 0 && { stateHosts: needed }),
     plugins: plugins.map(({ manifest: { name, version }, digest }) => ({ name, version, digest })),
   };
 }

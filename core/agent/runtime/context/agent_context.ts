@@ -7,6 +7,7 @@ import type { Fence } from "../fencing/fence.ts";
 import type { Heartbeat } from "../fencing/heartbeat.ts";
 import type { Isolation } from "../fencing/isolation.ts";
 import type { LoadMeter } from "../fencing/load_meter.ts";
+import type { StateLocation } from "../members/state_location.ts";
 import type { MembersContext } from "../members/members_context.ts";
 import type { AgentOptions, AgentPorts } from "./agent_ports.ts";
 import type { Bus } from "./bus.ts";
@@ -33,6 +34,7 @@ export interface AgentContext extends
   /** Absent in most simulations. */
   readonly meter?: Pick<LoadMeter, "disks">;
   readonly isolation: Isolation;
+  readonly stateLocation: StateLocation;
   /** Aborted when the agent stops. */
   readonly shutdown: AbortController;
 }

@@ -73,6 +73,8 @@ export interface AgentOptions {
   readonly systemd: "system" | "user" | "none";
   /** Whether `--root` has moved the agent's files. Such an agent creates no accounts on the machine. */
   readonly isRelocated?: boolean;
+  /** The directory for the automatic backups of the state. A simulation has none. */
+  readonly stateBackups?: string;
   /** The host's display name. The id is in `agent.yaml`. */
   readonly hostName: string;
   /** The machine id, if the machine has one. */

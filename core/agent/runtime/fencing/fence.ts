@@ -25,6 +25,9 @@ const guardUnit = "khutulun-fence.service";
 
 const commandMsMax = 10_000;
 
+/** Fenced instances start only on the current copy of the state, and stop on an outdated copy. */
+export type StateCopyStatus = "current" | "unconfirmed" | "outdated";
+
 /** An instance that may run here only while the heartbeat is acknowledged. */
 interface Fenced {
   readonly service: string;
@@ -57,6 +60,7 @@ export class Fence {
   /** Serializes writes, because concurrent writes would share a temporary file. */
   readonly #mutex = new Mutex();
   #hasStoppedAll = false;
+  #stateCopy: StateCopyStatus = "current";
   #lastStop = { atMs: -Infinity, instances: [] as readonly string[] };
   #onFenced = () => {};
 
@@ -104,7 +108,21 @@ export class Fence {
 
   /** Whether a heartbeat was acknowledged recently enough for fenced instances to run. */
   get isOpen(): boolean {
-    return this.#isWithin(this.#acknowledgedMs);
+    return this.#stateCopy === "current" && this.#isWithin(this.#acknowledgedMs);
+  }
+
+  get stateCopy(): StateCopyStatus {
+    return this.#stateCopy;
+  }
+
+  /** A heartbeat in an outdated copy of the state keeps no other host from taking the fenced instances over. */
+  async setStateCopy(status: StateCopyStatus): Promise<void> {
+    if (status === this.#stateCopy) return;
+    this.#stateCopy = status;
+    if (status !== "outdated") return;
+    this.#acknowledgedMs = -Infinity;
+    await this.#load();
+    if (this.#fenced.length > 0) await this.#stopAll();
   }
 
   #isWithin(sinceMs: number): boolean {
@@ -113,6 +131,7 @@ export class Fence {
 
   /** Records that the heartbeat write that started at `beganMs` was acknowledged. */
   async acknowledged(beganMs: number): Promise<void> {
+    if (this.#stateCopy === "outdated") return;
     this.#acknowledgedMs = beganMs;
     this.#hasStoppedAll = false;
     if (this.#fenced.length === 0) return;
@@ -171,7 +190,9 @@ export class Fence {
     this.#lastStop = { atMs: this.ports.clock.monotonicMs(), instances };
     this.ports.logger.log(
       "error",
-      "Stopping fenced instances, because this host cannot write its heartbeat to shared storage",
+      this.#stateCopy === "outdated"
+        ? "Stopping fenced instances, because this host has an outdated copy of the state"
+        : "Stopping fenced instances, because this host cannot write its heartbeat to shared storage",
       { instances: instances.join(", ") },
     );
     if (this.#systemd === "none") {

@@ -1,13 +1,14 @@
-import { type Problem, problem, ProblemError } from "../../../base/mod.ts";
+import { listOf, type Problem, problem, ProblemError } from "../../../base/mod.ts";
 import type { Logger } from "../../../ports/mod.ts";
 import { Emitter } from "../context/emitter.ts";
 
 /**
  * Tracks whether the host may act on the shared state. While the host is isolated, running instances keep running and nothing is
- * started. There are two causes:
+ * started. There are three causes:
  *
  * - Shared storage is unreachable. Only the heartbeat decides, because a timeout on any other file may concern that file alone.
  * - The host is paused, because the state is being restored. The heartbeat continues.
+ * - The host has an outdated copy of the state, because the state was restored elsewhere.
  */
 export class Isolation {
   readonly #reconnectChecks: (() => Promise<unknown>)[] = [];
@@ -15,12 +16,17 @@ export class Isolation {
   #outage: Problem | undefined;
   #outageSinceMs: number | undefined;
   #pause: Problem | undefined;
+  #outdated: Problem | undefined;
 
-  constructor(private readonly logger: Logger) {}
+  /** @param servers Returns the hosts of the cluster that serve the state. */
+  constructor(
+    private readonly logger: Logger,
+    private readonly servers: () => readonly string[] = () => [],
+  ) {}
 
   /** Why the host is isolated, if it is. */
   get problem(): Problem | undefined {
-    return this.#outage ?? this.#pause;
+    return this.#outdated ?? this.#outage ?? this.#pause;
   }
 
   get isUnreachable(): boolean {
@@ -58,14 +64,23 @@ export class Isolation {
     this.#notifyIfLifted();
   }
 
+  setOutdated(reason: Problem | undefined): void {
+    const wasOutdated = this.#outdated !== undefined;
+    this.#outdated = reason;
+    if (wasOutdated) this.#notifyIfLifted();
+  }
+
   /** Isolates the host if the heartbeat that started at `sinceMs` failed because shared storage is unreachable. */
   heartbeatFailed(found: Problem, sinceMs: number): void {
     if (found.code !== "STATE_UNREACHABLE" || this.#outage !== undefined) return;
+    const servers = this.servers();
+    const served = servers.length > 0 ? `. The state is stored on ${listOf(servers)}` : "";
     this.#outage = problem("AGENT_ISOLATED", {
       what: "Shared storage is unreachable",
-      why: found.why ?? found.what,
+      why: `${found.why ?? found.what}${served}`,
       fix:
-        "Make the shared file system reachable again. Until then, running instances keep running and no instance is started",
+        "Make the shared file system reachable again. Until then, running instances keep running and no instance is started. " +
+        "If the state is lost for good, restore it on one host: khutulun cluster restore --state DIR",
       cause: found,
     });
     this.#outageSinceMs ??= sinceMs;

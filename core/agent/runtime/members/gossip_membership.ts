@@ -1,4 +1,4 @@
-import { formatEndpoint, parseEndpoint, ProblemError } from "../../../base/mod.ts";
+import { formatEndpoint, parseEndpoint, ProblemError, sameJson } from "../../../base/mod.ts";
 import {
   Gossip,
   gossipProfiles,
@@ -12,10 +12,11 @@ import type { Store } from "../../../store/mod.ts";
 import { Backoff } from "../controllers/backoff.ts";
 import { type Controller, onStart } from "../controllers/controller.ts";
 import { bootOfProcess } from "./boot_id.ts";
+import { decodeMeta, encodeMeta } from "./member_meta.ts";
 import { SuspectHostMonitor } from "./suspect_host_monitor.ts";
 import { decodeHint, encodeHint } from "./hint_text.ts";
 import { decideLiveness, isAway } from "./liveness.ts";
-import type { Hint, MemberFacts, Membership } from "./membership.ts";
+import type { Hint, MemberFacts, Membership, StateFacts } from "./membership.ts";
 import { Emitter } from "../context/emitter.ts";
 import type { AgentPorts } from "../context/agent_ports.ts";
 
@@ -59,6 +60,9 @@ export class GossipMembership implements Membership {
   readonly #moves = new Emitter<string>();
   readonly #receivedHints = new Emitter<Hint>();
   readonly #refusals = new Emitter<Refusal>();
+  readonly #stateChanges = new Emitter<string>();
+  readonly stateFacts = new Map<string, StateFacts>();
+  readonly onStateFacts = this.#stateChanges.subscribe;
   readonly onChange = this.#changes.subscribe;
   readonly onMoved = this.#moves.subscribe;
   readonly onHint = this.#receivedHints.subscribe;
@@ -193,6 +197,14 @@ export class GossipMembership implements Membership {
     this.#gossip.update(this.#meta());
   }
 
+  announceState(change: StateFacts): void {
+    const before = this.stateFacts.get(this.options.host) ?? {};
+    const facts = JSON.parse(JSON.stringify({ ...before, ...change }));
+    if (sameJson(facts, before)) return;
+    this.stateFacts.set(this.options.host, facts);
+    this.#gossip.update(this.#meta());
+  }
+
   setKeys(keys: readonly Uint8Array[]): void {
     for (const key of keys) if (!includesKey(this.#keys, key)) this.#gossip.changeKey("add", key);
     if (keys.length > 0) this.#gossip.changeKey("use", keys[0]);
@@ -210,9 +222,8 @@ export class GossipMembership implements Membership {
 
   #meta(): Uint8Array {
     const { host, version } = this.options;
-    const boot = this.boot(host);
-    const api = this.#api && formatEndpoint(this.#api);
-    return new TextEncoder().encode(JSON.stringify({ version, boot, ...(api && { api }) }));
+    const state = this.stateFacts.get(host);
+    return encodeMeta({ version, boot: this.boot(host), api: this.#api, state });
   }
 
   #onNotification(notification: Notification): void {
@@ -240,11 +251,16 @@ export class GossipMembership implements Membership {
     // Expiry of a gossip entry does not change the host's liveness.
     if (kind === "forgotten") this.#facts.delete(name);
     else {
-      const { boot, ...facts } = factsOf(member);
+      const { boot, state, ...facts } = decodeMeta(member.meta);
       if (boot === undefined) this.#boots.delete(name);
       else this.#boots.set(name, boot);
       this.#facts.set(name, facts);
-      this.#gossipLiveness.set(name, liveness);
+      // A host with an outdated state follows no placement, so only its heartbeat can show that it is back.
+      this.#gossipLiveness.set(name, state?.isOutdated && liveness !== "left" ? "dead" : liveness);
+      if (state && !sameJson(state, this.stateFacts.get(name))) {
+        this.stateFacts.set(name, state);
+        this.#stateChanges.emit(name);
+      }
       this.#recordApi(name, facts.api);
     }
     this.#updateMonitoring(name);
@@ -337,6 +353,7 @@ export class GossipMembership implements Membership {
       this.#notified.delete(host);
       this.#apis.delete(host);
       this.#boots.delete(host);
+      this.stateFacts.delete(host);
       this.#suspects.remove(host);
     }
   }
@@ -361,20 +378,4 @@ export class GossipMembership implements Membership {
 
 function includesKey(keys: readonly Uint8Array[], key: Uint8Array): boolean {
   return keys.some((each) => each.toHex() === key.toHex());
-}
-
-function factsOf(
-  member: MemberView,
-): Pick<MemberFacts, "api" | "version"> & { readonly boot?: string } {
-  try {
-    const { api, boot, version } = JSON.parse(new TextDecoder().decode(member.meta));
-    const endpoint = typeof api === "string" ? parseEndpoint(api) : undefined;
-    return {
-      ...(endpoint && { api: endpoint }),
-      ...(typeof version === "string" && { version }),
-      ...(typeof boot === "string" && { boot }),
-    };
-  } catch {
-    return {};
-  }
 }

@@ -42,6 +42,7 @@ const challenges = z.strictObject({
 export const upkeepRequest = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("look") }),
   z.strictObject({ ask: z.literal("state") }),
+  z.strictObject({ ask: z.literal("state-copy") }),
   z.strictObject({ ask: z.literal("sites"), service: z.string(), sites: z.array(z.string()) }),
   z.strictObject({ ask: z.literal("reboot"), withData: z.literal(true).optional() }),
   z.strictObject({ ask: z.literal("challenges"), challenges }),
@@ -73,6 +74,8 @@ export const upkeepAnswer = z.strictObject({
   hasLostState: z.boolean().optional(),
   /** The host also failed to send the alert about the storage outage. */
   cannotSend: z.boolean().optional(),
+  /** The serial of the host's copy of the state. The copy is in use unless it is unreachable or outdated. */
+  stateCopy: z.strictObject({ serial: z.number(), isInUse: z.boolean() }).optional(),
   siteFault: siteFault.optional(),
   needsReboot: z.boolean().optional(),
   backups: z.array(backupResult).optional(),

@@ -19,6 +19,16 @@ export interface MemberFacts {
   readonly version?: string;
 }
 
+/** A host's relation to the shared state. Gossip carries it, because it matters most while hosts share no state. */
+export interface StateFacts {
+  /** See `StateCopySpec`. */
+  readonly serial?: number;
+  /** The host knows that its copy of the state is outdated. */
+  readonly isOutdated?: boolean;
+  /** Whether the state is on the host's own disk. Absent if unknown. */
+  readonly isLocal?: boolean;
+}
+
 /** A gossip notification that a service has a new generation, or that a host has written a new status. */
 export interface Hint {
   readonly ref: ServiceRef;
@@ -55,6 +65,11 @@ export interface Membership {
   hint(hint: Hint): void;
   /** Subscribes to hints from other hosts. Returns the function that unsubscribes. */
   onHint(callback: (hint: Hint) => void): () => void;
+  /** The last facts of each host, including this host and hosts that are down. */
+  readonly stateFacts: ReadonlyMap<string, StateFacts>;
+  /** Subscribes to changes of another host's facts. Returns the function that unsubscribes. */
+  onStateFacts(callback: (host: string) => void): () => void;
+  announceState(change: StateFacts): void;
   /** Replaces the gossip keys, primary key first. Cannot turn encryption on or off. */
   setKeys(keys: readonly Uint8Array[]): void;
   /** Announces that this host leaves, and resolves when enough members know. */

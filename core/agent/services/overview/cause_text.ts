@@ -1,9 +1,9 @@
-import { formatServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, listOf } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { because } from "../../runtime/context/event_text.ts";
 import type { Cause, HostFacts, ServiceIssue } from "./cause.ts";
 
-/** The maximum number of names in a list; the rest are counted. */
+/** The maximum number of directories for which a cause suggests a command. */
 const namedMax = 3;
 
 /** Describes a host that is down, and the instances that depend on the host. */
@@ -70,11 +70,4 @@ export function nodePaths(found: readonly Pick<ServiceIssue, "ref" | "id">[]): s
     `${formatServiceRef(ref)}/${partsOfInstanceId(id).node}`
   );
   return [...new Set(paths)].sort();
-}
-
-export function listOf(words: readonly string[]): string {
-  if (words.length > namedMax) {
-    return `${words.slice(0, namedMax).join(", ")} and ${words.length - namedMax} more`;
-  }
-  return words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
 }

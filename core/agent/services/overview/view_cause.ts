@@ -1,8 +1,8 @@
-import { formatServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, listOf } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import type { Cause } from "./cause.ts";
-import { describeDownHost, listOf, nodePaths, nodesOf } from "./cause_text.ts";
+import { describeDownHost, nodePaths, nodesOf } from "./cause_text.ts";
 import type { CauseView } from "./views.ts";
 
 /** The maximum number of instances and nodes that a cause lists. */

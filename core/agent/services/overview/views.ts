@@ -19,6 +19,7 @@ export const causeView = z.strictObject({
     "reboot",
     "site",
     "disk",
+    "heal",
     "memory",
   ]),
   title: z.string(),

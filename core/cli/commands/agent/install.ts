@@ -5,6 +5,7 @@ import {
   nfsSetupLines,
   type Problem,
   ProblemError,
+  singleServerWarning,
 } from "../../../base/mod.ts";
 import { formatEffect } from "../../render/plan.ts";
 import type {
@@ -60,6 +61,8 @@ export async function waitForOtherHosts(env: CliEnvironment, flags: SeedOptions)
       const hosts = await client.call("hosts", {}).catch(() => []); // the agent is still starting
       const alive = hosts.filter(({ liveness }) => liveness === "alive").map(({ name }) => name);
       if (alive.length > 1) {
+        const { stateHosts = [] } = await client.call("status", {});
+        for (const each of stateHosts) env.stderr.write(`warning: ${singleServerWarning(each)}\n`);
         return env.stdout.write(`Hosts alive: ${alive.join(", ")}\n`);
       }
       await new Promise((resolve) => setTimeout(resolve, pollMs));

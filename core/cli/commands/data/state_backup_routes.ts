@@ -1,5 +1,6 @@
 import { command, group } from "../../parser/command.ts";
-import type { RestoreStateFlags, ScheduleFlags } from "./state_backups.ts";
+import type { RestoreStateFlags } from "./restore_state.ts";
+import type { ScheduleFlags } from "./state_backups.ts";
 import { argument, outputFlag, type OutputFlags, rootFlag, textFlag } from "../../parser/flags.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
@@ -48,17 +49,27 @@ export const stateBackupRoutes = group({
   },
 });
 
-export const restoreStateCommand = command<RestoreStateFlags, [string]>({
+export const restoreStateCommand = command<RestoreStateFlags, [string?]>({
   brief: "Restore the shared state to an empty directory",
-  details: "Mount the new share on all hosts first, then run this command on one of them. " +
+  details:
+    "Run this command on one host. Without FILE, it takes the host's newest automatic backup, " +
+    "refuses if any host still uses the state, and switches this host's agent to the directory. " +
     "Services keep running, and each host adds its changes since the backup.",
-  load: async () => (await import("./state_backups.ts")).restoreState,
+  load: async () => (await import("./restore_state.ts")).restoreState,
   parameters: {
     flags: {
       root: rootFlag,
       state: textFlag("DIR", "Restore to this directory (default: this host's state directory)"),
     },
-    positional: argument("FILE", "Backup of the state, on this machine"),
+    positional: {
+      kind: "tuple",
+      parameters: [{
+        parse: String,
+        optional: true,
+        placeholder: "FILE",
+        brief: "Backup of the state, on this machine",
+      }],
+    },
   },
 });
 

@@ -1,5 +1,4 @@
 import type { StateBackupOutcome } from "../../../api/mod.ts";
-import { fail } from "../../../base/mod.ts";
 import { showRows } from "../../client/show_rows.ts";
 import {
   type AgentFlags,
@@ -18,8 +17,6 @@ export type ScheduleFlags = AgentFlags & OutputFlags & {
   readonly at?: string;
   readonly keep?: number;
 };
-
-export type RestoreStateFlags = AgentFlags & { readonly state?: string };
 
 const refuseOlder = explainOldAgent("back up the state");
 
@@ -61,7 +58,8 @@ export async function listSchedules(
 ): Promise<void> {
   await showRows(env, flags, (client) => client.call("stateBackups", {}).catch(refuseOlder), {
     plural: "schedules",
-    emptyHint: `To add one: ${env.program} cluster backup schedule DIR`,
+    emptyHint:
+      `To add one: ${env.program} cluster backup schedule DIR. For the automatic backups: ${env.program} doctor`,
     name: (row) => row.host,
     columns: [
       { title: "HOST", of: (row) => row.host },
@@ -84,26 +82,6 @@ export async function unscheduleBackups(
   await withAgent(env, flags, (client) => client.call("unscheduleStateBackup", { path: { host } }))
     .catch(refuseOlder);
   env.stdout.write(`Host "${host}" no longer backs up the state. Its backups are kept\n`);
-}
-
-export async function restoreState(
-  env: CliEnvironment,
-  { root, state }: RestoreStateFlags,
-  file: string,
-): Promise<void> {
-  const kind = (await env.files.stat(file))?.kind;
-  if (kind !== "file") {
-    fail("CLI_USAGE", {
-      what: `Cannot restore "${file}": ${kind ? "it is a directory" : "there is no such file"}`,
-      fix: "Name the newest .tar.gz file in the directory of the backups",
-    });
-  }
-  const warn = (line: string): void => env.stderr.write(`warning: ${line}\n`);
-  const restored = await env.restoreState(file, { root, state }, warn);
-  env.stdout.write(
-    `Restored the state of cluster "${restored.cluster}" to "${restored.state}"\n` +
-      `The hosts now add their changes since the backup. To follow: ${env.program} cluster status\n`,
-  );
 }
 
 /** Backs up the shared state and waits for completion. Returns `undefined` after Ctrl-C. */

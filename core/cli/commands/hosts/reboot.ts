@@ -82,7 +82,7 @@ export async function reboot(
 async function previewReboots(
   env: CliEnvironment,
   flags: RebootFlags,
-  { hosts, run, ifNeeded, unwell, withData }: RebootView,
+  { hosts, run, ifNeeded, stateHosts, unwell, withData }: RebootView,
 ): Promise<string> {
   const due = hosts.filter(({ stage }) => stage !== "done").map(({ host }) => host);
   const downtimes: string[] = [];
@@ -94,6 +94,11 @@ async function previewReboots(
     const names = down.map(({ ref, instance }) => `${formatServiceRef(ref)}/${instance}`);
     if (instances === undefined) downtimes.push(`The downtime while ${host} reboots is not known`);
     if (names.length > 0) downtimes.push(`Down until ${host} is back: ${names.join(", ")}`);
+    if (stateHosts?.includes(host)) {
+      downtimes.push(
+        `The shared state is stored on ${host}. While it reboots, exclusive instances stop on all hosts`,
+      );
+    }
     isHeldByData ||= down.some((each) => each.isHeldByData);
   }
   const skipped = hosts.filter(({ stage }) => stage === "done").map(({ host }) => host);

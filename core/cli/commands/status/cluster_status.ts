@@ -9,6 +9,7 @@ import { ago } from "../../render/times.ts";
 import { wrapText } from "../../render/terminal/wrap.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
+import { showIsolatedCluster } from "./isolated_cluster.ts";
 
 /** Limits for the default output; `-o wide` shows everything. */
 const causesMax = 5;
@@ -20,8 +21,16 @@ const numbers = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "E
 
 /** Shows the problems that need attention, then hosts and services, unhealthy ones first. */
 export async function showCluster(env: CliEnvironment, flags: HostFlags): Promise<void> {
-  const status = await withAgent(env, flags, (client) => client.call("cluster", {}));
   const { output } = flags;
+  const status = await withAgent(
+    env,
+    flags,
+    (client) =>
+      client.call("cluster", {}).catch(async (error) => {
+        if (output === "table" || output === "wide") await showIsolatedCluster(env, client, error);
+        throw error;
+      }),
+  );
   if (output === "json" || output === "yaml") return await printData(env, output, status);
   if (output === "name") return env.stdout.write(`${status.name}\n`);
   // Older agents do not report causes.

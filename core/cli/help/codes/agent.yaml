@@ -190,7 +190,7 @@ AGENT_PEER_UNREACHABLE:
 
 AGENT_ISOLATED:
   cause: >-
-    This host cannot reach shared storage, or the shared state is being restored from a backup.
+    This host cannot reach shared storage, or has an outdated copy of the state, or the state is being restored from a backup.
     Running instances keep running, except exclusive instances and instances that an Isolation
     policy stops. Deploys and failover do not work.
   fix: >-

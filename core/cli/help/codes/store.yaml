@@ -31,7 +31,7 @@ STATE_EMPTY:
     storage is not mounted.
   fix: >-
     Mount shared storage, and check with `khutulun doctor`. Do not create a new cluster to repair an
-    existing cluster: if the files are lost, use `khutulun cluster restore FILE`. See
+    existing cluster: if the files are lost, use `khutulun cluster restore`. See
     operate/recover-storage.md in the manual.
 
 STATE_NOT_A_CLUSTER:

@@ -1,9 +1,13 @@
 import { madeAt, withoutLogin } from "../../../../backup/mod.ts";
-import { formatDurationMs, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatDurationMs,
+  formatServiceRef,
+  listOf,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import type { StatusNotes } from "../../../engine/feature.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { gauge, type MetricFamily } from "../../../runtime/context/metric_family.ts";
-import { listOf } from "../../../services/overview/cause_text.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";

@@ -24,6 +24,10 @@ export async function buildClusterStatus(
   const unavailable = hosts.filter(({ liveness, lost }) => liveness !== "alive" || lost);
   const closed = hosts.filter(({ drained, cordoned, lost }) => (drained || cordoned) && !lost)
     .map((host) => `Host "${host.name}" is ${host.drained ? "drained" : "cordoned"}`);
+  const outdated = hosts.filter(({ id }) => context.membership.stateFacts.get(id)?.isOutdated)
+    .map(({ name }) =>
+      `Host "${name}" has an outdated copy of the state, and counts as down until it mounts this copy`
+    );
   const stopped = services.flatMap(describeStopped);
   const held = services.filter(({ phase }) => phase === "held").map(({ ref }) =>
     `The update of service "${formatServiceRef(ref)}" is held`
@@ -33,6 +37,7 @@ export async function buildClusterStatus(
       ? [`Nothing can be changed: ${heartbeatProblem.why ?? heartbeatProblem.what}`]
       : []),
     ...unavailable.map(describeUnavailable),
+    ...outdated,
     ...closed,
     ...versions,
     ...services.filter((each) => !isHealthy(each)).map((service) =>
@@ -48,7 +53,8 @@ export async function buildClusterStatus(
   );
   const isReady = heartbeatProblem === undefined &&
     hosts.every(({ liveness }) => liveness === "alive") &&
-    services.every(isHealthy) && !causes.some(({ kind }) => kind === "disk" || kind === "site");
+    services.every(isHealthy) &&
+    !causes.some(({ kind }) => ["disk", "heal", "site"].includes(kind));
   return {
     ...{ id, name, mode, created },
     phase: isReady ? "ready" : "degraded",
@@ -56,7 +62,7 @@ export async function buildClusterStatus(
     services,
     notes,
     causes,
-    remarks: [...others, ...closed, ...versions, ...stopped, ...held],
+    remarks: [...others, ...outdated, ...closed, ...versions, ...stopped, ...held],
   };
 }
 

@@ -1,15 +1,13 @@
-import { formatDurationMs, formatServiceRef, type Problem } from "../../../../base/mod.ts";
+import { formatDurationMs, formatServiceRef, listOf, type Problem } from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
-import { listOf } from "../../../services/overview/cause_text.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { hasData } from "../../../services/state/why_not_ready.ts";
 import { servicesOn } from "../admin/drain.ts";
 import type { HostHandler } from "../admin/host_handler.ts";
-import { EachHostReplicas } from "../admin/desired_state.ts";
 import { rehearse } from "../rehearsal/rehearse.ts";
-import { describeMoves, describeUnhealthy } from "./wait_causes.ts";
+import { describeHeals, describeMoves, describeUnhealthy } from "./wait_causes.ts";
 
 export interface TurnParts {
   readonly admin: Pick<HostHandler, "change">;
@@ -58,8 +56,7 @@ export class LocalTurn {
     if (before === undefined || before.drained) return;
 
     const change = before.cordoned ? { drained: false } : { cordoned: false };
-    const { host } = await this.parts.admin.change(this.context.host, { ...change, by });
-    await new EachHostReplicas(this.context, this.context.deployer).reconcile(host);
+    await this.parts.admin.change(this.context.host, { ...change, by });
   }
 
   async #begin(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnUpdate> {
@@ -67,7 +64,8 @@ export class LocalTurn {
     if (round.ifNeeded && !round.run && !await this.parts.control.needsReboot()) {
       return turn.before ? { stage: "returning" } : { stage: "done", note: "needs no reboot" };
     }
-    const note = await describeUnhealthy(this.context, round.unwell);
+    const note = await describeUnhealthy(this.context, round.unwell) ??
+      await describeHeals(this.context);
     if (note) return { note };
     const { cordoned = false, drained = false } = (await store.wanted(host).newest())?.spec ?? {};
     return { stage: "draining", before: turn.before ?? { cordoned, drained } };
@@ -134,6 +132,8 @@ export class LocalTurn {
     if (!this.#hasPerformed(round, turn)) {
       const holders = await this.parts.control.inhibitors();
       if (holders.length > 0) return { note: `waits for the inhibitor lock of ${listOf(holders)}` };
+      const note = await describeHeals(this.context);
+      if (note) return { note };
       // Clear the turn's wait note first, because the host cannot update the note while it is down.
       if (turn.note) return { note: undefined };
     }

@@ -41,7 +41,13 @@ export class RebootHandler {
       hosts,
       state: "running",
     };
-    if (dryRun) return viewOf(completeIfNoTurnRemains(round));
+    if (dryRun) {
+      const { needed: stateHosts } = this.context.stateLocation;
+      return {
+        ...viewOf(completeIfNoTurnRemains(round)),
+        ...(stateHosts.length > 0 && { stateHosts }),
+      };
+    }
     const written = await changeDocument(document, (before) => {
       refuseRunning(before);
       return completeIfNoTurnRemains(before ? carryOverDrain(round, before) : round);

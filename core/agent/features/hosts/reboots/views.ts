@@ -24,6 +24,8 @@ export const rebootView = z.strictObject({
   withData: z.literal(true).optional(),
   waitMs: z.number(),
   unwell: texts,
+  /** In a dry run: the hosts without which the shared state is unreachable. */
+  stateHosts: texts.optional(),
   hosts: z.array(z.strictObject({
     host: z.string(),
     stage: z.enum(["waiting", "draining", "running", "rebooting", "returning", "done"]),

@@ -1,8 +1,8 @@
 /** Describes why a rolling reboot waits. Each text continues a sentence about the host: `waits for …`. */
-import { formatServiceRef, lowerFirst } from "../../../../base/mod.ts";
+import { formatServiceRef, listOf, lowerFirst } from "../../../../base/mod.ts";
 import { type Instance, isProgram } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { listOf } from "../../../services/overview/cause_text.ts";
+import { describePendingHeals } from "../../../services/state/gluster.ts";
 import {
   isAsWanted,
   isOnTrial,
@@ -53,6 +53,12 @@ export async function describeUnhealthy(
     ? describeService(await readServiceState(store, ref, membership))
     : first.startsWith("host ") && `the agent of ${first} does not respond`;
   return `waits for ${listOf(unhealthy)}${cause ? `: ${cause}` : ""}`;
+}
+
+/** A second host must not go down before the replicated file system has repaired the files that the first host missed. */
+export async function describeHeals(context: EngineContext): Promise<string | undefined> {
+  const why = await describePendingHeals(context);
+  return why && `waits for GlusterFS: ${lowerFirst(why)}`;
 }
 
 function describeService(state: ServiceState): string {

@@ -35,6 +35,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import { measureMemory } from "./memory_used.ts";
 import { findMissingImages } from "./missing_images.ts";
 import { changesOf, hostNameLookup, hostUsage } from "./hosts.ts";
+import { withoutState } from "./state_loss.ts";
 import type { RehearsalRequest, RehearsalView, RehearsedInstance } from "./views.ts";
 import { affectedSummaries, type PreparedService, ServicePreparer } from "./service_preparer.ts";
 import { describeOutcomes } from "./describe_outcomes.ts";
@@ -106,7 +107,7 @@ async function rehearseAll(
     services,
     rebooted,
   });
-  return {
+  const view = {
     instances: await addDependents(context.store, instances, services, checkTime),
     hosts: hostUsage(hosts, changes, shares, plays[0]),
     shortages: shortagesOf(input, plays[0], outcomes, hosts),
@@ -115,6 +116,11 @@ async function rehearseAll(
       ...await findMissingImages(context.store, services, outcomes, hosts),
     ],
   };
+  // The file server of a host may run although its agent is down, so only a further loss counts.
+  const { lose = [] } = changes;
+  const { membership, stateLocation } = context;
+  const servers = stateLocation.neededAmong([...lose, ...membership.away()]);
+  return withoutState(view, servers.some((each) => lose.includes(each)) ? servers : []);
 }
 
 /** Requests a plan from each host that would receive an instance, to find missing prerequisites. */

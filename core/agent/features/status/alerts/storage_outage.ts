@@ -1,8 +1,7 @@
-import type { Problem } from "../../../../base/mod.ts";
+import { listOf, type Problem } from "../../../../base/mod.ts";
 import { leaderOrder } from "../../../runtime/controllers/leader_order.ts";
 import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import { listOf } from "../../../services/overview/cause_text.ts";
 import type { AlertCause } from "./diff_causes.ts";
 
 /** Peers are queried in batches of this size, because the first batch usually decides who sends the alert. */

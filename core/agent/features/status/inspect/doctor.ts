@@ -10,10 +10,15 @@ import type { DataContext } from "../../data/directories/data_context.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
 import { examineAccess } from "./examine_access.ts";
 import { examinePlugins } from "./examine_plugins.ts";
-import { examineShareServer } from "./examine_share.ts";
 import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
-import { failed, ok, orUnknown, problemMessage, warning } from "./finding.ts";
+import {
+  failed,
+  ok,
+  orUnknown,
+  problemMessage,
+  warning,
+} from "../../../services/overview/finding.ts";
 
 /**
  * Runs the `doctor` checks, which verify the agent's prerequisites and suggest fixes. The only write is a probe of the
@@ -40,7 +45,6 @@ export async function examine(
       processes: context.processes,
       uid: context.options.facts.uid as number | undefined,
     }),
-    ...await orUnknown("state: server", examineShareServer(context)),
     ...await examineTrust(context, trust),
     ...await examineAccess(context),
     ...await examineVersions(context),

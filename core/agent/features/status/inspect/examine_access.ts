@@ -7,7 +7,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { isSandboxed } from "../../../services/users/run_as.ts";
 import { hasDynamicUser, userOf } from "../../security/trust/workload_users.ts";
-import { failed, ok, problemMessage, warning } from "./finding.ts";
+import { failed, ok, problemMessage, warning } from "../../../services/overview/finding.ts";
 
 export type AccessParts = Pick<EngineContext, "files" | "options" | "own" | "stateFiles">;
 

@@ -13,7 +13,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
-import { failed, ok, problemMessage, warning } from "./finding.ts";
+import { failed, ok, problemMessage, warning } from "../../../services/overview/finding.ts";
 
 type Parts = Pick<EngineContext, "host" | "processes" | "requirementChecker" | "store">;
 

@@ -2,7 +2,7 @@ import { ifMissing } from "../../../../ports/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { installedPaths } from "../../../../install/mod.ts";
-import { failed, ok, orUnknown, warning } from "./finding.ts";
+import { failed, ok, orUnknown, warning } from "../../../services/overview/finding.ts";
 
 type Parts = Pick<EngineContext, "files" | "options" | "processes">;
 

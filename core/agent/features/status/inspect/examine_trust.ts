@@ -4,7 +4,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import { clocksOfOthers } from "../../../runtime/members/other_hosts.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
-import { failed, ok, warning } from "./finding.ts";
+import { failed, ok, warning } from "../../../services/overview/finding.ts";
 
 const dayMs = 86_400_000;
 /** The warning starts a year ahead, because an administrator must rotate the CA certificate manually. */

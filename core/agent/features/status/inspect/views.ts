@@ -114,6 +114,14 @@ export const agentStatus = z.strictObject({
   systemd: z.enum(["system", "user", "none"]),
   /** Set while shared storage is unreachable. */
   isolated: problem.optional(),
+  /** Set with `isolated`: the hosts as gossip reports them. */
+  members: z.array(z.strictObject({
+    name: z.string(),
+    gossip: z.enum(["alive", "suspect", "dead", "left"]).optional(),
+    storesState: z.boolean(),
+  })).optional(),
+  /** The hosts without any one of which the shared state is unreachable. */
+  stateHosts: z.array(z.string()).optional(),
   plugins: z.array(
     z.strictObject({ name: z.string(), version: z.string(), digest: z.string() }),
   ),

@@ -1,7 +1,7 @@
 /** Constructors for the results of `doctor` checks. */
 
-import { type Problem, ProblemError } from "../../../../base/mod.ts";
-import type { DoctorFinding } from "../../../services/overview/views.ts";
+import { type Problem, ProblemError } from "../../../base/mod.ts";
+import type { DoctorFinding } from "./views.ts";
 
 export function ok(check: string, message: string): DoctorFinding {
   return { check, status: "ok", message };

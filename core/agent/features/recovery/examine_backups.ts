@@ -1,0 +1,19 @@
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { ok, warning } from "../../services/overview/finding.ts";
+import type { DoctorFinding } from "../../services/overview/views.ts";
+
+/** Names the hosts that have automatic backups of the state. */
+export async function examineStateBackups({ store }: AgentContext): Promise<DoctorFinding[]> {
+  const check = "state backups";
+  const hosts = Object.entries(
+    (await store.maintenance.automaticBackups().newest())?.spec.hosts ?? {},
+  );
+  const made = hosts.flatMap(([host, { last }]) =>
+    last ? [`${host} (${last.at.slice(0, 16)}Z)`] : []
+  ).sort();
+  const fix = "For complete backups of any size: khutulun cluster backup schedule DIR";
+  return [
+    ...made.length > 0 ? [ok(check, `Automatic backups are on ${made.join(", ")}`)] : [],
+    ...hosts.flatMap(([host, { why }]) => why ? [warning(check, `On ${host}: ${why}`, fix)] : []),
+  ];
+}

@@ -1,0 +1,88 @@
+/** The checks of `doctor` on the servers of the shared state. */
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { describeStateOutage } from "../../runtime/members/state_location.ts";
+import {
+  type GlusterVolume,
+  isReplicated,
+  readVolumes,
+  stateVolumeName,
+} from "../../services/state/gluster.ts";
+import { ok, orUnknown, warning } from "../../services/overview/finding.ts";
+import type { DoctorFinding } from "../../services/overview/views.ts";
+
+/** `docs/operate/shared-storage.md` gives the reasons. A number is a maximum. */
+const requiredOptions = {
+  "network.ping-timeout": 5,
+  "server.tcp-user-timeout": 5,
+  "server.keepalive-time": 2,
+  "server.keepalive-interval": 1,
+};
+
+const replicaOptions = {
+  "cluster.quorum-type": "auto",
+  "cluster.heal-timeout": 5,
+  "cluster.favorite-child-policy": "majority",
+};
+
+export async function examineShare(context: AgentContext): Promise<DoctorFinding[]> {
+  return [
+    ...await orUnknown("state: server", examineServers(context)),
+    ...await orUnknown("state: gluster", examineGluster(context)),
+  ];
+}
+
+async function examineServers({ stateLocation }: AgentContext): Promise<DoctorFinding[]> {
+  await stateLocation.refresh();
+  const { needed } = stateLocation;
+  if (needed.length === 0) return [];
+  const fix =
+    "To survive the loss of any host, put the state on a separate file server or a replicated file system";
+  return [warning("state: server", describeStateOutage(needed), fix)];
+}
+
+async function examineGluster(context: AgentContext): Promise<DoctorFinding[]> {
+  const check = "state: gluster";
+  const name = stateVolumeName(context);
+  if (name === undefined) return [];
+  const volume = (await readVolumes(context)).find((each) => each.name === name);
+  if (volume === undefined) {
+    return [warning(
+      check,
+      `The options of volume "${name}" are unknown, because only root on one of its servers can read them`,
+      `Compare them with the manual's page on shared storage: gluster volume info ${name}`,
+    )];
+  }
+  const missing = missingOptions(volume);
+  const findings = [
+    missing.length > 0 && warning(
+      check,
+      `Volume "${name}" lacks options without which one broken link or dead host can block the state for minutes`,
+      `gluster volume set ${name} ${missing.join(" ")}`,
+    ),
+    volume.fields.get("Type") !== "Replicate" && volume.machines.length > 1 && warning(
+      check,
+      `Volume "${name}" spreads its files over several bricks, so a power cut can undo a change of the state`,
+      "Use a volume with one set of three replicas",
+    ),
+    !(isOn(volume, "server.ssl") && isOn(volume, "client.ssl")) && warning(
+      check,
+      `Volume "${name}" has no TLS, so any program that reaches its servers can change the state`,
+      "Give each host a certificate, and set client.ssl, server.ssl and auth.ssl-allow",
+    ),
+  ].filter((each) => each !== false);
+  return findings.length > 0 ? findings : [ok(check, `Volume "${name}" has the required options`)];
+}
+
+function missingOptions(volume: GlusterVolume): string[] {
+  return Object.entries({ ...requiredOptions, ...(isReplicated(volume) && replicaOptions) })
+    .filter(([key, wanted]) => {
+      const value = volume.fields.get(key);
+      return typeof wanted === "number"
+        ? !(Number(value) > 0 && Number(value) <= wanted)
+        : value !== wanted;
+    }).map((each) => each.join(" "));
+}
+
+function isOn({ fields }: GlusterVolume, option: string): boolean {
+  return /^(on|true|yes|enable|1)$/i.test(fields.get(option) ?? "");
+}

@@ -1,0 +1,58 @@
+/** Keeps `StateLocation` current, and reports pending heals of GlusterFS as a cause in the cluster overview. */
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { type Controller, onStart } from "../../runtime/controllers/controller.ts";
+import {
+  clearMaintenanceFailures,
+  recordMaintenanceFailure,
+} from "../../services/overview/failures.ts";
+import {
+  describePendingHeals,
+  readVolumes,
+  stateVolumeName,
+} from "../../services/state/gluster.ts";
+
+const healthyDelay = { ms: 60_000 };
+const healingDelay = { ms: 10_000 };
+
+export function shareController(context: AgentContext): Controller {
+  const { host, isolation, membership, stateLocation, store } = context;
+  /** A file that is being written can appear as pending once. */
+  let wasPending = false;
+  const clear = (): Promise<void> =>
+    clearMaintenanceFailures(
+      store,
+      (_, failure) => failure.kind === "heal" && failure.host === host,
+    );
+  return {
+    name: "share",
+    action: "check the state's file system",
+    triggers: [
+      onStart,
+      (enqueue) => isolation.onLifted(() => enqueue()),
+      (enqueue) => membership.onChange(() => stateLocation.bricks && enqueue()),
+    ],
+    isDetached: true,
+    async reconcile() {
+      await stateLocation.refresh();
+      const name = stateVolumeName(context);
+      // If glusterd is down, the known bricks stay valid, and the check of the heals reports the error.
+      stateLocation.bricks = await readVolumes(context)
+        .then((all) => all.find((each) => each.name === name), () => stateLocation.bricks);
+      if (name === undefined) return await clear();
+      const reporter = stateLocation.hosts.find((each) => membership.liveness(each) === "alive");
+      const why = reporter === host ? await describePendingHeals(context) : undefined;
+      if (why === undefined) await clear();
+      else if (wasPending) {
+        await recordMaintenanceFailure(context, "gluster", {
+          ...{ kind: "heal", host, why },
+          title: "GlusterFS is not fully replicated",
+          fix:
+            "Start the hosts that are down, and stop no other host until the heal has finished. " +
+            "See: gluster volume status",
+        });
+      }
+      wasPending = why !== undefined;
+      return wasPending ? healingDelay : healthyDelay;
+    },
+  };
+}
