@@ -29,7 +29,8 @@ const detach = 'bridge=$(readlink -e "/sys/class/net/$0/master"); ip link delete
  * require that unit, so it is added and removed while they run.
  */
 export class ElasticSegment extends VxlanSegment {
-  private hasCurrentNames: bool = true;
+  /** Empty if the published names are current. */
+  private newNames: string[] = [];
 
   constructor(item: Item, host: Host) {
     super(item, host, item.claims);
@@ -45,7 +46,9 @@ export class ElasticSegment extends VxlanSegment {
     if (!this.needsUnit()) return;
     this.peers = this.addressesOf("peers").concat(this.addressesOf("leavingPeers"));
     this.observePeers();
-    this.hasCurrentNames = this.names.has(this.names.lines("isListed"));
+    const lines = this.names.lines("isListed");
+    if (this.names.has(lines)) return;
+    this.newNames = this.names.withLeavingMembers(lines, this.network + elasticSuffix);
   }
 
   override options(): string[] {
@@ -81,10 +84,10 @@ export class ElasticSegment extends VxlanSegment {
 
   override update(): void {
     super.update();
-    if (this.currentPeers === null || this.hasCurrentNames) return;
+    if (this.currentPeers === null || this.newNames.length == 0) return;
     const id = this.item.id;
     new Step(`publish names of ${id}`, id, `update the DNS names of other hosts on ${id}`)
-      .exec(this.names.command(this.names.lines("isListed")));
+      .exec(this.names.command(this.newNames));
   }
 
   private get names(): RemoteNames {

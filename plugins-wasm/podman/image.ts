@@ -234,7 +234,7 @@ export class Image {
     const scope = isShared ? " for all hosts" : "";
     const step = new Step(key, item.id, `build the image of ${item.id}${scope}`)
       .owning(imagePrefix + this.name).lasting()
-      .fix("Fix the errors in the Containerfile, then deploy again");
+      .fix("Fix the Containerfile and deploy again, or make its base image available on this host");
     const cache = this.cache;
     // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
     let argv = ["podman", "build", `--layers=${cache !== null}`, "--tag", this.name];

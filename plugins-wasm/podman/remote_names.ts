@@ -43,10 +43,37 @@ export class RemoteNames {
     return lines.concat(this.localLines());
   }
 
-  /** Whether the file has these lines. */
+  /** Whether the file has these lines. The line of a former local member needs no step of its own. */
   has(lines: string[]): bool {
-    const file = readFile(this.path);
-    return file !== null && file.text == `${lines.join("\n")}\n`;
+    const found = linesOf(this.path);
+    const current: string[] = [];
+    for (let i = 0; i < found.length; i++) {
+      if (!this.isFormerMember(found[i], lines)) current.push(found[i]);
+    }
+    return current.join("\n") == lines.join("\n");
+  }
+
+  /**
+   * Adds the local members that the graph has dropped, but that still run in podman's `network`. Such a container serves
+   * requests until it is drained, and without its line it would resolve no remote name.
+   */
+  withLeavingMembers(lines: string[], network: string): string[] {
+    const running = linesOf(`${folder}/${network}`).concat(linesOf(`${folder}/${network}%int`));
+    const found = linesOf(this.path);
+    const leaving: string[] = [];
+    for (let i = 0; i < found.length; i++) {
+      if (this.isFormerMember(found[i], lines) && sharesAddress(found[i], running)) {
+        leaving.push(found[i]);
+      }
+    }
+    return lines.concat(leaving);
+  }
+
+  /** A local member has one name, and a remote member has several. */
+  private isFormerMember(line: string, lines: string[]): bool {
+    const names = line.slice(line.lastIndexOf(" ") + 1);
+    return line.includes(" ") && !names.includes(",") && names.endsWith(`.${this.item.service}`) &&
+      !lines.includes(line) && !sharesAddress(line, lines);
   }
 
   /** Returns the command that writes the file, or removes the file if there are no lines. */
@@ -78,6 +105,27 @@ export class RemoteNames {
     );
     return `${this.id}/${addresses} ${addresses}  ${valid.join(",")}`;
   }
+}
+
+function linesOf(path: string): string[] {
+  const file = readFile(path);
+  if (file === null) return [];
+  return file.text.trimEnd().split("\n");
+}
+
+function addressesOf(line: string): string[] {
+  const fields = line.split(" ");
+  if (fields.length < 2) return [];
+  return fields[1].split(",");
+}
+
+function sharesAddress(line: string, others: string[]): bool {
+  const own = addressesOf(line);
+  for (let i = 0; i < others.length; i++) {
+    const addresses = addressesOf(others[i]);
+    for (let k = 0; k < own.length; k++) if (addresses.includes(own[k])) return true;
+  }
+  return false;
 }
 
 function valuesOf(map: Json): string[] {

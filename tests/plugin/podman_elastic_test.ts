@@ -108,3 +108,23 @@ Deno.test("without a subnet claim, a rootless container joins an elastic network
     assert(texts.some((text) => text.includes(`\nNetwork=${name}\n`)));
   });
 });
+
+Deno.test("a container that is leaving the host resolves remote names until it has stopped", async () => {
+  const commands = { bridge: fakeBridge(new Set(["10.0.0.2"])), sh: fakeNamesScript };
+  await withPodman({ version: "5.4.2", commands }, async (host) => {
+    const { disk } = host.machine;
+    const apply = async (network: Item) =>
+      (await host.apply("podman", "reconcile", [network])).steps;
+    await apply(back());
+    for (const isListed of [false, true]) await apply(back(spanning(isListed)));
+    const running = namesFile.replace(".remote%int", ".elastic");
+    disk.writeNew(running, new TextEncoder().encode("10.48.32.1\nf2e9 10.48.32.17  db\n"), 0o644);
+    const without = (isListed: boolean) => ({ ...back(spanning(isListed)), relations: [] });
+    await apply(without(false));
+    assert.match(disk.texts()[namesFile], /10\.48\.32\.17 {2}db-0\.shop/);
+    disk.remove(running);
+    assert.deepEqual(await apply(without(false)), []);
+    await apply(without(true));
+    assert.doesNotMatch(disk.texts()[namesFile], /db-0/);
+  });
+});
