@@ -564,6 +564,22 @@ Deno.test("why accepts both NAMESPACE/SERVICE and SERVICE/INSTANCE", async () =>
   assert.deepEqual(await asked("why a/shop/web-0", ["a shop/web-0"]), [0, "a shop/web-0"]);
 });
 
+Deno.test("host drain --leave-data waits for the moving replicas of a service whose data stays", async () => {
+  const shown = await fakeAgent().hosts.get("alpha");
+  const [web] = shown.placed;
+  const db = { ...web, id: "db-0" };
+  const left = [[db, { ...web, want: "absent" }]];
+  const problems = [problem("PLAN_DATA_STAYS", { what: "It stays", severity: "warning" })];
+  const services = [{ ref: web.ref, generation: 2, changed: true, problems }];
+  const { stderr } = await run("host drain alpha --leave-data", {
+    hosts: {
+      get: () => Promise.resolve({ ...shown, placed: left.shift() ?? [db] }),
+      change: () => Promise.resolve({ changed: true, host: shown, services }),
+    },
+  });
+  assert.equal(stderr, "Waiting for hello/web-0 to move\n");
+});
+
 Deno.test("host drain waits until the host is empty, and lists the remaining instances meanwhile", async () => {
   const shown = await fakeAgent().hosts.get("alpha");
   const left = [shown.placed, shown.placed, []];

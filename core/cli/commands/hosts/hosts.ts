@@ -69,7 +69,7 @@ export async function labelHost(
   ...words: readonly string[]
 ): Promise<number> {
   const labels = Object.fromEntries(words.map(parseLabelChange));
-  return await changeHost(env, flags, host, { labels }, "has these labels");
+  return await changeHost(env, flags, host, { labels }, "has the requested labels");
 }
 
 export function cordonHost(
@@ -247,10 +247,8 @@ async function waitUntilEmpty(
   try {
     for (;;) {
       const all = await fetchHost(env, flags, host);
-      // A `host_local` replica stays as long as its clients, so it may stay with the data of another service.
-      const placed = all.placed.filter(({ ref, want }) =>
-        !kept.includes(formatServiceRef(ref)) && (kept.length === 0 || want === "absent")
-      );
+      // If data stays, so do its users, and the `host_local` replicas that they need.
+      const placed = all.placed.filter(({ want }) => kept.length === 0 || want === "absent");
       if (placed.length === 0) return lastPrinted !== "";
       const left = placed.map(({ ref, id }) => `${formatServiceRef(ref)}/${id}`).join(", ");
       if (left !== lastPrinted) env.stderr.write(`Waiting for ${left} to move\n`);
