@@ -147,8 +147,9 @@ function rethrowStateError(error: unknown, options: AgentOptions): never {
   if (!problem || !missingStateCodes.includes(problem.code)) throw error;
   throw new ProblemError({
     ...problem,
-    fix: "Mount the cluster's state directory at that path. If it has moved, run once: " +
-      "khutulun seed --state DIR. If it is lost, restore a backup: khutulun cluster restore --state DIR. " +
+    fix:
+      "Mount the cluster's state directory at that path. If it was moved or restored elsewhere, mount it and run: " +
+      "khutulun seed --install --state DIR. If it is lost, restore a backup: khutulun cluster restore --state DIR. " +
       "If that cluster no longer exists, remove this host's cluster configuration: " +
       forgetClusterCommand(options),
   });

@@ -113,12 +113,14 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Step[
   const state = request.state ?? facts.knownState ?? facts.defaultState;
   if (facts.knownState !== undefined && !facts.isClusterIn(state)) {
     const known = facts.knownState;
-    const better = state === known ? "Mount it" : "Leave out --state";
+    const better = state === known
+      ? "Mount it"
+      : "If the state was moved or restored, mount it there first; otherwise leave out --state";
     fail("AGENT_INSTALL", {
       what,
       why: `The host belongs to a cluster that has its state in "${known}", and there is none in ` +
         `"${state}"`,
-      fix: `${better}. If that cluster no longer exists, let the host forget it: ` +
+      fix: `${better}. Only to give up that cluster and its secrets for good: ` +
         facts.forgetCommand,
     });
   }

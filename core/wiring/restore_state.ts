@@ -8,7 +8,7 @@ import {
   requireStateUnused,
   restoreState,
 } from "../agent/mod.ts";
-import { fail } from "../base/mod.ts";
+import { fail, ProblemError } from "../base/mod.ts";
 import type { CliEnvironment, SeedOptions } from "../cli/mod.ts";
 import { installedPaths } from "../install/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
@@ -35,7 +35,15 @@ export async function restoreHostState(
     const directory = `${options.stateBackups}/${known?.cluster}`;
     const backup = file ?? (await listLocalBackups(world.ports.files, directory))[0] ??
       refuseNoBackup();
-    const isShared = await checkShare(world.ports, { state, uid: Deno.uid()! }, warn);
+    const isShared = await checkShare(world.ports, { state, uid: Deno.uid()! }, warn).catch(
+      (error) => {
+        if (asked.state !== undefined || !(error instanceof ProblemError)) throw error;
+        throw new ProblemError({
+          ...error.problem,
+          fix: "Mount a new, empty share there; or name another directory with --state",
+        });
+      },
+    );
     let others: OtherHosts | undefined;
     const restored = await restoreState(world.ports, {
       backup: resolve(backup),

@@ -143,7 +143,7 @@ Deno.test("services that change together share a sequence number of the mirror, 
 });
 
 Deno.test("a restore keeps a change of a namespace's confinement that is newer than the backup", async () => {
-  const { clock, cluster, deploy, handlers, lose, settle } = await started();
+  const { clock, cluster, deploy, handlers, lose } = await started();
   await deploy("web", "v1", 1);
   // The simulated hosts have no systemd, so the API would refuse to confine the namespace.
   const mounts = [{ at: "/state", disk: cluster.shared }];
@@ -161,7 +161,9 @@ Deno.test("a restore keeps a change of a namespace's confinement that is newer t
   await clock.run(store.maintenance.confinement("default").write(spec, 0));
   const backup = backUpState(cluster);
   ok(await clock.run(handlers().confinement.isConfined("default")));
-  await settle(handlers().confinement.unconfine("default"));
+  await clock.run(handlers().confinement.unconfine("default"));
+  // Like a secret, the change is mirrored without the delay of a status.
+  await clock.advance(2_000);
   for (const mount of await lose(backup)) mount();
   await clock.advance(restoreMs);
   equal(await clock.run(handlers().confinement.isConfined("default")), false);

@@ -42,7 +42,11 @@ export class AutomaticBackups {
       retryDelay: { ms: retryMs },
       isDetached: true,
       triggers: [
-        () => bus.listen(({ kind }) => kind === "graph" && onGraph()),
+        () =>
+          bus.listen((signal) =>
+            (signal.kind === "graph" ||
+              signal.kind === "reconcile" && signal.reason === "secret") && onGraph()
+          ),
         () => membership.onHint(({ observer }) => !observer && onGraph()),
         () => membership.onChange(schedule),
         () => isolation.onLifted(schedule),

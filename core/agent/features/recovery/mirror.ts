@@ -24,7 +24,7 @@ import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { secretsNamedIn } from "../../services/state/secrets_read.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 
-/** A new graph is saved at once. Changes of the status are collected for this long, and a failed save is retried after it. */
+/** A new graph or secret is saved at once. Changes of the status are collected for this long, and a failed save is retried after it. */
 const batchMs = 10_000;
 /** The services of a batch share one sequence number, and their documents are in memory at the same time. */
 const batchServicesMax = 16;
@@ -149,7 +149,10 @@ export class Mirror {
       signal.kind === "observed" && signal.host === ""
     ) {
       if (this.#saved.has(formatServiceRef(signal.ref))) {
-        this.markDirty(signal.ref, { isUrgent: false });
+        // Another host announces a changed secret with a hint that names no observer.
+        const isUrgent = signal.kind === "observed" ||
+          signal.kind === "reconcile" && ["confinement", "secret"].includes(signal.reason);
+        this.markDirty(signal.ref, { isUrgent });
       }
     }
   }

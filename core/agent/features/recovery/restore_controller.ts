@@ -144,7 +144,7 @@ export class RestoreController {
   }
 
   async #awaitCompletion(id: string, signal: AbortSignal): Promise<void> {
-    const { clock, isolation, store } = this.context;
+    const { clock, isolation, membership, store } = this.context;
     let startMs = clock.monotonicMs();
     let notified: string | undefined;
     for (let poll = 0;; poll++) {
@@ -161,7 +161,9 @@ export class RestoreController {
       notified = missing;
       isolation.pause(paused(
         `Host "${missing}" has not added its changes since the backup yet`,
-        `Mount the restored state on "${missing}", or stop its agent`,
+        membership.liveness(missing) === "alive"
+          ? `Mount the restored state on "${missing}", or stop its agent`
+          : "Wait: the cluster continues after a minute without a host that is down",
       ));
       await clock.sleep(pollIntervalMs, signal);
     }
@@ -181,7 +183,9 @@ export class RestoreController {
     const { membership, store } = this.context;
     const acknowledged = new Set(await store.mirror.acknowledged(id));
     const hosts = new Set([...await store.hosts(), ...membership.list().map((each) => each.id)]);
-    for (const host of hosts.difference(acknowledged)) {
+    // A live host needs the user's help, so it is named first.
+    const rank = (host: string): number => Number(membership.liveness(host) !== "alive");
+    for (const host of [...hosts.difference(acknowledged)].sort((a, b) => rank(a) - rank(b))) {
       const liveness = membership.liveness(host);
       if (liveness === "left" || liveness === "dead" && !includesDead) continue;
       const spec = await store.host(host).read().catch(skipDamaged);

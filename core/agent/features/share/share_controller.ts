@@ -29,7 +29,7 @@ export function shareController(context: AgentContext): Controller {
     triggers: [
       onStart,
       (enqueue) => isolation.onLifted(() => enqueue()),
-      (enqueue) => membership.onChange(() => stateLocation.bricks && enqueue()),
+      (enqueue) => membership.onChange(() => stateVolumeName(context) && enqueue()),
     ],
     isDetached: true,
     async reconcile() {

@@ -49,6 +49,7 @@ import { receiver, receiverView } from "./alerts/views.ts";
 import { EventSummaryHandler } from "./event_summaries/event_summary_handler.ts";
 import { eventSummary, type EventSummaryFilter } from "./event_summaries/views.ts";
 import { findExec } from "./inspect/attach_commands.ts";
+import { explainIsolation } from "./inspect/explain_isolation.ts";
 import { readConnections } from "./inspect/external_connections.ts";
 import { examine } from "./inspect/doctor.ts";
 import { explainByName } from "./inspect/explain_by_name.ts";
@@ -165,7 +166,7 @@ async function findRemoteNodes(kernel: Kernel, state: ServiceState): Promise<Ext
 async function readAgentStatus(
   { options, host, cluster, catalog, isolation, membership, stateLocation }: Kernel,
 ): Promise<AgentStatus> {
-  const isolated = isolation.problem;
+  const isolated = explainIsolation({ host, isolation, membership });
   const { hosts: servers, needed } = stateLocation;
   const plugins = isolated ? [] : (await catalog.current(commonNamespace)).all;
   return {

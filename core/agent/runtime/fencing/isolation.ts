@@ -80,7 +80,7 @@ export class Isolation {
       why: `${found.why ?? found.what}${served}`,
       fix:
         "Make the shared file system reachable again. Until then, running instances keep running and no instance is started. " +
-        "If the state is lost for good, restore it on one host: khutulun cluster restore --state DIR",
+        "If the state is lost for good, power its servers off, and restore it on one host: khutulun cluster restore --state DIR",
       cause: found,
     });
     this.#outageSinceMs ??= sinceMs;

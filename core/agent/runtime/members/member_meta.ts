@@ -30,10 +30,13 @@ export function decodeMeta(bytes: Uint8Array): MemberMeta {
   }
 }
 
-function stateFactsOf({ serial, isOutdated, isLocal }: Record<string, unknown>): StateFacts {
+function stateFactsOf(
+  { serial, isOutdated, isLocal, lossesMax }: Record<string, unknown>,
+): StateFacts {
   return {
     ...(Number.isSafeInteger(serial) && { serial: serial as number }),
     ...(isOutdated === true && { isOutdated }),
     ...(typeof isLocal === "boolean" && { isLocal }),
+    ...(typeof lossesMax === "number" && { lossesMax }),
   };
 }

@@ -27,6 +27,8 @@ export interface StateFacts {
   readonly isOutdated?: boolean;
   /** Whether the state is on the host's own disk. Absent if unknown. */
   readonly isLocal?: boolean;
+  /** Set if the host has a brick of the state: how many such hosts may be down. */
+  readonly lossesMax?: number;
 }
 
 /** A gossip notification that a service has a new generation, or that a host has written a new status. */

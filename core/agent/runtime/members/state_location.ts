@@ -3,7 +3,7 @@ import { listOf } from "../../../base/mod.ts";
 import { ifMissing } from "../../../ports/mod.ts";
 import { isShared, type Mount, mountAt } from "../../../store/mod.ts";
 import type { AgentPorts } from "../context/agent_ports.ts";
-import type { Membership } from "./membership.ts";
+import type { Membership, StateFacts } from "./membership.ts";
 
 /** The machines that store the state, by name or address, and how many of them may be down. */
 export interface StateServers {
@@ -18,8 +18,7 @@ interface Parts extends Pick<AgentPorts, "files" | "stateFiles"> {
 }
 
 export class StateLocation {
-  /** The bricks of a GlusterFS volume, which the mount table does not show. */
-  bricks: StateServers | undefined;
+  #bricks: StateServers | undefined;
   #mount: Mount | undefined;
   #isExported = false;
 
@@ -27,6 +26,20 @@ export class StateLocation {
 
   get mount(): Mount | undefined {
     return this.#mount;
+  }
+
+  /** The bricks of a GlusterFS volume. Only the volume's servers can read them, so the other hosts learn them by gossip. */
+  get bricks(): StateServers | undefined {
+    const servers = this.#hostFacts().filter(([, { lossesMax }]) => lossesMax !== undefined);
+    if (this.#bricks || servers.length === 0) return this.#bricks;
+    return { machines: servers.map(([id]) => id).sort(), lossesMax: servers[0][1].lossesMax! };
+  }
+
+  set bricks(bricks: StateServers | undefined) {
+    const { host, membership } = this.parts;
+    this.#bricks = bricks;
+    const isServer = bricks?.machines.some((each) => this.#hostOf(each) === host);
+    membership.announceState({ lossesMax: isServer ? bricks!.lossesMax : undefined });
   }
 
   /** Reads the mount table. Call it only while the state is mounted. */
@@ -74,12 +87,15 @@ export class StateLocation {
     )?.id;
   }
 
+  /** Returns the facts of the hosts that use the same copy of the state. */
+  #hostFacts(): [string, StateFacts][] {
+    const { host, membership: { stateFacts } } = this.parts;
+    return [...stateFacts].filter(([, { serial }]) => serial === stateFacts.get(host)?.serial);
+  }
+
   /** If several hosts see a local disk, they run on one machine, or share a disk of their hypervisor. */
   #diskOwner(): string[] {
-    const { host, membership } = this.parts;
-    const current = [...membership.stateFacts].filter(([, { serial }]) =>
-      serial === membership.stateFacts.get(host)?.serial
-    );
+    const [{ host }, current] = [this.parts, this.#hostFacts()];
     const local = current.filter(([, { isLocal }]) => isLocal).map(([id]) => id);
     if (this.#isExported && local.includes(host)) return [host];
     return local.length === 1 && current.some(([, { isLocal }]) => isLocal === false) ? local : [];

@@ -38,6 +38,8 @@ Deno.test("the state depends on the host that serves it, but not on a separate s
       [["beta"], "nfs4 files:/srv rw,addr=10.0.0.2"],
       [["beta"], "nfs4 beta.example.org:/srv rw,addr=192.168.7.2"],
       [["beta"], "nfs4 files:/srv rw,addr=192.168.7.2", { beta: { isLocal: true } }],
+      [["beta"], "fuse.glusterfs beta:/state rw", { beta: { lossesMax: 0 } }],
+      [[], "fuse.glusterfs beta:/state rw", { beta: { lossesMax: 1 } }],
       [["alpha"], "nfs localhost:/srv rw,addr=127.0.0.1"],
       [["alpha"], disk, { exports: "/mnt\t*(rw,sync)\n" }],
       [["alpha"], disk, { beta: { isLocal: false } }],

@@ -144,10 +144,9 @@ async function printJoinInstructions(
 ): Promise<void> {
   const client = new Client(installed.connect());
   try {
-    const [{ state, cluster }, hosts] = await Promise.all([
-      client.call("status", {}),
-      client.call("hosts", {}),
-    ]);
+    const { cluster, isolated, state } = await client.call("status", {});
+    if (isolated) return env.stdout.write(`${isolated.what}. See: ${env.program} cluster status\n`);
+    const hosts = await client.call("hosts", {});
     if (hosts.length > 1) return;
     const body = { ttlMs: tokenTtlMs, isSingleUse: false };
     const { token } = await client.call("createToken", { body });

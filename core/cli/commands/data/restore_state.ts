@@ -49,7 +49,9 @@ function waitingLines(
   return [
     `The cluster continues once the restored state is mounted on ${listOf(waiting)}`,
     ...disk ? nfsSetupLines({ ...disk, path: state, client }) : [],
-    ...isNewPath ? [`After the mount, run there: ${seed}`] : [],
+    ...isNewPath
+      ? [`On ${client}, remove the old mount from /etc/fstab, and then run: ${seed}`]
+      : [],
   ];
 }
 

@@ -233,7 +233,7 @@ export class DirectoryTracker {
     if (disk === undefined) return undefined;
     const found = this.#missingData(directory.id, notMounted(disk.at));
     // An empty local directory would split the data between the hosts.
-    const fix = "Start the share's server, and list the share in /etc/fstab. " +
+    const fix = "Start the share's server, and check its line in /etc/fstab. " +
       `The service starts once the share is mounted. See: ${
         shellLine(["systemctl", "status", disk.at])
       }`;
