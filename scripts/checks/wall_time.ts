@@ -12,6 +12,19 @@ export interface WallTimeUse {
 
 export const wallTimeUses: readonly WallTimeUse[] = [
   {
+    why:
+      "Names the automatic backups of the state. A wrong clock can only make a host keep more or fewer of its older backups",
+    files: [
+      "core/agent/features/recovery/automatic_backups.ts",
+      "core/agent/features/recovery/local_backups.ts",
+    ],
+  },
+  {
+    why:
+      "Orders two restores of hosts that have not heard of each other. Either order leaves one current copy",
+    files: ["core/agent/features/recovery/restore_state.ts"],
+  },
+  {
     why: "Implements the clock that is injected into other modules",
     files: ["core/platform/clock.ts", "main.ts"],
   },
