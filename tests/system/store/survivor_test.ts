@@ -1,5 +1,5 @@
 /** One survivor restores the cluster from its automatic backup, with real agents and the real tar. */
-import { deepEqual, equal, match } from "node:assert/strict";
+import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/system/real_cluster.ts";
 
@@ -36,4 +36,10 @@ Deno.test("a survivor restores the state without a scheduled backup, and the old
         /is ready: 2 of 2/.test((await each.run(["cluster", "status"])).stdout)
       );
     }
+    const backups = () =>
+      new Deno.Command("find", { args: [beta.directory, "-name", "*Z.tar.gz"] }).outputSync()
+        .stdout;
+    ok(backups().length > 0);
+    await beta.must("leave");
+    equal(backups().length, 0);
   }));

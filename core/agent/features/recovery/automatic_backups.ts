@@ -118,7 +118,7 @@ export class AutomaticBackups {
     await recordMaintenanceFailure(this.context, failureKey(host), undefined);
     const hosts = (await store.maintenance.automaticBackups().newest())?.spec.hosts ?? {};
     const lastOf = (id: string): string => hosts[id]?.last?.at ?? "";
-    if (holders.some((id) => lastOf(id) < lastOf(host))) return false;
+    if (holders.some((id) => lastOf(id) <= lastOf(host))) return false;
     await this.#record(undefined);
     if (holders.length > 0) await this.#local.removeAll();
     return true;

@@ -12,7 +12,7 @@ import {
   ProblemError,
   toProblem,
 } from "../../../../base/mod.ts";
-import type { AuditEntry, SecretRef } from "../../../../store/mod.ts";
+import { type AuditEntry, removeTree, type SecretRef } from "../../../../store/mod.ts";
 import {
   checkClock,
   createRing,
@@ -168,6 +168,10 @@ export class TrustHandler {
     await membership.leave();
     await own.agent.remove();
     await HostTrust.remove(files, options);
+    // The backups contain the inputs and templates of all services.
+    if (options.stateBackups) {
+      await removeTree({ files }, `${options.stateBackups}/${this.#context.cluster.id}`);
+    }
     this.#context.shutdown.abort();
   }
 
