@@ -5,7 +5,7 @@ await runTier({
   tier: "fast",
   task: "deno task test",
   about:
-    "Runs the fast tier: all tests outside tests/sim/, tests/system/ and tests/release/. Needs only Deno.",
+    "Runs the fast tier: all tests outside tests/agent/, tests/sim/, tests/system/ and tests/release/. Needs only Deno.",
   // Tests of plugins and sockets spend part of their time waiting for other threads.
   concurrency: navigator.hardwareConcurrency + 2,
 });

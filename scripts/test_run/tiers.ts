@@ -12,7 +12,7 @@ const testFolders = ["core", "dashboard", "scripts", "tests"];
 
 /** Returns the tier of a test file, given relative to the root. */
 export function tierOf(path: string): Tier {
-  if (path.startsWith("tests/sim/")) return "simulation";
+  if (path.startsWith("tests/sim/") || path.startsWith("tests/agent/")) return "simulation";
   if (path.startsWith("tests/system/")) return "system";
   return path.startsWith("tests/release/") ? "release" : "fast";
 }

@@ -13,20 +13,16 @@ const coreList: readonly ScenarioKey[] = [
   { name: "upgrade_page", mode: "system", debian: "13", release: "668a9da2" },
   // The manual
   { name: "tutorial_template", mode: "system", debian: "13" },
-  { name: "tutorial_compose", mode: "system", debian: "13" },
   // Service life cycle
   { name: "service", mode: "system", debian: "13" },
   { name: "release", mode: "system", debian: "13" },
-  { name: "trouble", mode: "user", debian: "12" },
   { name: "terminal", mode: "user", debian: "13" },
-  { name: "containers", mode: "user", debian: "13" },
   // Faults on one host
   { name: "power", mode: "user", debian: "13" },
   { name: "without_us", mode: "user", debian: "12" },
   { name: "full_disk", mode: "system", debian: "12" },
   // Isolation and access
   { name: "isolation", mode: "system", debian: "13" },
-  { name: "sandbox", mode: "system", debian: "13" },
   { name: "cluster_team", mode: "system", debian: "12" },
   // Clusters
   { name: "cluster_join", mode: "system", debian: "12" },

@@ -8,13 +8,13 @@ import {
   horizontalOverflowPx,
   openPage,
   testInBrowser,
-} from "./support/browser.ts";
-import { factory } from "./support/factory.ts";
-import { mall } from "./support/mall.ts";
-import { odd } from "./support/odd.ts";
-import { office } from "./support/office.ts";
-import type { Scene } from "./support/scene.ts";
-import { serveScene } from "./support/served_scene.ts";
+} from "../../system/dashboard/support/browser.ts";
+import { factory } from "../../system/dashboard/support/factory.ts";
+import { mall } from "../../system/dashboard/support/mall.ts";
+import { odd } from "../../system/dashboard/support/odd.ts";
+import { office } from "../../system/dashboard/support/office.ts";
+import type { Scene } from "../../system/dashboard/support/scene.ts";
+import { serveScene } from "../../system/dashboard/support/served_scene.ts";
 import { testSize } from "../../support/test_size.ts";
 
 const pictures = new URL("../../../build/pictures/", import.meta.url).pathname;

@@ -1,10 +1,10 @@
 /** Tests live updates, which use few requests and one event stream for all tabs of a browser. */
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { hide, openPage, testInBrowser } from "./support/browser.ts";
-import { office } from "./support/office.ts";
-import type { Scene } from "./support/scene.ts";
-import { serveScene } from "./support/served_scene.ts";
+import { hide, openPage, testInBrowser } from "../../system/dashboard/support/browser.ts";
+import { office } from "../../system/dashboard/support/office.ts";
+import type { Scene } from "../../system/dashboard/support/scene.ts";
+import { serveScene } from "../../system/dashboard/support/served_scene.ts";
 
 const deployed: Scene = {
   ...office,
