@@ -169,3 +169,9 @@ export function step(key: string, why: string, exec: ExecEffect): Step {
 export function inOrder(steps: readonly Step[]): Step[] {
   return steps.map((each, at) => at === 0 ? each : { ...each, needs: [steps[at - 1].key] });
 }
+
+export function detachShareStep(mountPoint: string): Step {
+  return step("detach", `detach "${mountPoint}", whose server does not answer`, {
+    argv: ["umount", "--force", "--lazy", "--no-canonicalize", "--", mountPoint],
+  });
+}

@@ -19,3 +19,4 @@ export { executeInstall } from "./execute_install.ts";
 export { executableInUnit, installedPaths, packagedExecutable } from "./installed_paths.ts";
 
 export { isUnitStarting, type UnitWatchOptions, watchAgentUnit } from "./unit_watch.ts";
+export { detachShareStep } from "./install_steps.ts";

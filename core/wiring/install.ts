@@ -35,6 +35,7 @@ import {
 } from "../platform/systemd/mod.ts";
 import { connectToSocket } from "../platform/http/mod.ts";
 import { isShared, mountOf, openLocalStore, parseMounts } from "../store/mod.ts";
+import { deadShareSteps } from "./dead_share.ts";
 import { defaultMode, exists, programName, resolvePaths, startCommand } from "./paths.ts";
 
 type Kind = "install" | "upgrade" | "uninstall";
@@ -52,7 +53,10 @@ export async function install(
 ): Promise<void> {
   const steps = await planSteps(source, kind, options);
   if (kind === "install") await checkNewState(source, options, onProgress);
-  await execute(steps, onProgress);
+  const { knownState, mode } = await readInstallFacts(source, options.mode ?? defaultMode());
+  const isMoving = knownState && options.state && resolve(options.state) !== knownState;
+  const detach = isMoving && mode === "system" ? await deadShareSteps(knownState) : [];
+  await execute([...detach, ...steps], onProgress);
 }
 
 /** Checks the share of a host that belongs to no cluster yet, so that no unit is installed if the share is unsafe. */

@@ -48,10 +48,9 @@ function waitingLines(
   const client = waiting.length === 1 ? waiting[0] : "EACH_HOST";
   return [
     `The cluster continues once the restored state is mounted on ${listOf(waiting)}`,
+    `On ${client}, first remove the old share from /etc/fstab, and run: umount --force --lazy --no-canonicalize MOUNT_POINT`,
     ...disk ? nfsSetupLines({ ...disk, path: state, client }) : [],
-    ...isNewPath
-      ? [`On ${client}, remove the old mount from /etc/fstab, and then run: ${seed}`]
-      : [],
+    ...isNewPath ? [`On ${client}, finally run: ${seed}`] : [],
   ];
 }
 
