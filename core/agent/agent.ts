@@ -15,6 +15,10 @@ export interface Agent {
   readonly membership: Membership;
   /** Starts a command that a handler returned, on the host of the command's instance. */
   attach(command: AttachCommand, terminal?: TerminalOptions): AttachedProcess;
+  /** The state's directory. It differs from the configured directory if the state has moved. */
+  readonly state: string;
+  /** Whether `run()` has ended because the state has moved. The next agent process follows the move. */
+  hasStateMoved(): boolean;
   /** The API endpoint of the previous agent process. Tokens and contexts contain this endpoint. */
   readonly apiBefore?: Endpoint;
   /** Publishes the API endpoint to other hosts. */

@@ -33,6 +33,8 @@ import { pruneController } from "./services/packages/package_pruner.ts";
 import type { Language } from "./services/packages/language.ts";
 import { createServicesContext } from "./services/services_context.ts";
 import { sitesFeature } from "./features/sites/mod.ts";
+import { WriteGate } from "../store/mod.ts";
+import { stateMoveFeature } from "./features/state_move/mod.ts";
 
 /** The agent's options, with the host's trust material and the server for mesh sockets. A simulation has neither. */
 type TrustedOptions = AgentOptions & {
@@ -62,11 +64,13 @@ export async function createAgent(
 }
 
 async function assemble(
-  ports: AgentPorts,
+  ungated: AgentPorts,
   requested: TrustedOptions,
   language: Language,
   lock: HeldLock,
 ): Promise<Agent> {
+  const gate = new WriteGate(ungated.clock, ungated.stateFiles);
+  const ports = { ...ungated, stateFiles: gate.files };
   const entered = await enterCluster(ports, requested);
   const { membership, heartbeatBefore, publishHost } = entered;
   const kernel = createKernel(createServicesContext(entered.context, language), ports, entered);
@@ -98,12 +102,14 @@ async function assemble(
     hosts,
     imagesFeature(kernel),
   ] as const;
+  const stateMove = stateMoveFeature(kernel, { gate, ports: ungated, writer: entered.writer });
   const sites = sitesFeature(kernel);
   const sources = [sites, ...reporting].flatMap((each: Feature) => each.status ?? []);
   const features = [
     // A refused site must end a deploy before the deploy has changed a secret.
     sites,
     ...reporting,
+    stateMove,
     confinementFeature(kernel, security.status.doctor),
     statusFeature(kernel, { data, security, sources, loop: queue }),
   ] as const;
@@ -115,6 +121,8 @@ async function assemble(
     handlers: mergeHandlers([...kernelHandlers(kernel), ...features] as const, "handlers"),
     peer: { ...kernelPeerHandlers(kernel, features), ...mergeHandlers(features, "peerHandlers") },
     mesh: mesh.mesh,
+    state: kernel.options.state,
+    hasStateMoved: stateMove.hasMoved,
     apiBefore: entered.apiBefore,
     async announce({ api }) {
       await publishHost(api);

@@ -8,7 +8,7 @@ import {
 } from "../base/mod.ts";
 import { contractVersions } from "../plugin/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
-import { type HostSpec, openLocalStore, openStore, stateFormat } from "../store/mod.ts";
+import { type HostSpec, openCurrentStore, openLocalStore, stateFormat } from "../store/mod.ts";
 import { ringKeys } from "../trust/mod.ts";
 import {
   checkMachine,
@@ -32,6 +32,7 @@ import { shortBootId } from "./runtime/members/boot_id.ts";
 import { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { HostLoads } from "./runtime/members/host_loads.ts";
 import { StateLocation } from "./runtime/members/state_location.ts";
+import { Pauses } from "./runtime/context/pauses.ts";
 
 /**
  * Startup: opens local and shared storage, starts gossip, and writes the host document. `apiBefore` and
@@ -62,18 +63,19 @@ export async function enterCluster(
     });
   }
   await checkMachine(files, requested, self);
-  const options = withClusterHostName(requested, self.host, logger);
+  const configured = withClusterHostName(requested, self.host, logger);
   const writer = { host: self.host, boot };
   const own = openLocalStore({ ...localStoreOptions, writer });
   await own.syncDirectories();
-  const store = await openStore({
+  const { store, root } = await openCurrentStore({
     clock,
     random,
     files: stateFiles,
     locks: ports.stateLocks,
-    root: options.state,
+    root: configured.state,
     writer,
-  }, { cluster: self.cluster }).catch((error) => rethrowStateError(error, options));
+  }, self.cluster).catch((error) => rethrowStateError(error, configured));
+  const options = { ...configured, state: root };
   const cluster = await store.cluster();
   checkMode(cluster, options);
   const { state, machine = self.machine } = options;
@@ -196,6 +198,7 @@ function createContext(
     redactors,
     heartbeat: new Heartbeat({ clock, store }, fence, host, { meter, counters }),
     meter,
+    pauses: new Pauses(),
     isolation: new Isolation(logger, () => stateLocation.hosts),
     stateLocation,
     loads: new HostLoads(clock, store, membership),

@@ -102,3 +102,4 @@ export { failure, type Infer, jsonObject } from "./runtime/api/schemas.ts";
 export { copyRequest } from "./features/data/moves/requests.ts";
 export { runStep } from "./engine/execute/effects.ts";
 export { forgetClusterCommand } from "./runtime/context/forget.ts";
+export type * from "./features/state_move/views.ts";

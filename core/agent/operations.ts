@@ -19,6 +19,7 @@ import { type taskHandlers, taskOperations } from "./features/tasks/operations.t
 import { ownedHere } from "./runtime/members/owned_resources.ts";
 import type { PeerHandlers } from "./runtime/members/peers.ts";
 import { packageHandlers, packageOperations } from "./services/packages/operations.ts";
+import { type stateMoveHandlers, stateMoveOperations } from "./features/state_move/operations.ts";
 
 /** The schemas and the handler of every operation, by operation name. */
 export const declarations = {
@@ -28,6 +29,7 @@ export const declarations = {
   ...taskOperations,
   ...hostOperations,
   ...recoveryOperations,
+  ...stateMoveOperations,
   ...securityOperations,
   ...confinementOperations,
   ...statusOperations,
@@ -43,6 +45,7 @@ export type ApiHandlers = Intersection<
     | typeof taskHandlers
     | typeof hostHandlers
     | typeof recoveryHandlers
+    | typeof stateMoveHandlers
     | typeof securityHandlers
     | typeof statusHandlers
   >

@@ -55,6 +55,7 @@ export type {
   ServiceView,
   State,
   StateBackupOutcome,
+  StateMoveView,
   TokenView,
   TypeDetail,
   TypeKind,

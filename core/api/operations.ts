@@ -147,6 +147,8 @@ export const operations = {
     "Show the certificate of the built-in CA for services",
   ),
 
+  stateMove: get("/v1/cluster/state/move", "Show the progress of a move of the shared state"),
+  beginStateMove: post("/v1/cluster/state/move", "Move the shared state to another directory"),
   stateBackups: get("/v1/cluster/backup/schedule", "List the schedules for backups of the state"),
   createStateBackup: post(
     "/v1/cluster/backup",

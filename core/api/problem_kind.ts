@@ -69,6 +69,8 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   AGENT_SERVICE_USER: "conflict",
   PLAN_DATA_EMPTY: "conflict",
   PLAN_DATA_KEPT: "conflict",
+  PLAN_DATA_UNCOPIED: "conflict",
+  STATE_MOVE_FAILED: "conflict",
   PLAN_SECRET_REPLACED: "conflict",
   CLI_PRUNE_MANY: "conflict",
   AGENT_CONFINEMENT: "conflict",

@@ -54,6 +54,7 @@ const published = {
   "slots": { without: "cannot keep the new replica of a start-first update" },
   "start-first": { without: "has no start-first or held updates", legacy: (host) => host.surges },
   "state-backups": { without: "makes no automatic backups of the state" },
+  "state-move": { without: "cannot follow a move of the state" },
 } satisfies Record<string, Row>;
 
 /** Adds the capabilities that the caller detects itself, from the agent's response or with `supportsContract`. */

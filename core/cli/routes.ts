@@ -103,6 +103,7 @@ async function clusterRoutes(): Promise<RoutingTarget> {
       status: clusterStatusCommand,
       backup: backups.stateBackupRoutes,
       restore: backups.restoreStateCommand,
+      "move-state": backups.moveStateCommand,
       token: tokenRoutes,
       key: keyRoutes,
       authority: authorityRoutes,

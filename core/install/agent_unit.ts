@@ -112,3 +112,14 @@ function quoteForUnit(text: string): string {
   );
   return `"${inner}"`;
 }
+
+/** Replaces the path of the state in an installed unit. A unit with another path is unchanged. */
+export function updateState(text: string, from: string, to: string): string {
+  const option = new RegExp(`${RegExp.escape(` --state ${quoteArgument(from)}`)}(?=[ \\n])`);
+  if (!option.test(text)) return text;
+  const mounts = (state: string): string => `\n${mountLines(state).join("\n")}\n`;
+  return text.replace(option, () => ` --state ${quoteArgument(to)}`).replace(
+    mounts(from),
+    () => mounts(to),
+  );
+}

@@ -175,3 +175,19 @@ export function detachShareStep(mountPoint: string): Step {
     argv: ["umount", "--force", "--lazy", "--no-canonicalize", "--", mountPoint],
   });
 }
+
+/** Returns the steps that replace the agent's unit without restarting the agent. */
+export function rewriteUnitSteps(
+  options: Pick<InstallOptions, "mode" | "home" | "environment">,
+  text: string,
+): Step[] {
+  return inOrder([
+    writeStep(
+      "unit",
+      "write the agent's unit",
+      installedPaths(options.mode, options.home).unit,
+      text,
+    ),
+    step("reload", "reload systemd", systemctl(options, ["daemon-reload"])),
+  ]);
+}

@@ -19,4 +19,5 @@ export { executeInstall } from "./execute_install.ts";
 export { executableInUnit, installedPaths, packagedExecutable } from "./installed_paths.ts";
 
 export { isUnitStarting, type UnitWatchOptions, watchAgentUnit } from "./unit_watch.ts";
-export { detachShareStep } from "./install_steps.ts";
+export { updateState } from "./agent_unit.ts";
+export { detachShareStep, rewriteUnitSteps } from "./install_steps.ts";

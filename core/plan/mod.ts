@@ -59,8 +59,10 @@ export {
   type HeldDirectory,
   isDirectoryNode,
   isMountedByService,
+  isSharedVolume,
   mayHoldData,
   mountedType,
+  needsFileSystem,
 } from "./instances/held_data.ts";
 export { insideEdges, isInside, outermost } from "./graph/inside.ts";
 export { hashText } from "./placement/hash.ts";
@@ -163,3 +165,5 @@ export { withStorage } from "./graph/storage.ts";
 export { isElastic, subnetClaim } from "./policies/elastic_networks.ts";
 export { kernelArchitecture } from "./graph/machines.ts";
 export { spansHosts } from "./policies/single_host.ts";
+export type { HostShare } from "./placement/inventory.ts";
+export { mayBeOnShare } from "./policies/shared_directories.ts";

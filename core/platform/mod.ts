@@ -20,3 +20,4 @@ export { SystemProcesses } from "./processes/system_processes.ts";
 export { systemRandom } from "./random.ts";
 export { networkTransports } from "./network/transport.ts";
 export { runProgram, withScratch } from "./terminal/local_work.ts";
+export { reexecute } from "./reexecute.ts";

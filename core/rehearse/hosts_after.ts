@@ -22,5 +22,10 @@ export function hostsAfter(
     }
     return drain.includes(host.id) ? { ...host, isCordoned: true, isDraining: true } : host;
   });
-  return [...known as readonly HostInventory[], ...add];
+  // A new host is assumed to mount the same shares.
+  const shares = hosts.find((each) => each.shares?.length)?.shares;
+  return [
+    ...known as readonly HostInventory[],
+    ...add.map((each) => shares ? { ...each, shares } : each),
+  ];
 }

@@ -168,7 +168,11 @@ export class MemoryFiles implements Files {
   }
 
   realPath(path: string): Promise<string> {
-    return this.#read("realPath", path, (disk, at, mount) => `${mount}${disk.realPath(at)}`);
+    return this.#read(
+      "realPath",
+      path,
+      (disk, at, mount) => `${mount}${disk.realPath(at)}`.replace(/(?<=.)\/$/, ""),
+    );
   }
 
   setMode(path: string, mode: number): Promise<void> {

@@ -8,6 +8,7 @@
  * - `schemas/`: the types of all documents on disk.
  * - `files/`: paths, durable writes, locks and file errors.
  * - `documents/`: versioned and single-writer documents.
+ * - `move/`: the move of the state to another directory.
  * - `mount/`: NFS workarounds and checks of the mount.
  * - `shared/`, `logs/`, `packages/`: the implementation of `Store`.
  * - `local/`: the implementation of `LocalStore`.
@@ -122,3 +123,5 @@ export type { ContextsSpec, IssuedContextSpec } from "./schemas/contexts.ts";
 export type * from "./schemas/service_users.ts";
 export { removeTree } from "./files/directories.ts";
 export type * from "./schemas/sites.ts";
+export { type MoveRecord, type MoveSpec, openCurrentStore, StateMove } from "./move/state_move.ts";
+export { WriteGate } from "./move/write_gate.ts";

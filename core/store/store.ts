@@ -103,7 +103,10 @@ export interface Store {
   listeners(
     host: string,
   ): SingleWriterDocument<
-    { readonly listeners: readonly { key: string; holder: string; unit?: string }[] }
+    {
+      readonly listeners: readonly { key: string; holder: string; unit?: string }[];
+      readonly shares?: readonly { at: string; source: string }[];
+    }
   >;
 
   /** Lists the ids of the join tokens. */

@@ -99,7 +99,7 @@ export async function installNames(
   return steps.length > 0;
 }
 
-async function execute(
+export async function execute(
   steps: Step[],
   onProgress: (why: string, step: Step) => void,
 ): Promise<void> {
@@ -236,7 +236,7 @@ export async function installedAgent(
   };
 }
 
-async function unitWatchOptions(mode: "system" | "user"): Promise<UnitWatchOptions> {
+export async function unitWatchOptions(mode: "system" | "user"): Promise<UnitWatchOptions> {
   const manager = chooseManager(
     mode,
     await readSystemdFacts(systemdDetectionOptions(Deno.env.toObject())),

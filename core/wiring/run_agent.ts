@@ -37,6 +37,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
   const logger = lineLogger({ form: Deno.env.has("JOURNAL_STREAM") ? "journal" : "text" });
   const embedded = await readEmbedded(source);
   const world = await openHostPlatform({ mode, runtime: paths.runtime, logger });
+  let hasStateMoved: boolean;
   try {
     const isRelocated = resolveRoot(asked.root) !== undefined;
     const baseOptions = agentOptions(world, mode, paths, isRelocated);
@@ -50,6 +51,9 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
     const fullOptions = { ...options, trust, builtIn, doors: meshSockets(sockets) };
     const agent = await createAgent(ports, fullOptions, toscaLanguage(), lock);
     try {
+      if (agent.state !== options.state) {
+        await (await import("./moved_state.ts")).updateUnit(mode, options.state, agent.state);
+      }
       const readPage = (name: string) => readDashboardFile(source, name);
       const { socket } = paths;
       const { hostName, listen: { api: at } } = options;
@@ -58,10 +62,12 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
       await sockets.closeAll();
       await agent.close();
     }
-    return 0;
+    hasStateMoved = agent.hasStateMoved() && !stop.signal.aborted;
   } finally {
     await world.close();
   }
+  if (hasStateMoved) await (await import("./moved_state.ts")).restartProcess();
+  return 0;
 }
 
 /** Serves the mesh API to this host's instances, with one Unix socket per instance. */

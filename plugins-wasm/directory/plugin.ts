@@ -27,6 +27,7 @@ import {
   removeUnit,
 } from "./mounts";
 import { canonicalPath, observePaths, PathStatus, unusablePath } from "./path_status";
+import { isSharedVolume } from "../_shared/shared_volume";
 
 /** Resource prefix for a directory that this plugin created and removes with its item. */
 const ownedPrefix = "directory:";
@@ -307,7 +308,7 @@ function modeMark(path: string, mode: i32): string {
 
 /** Whether a container image populates the directory. The image then determines the directory's owner and mode. */
 function isPopulatedByImage(item: Item): bool {
-  if (item.properties.has("path")) return false;
+  if (item.properties.has("path") && !isSharedVolume(item.properties)) return false;
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
     const isUser = relation.side == "target" && relation.isOf("org.khutulun:1.0::Uses");

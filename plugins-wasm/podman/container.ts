@@ -1,6 +1,6 @@
 import { Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
-import { containerMap, inlineFilesOf } from "../_shared/inline_files";
+import { containerMap, fnvHash, inlineFilesOf } from "../_shared/inline_files";
 import { mayExit } from "./job";
 import { addMount } from "./mount_options";
 import { podmanName } from "./names";
@@ -11,6 +11,7 @@ import { addContainerPrivileges, hasServiceUser } from "./privileges";
 import { published, publishedPorts } from "./published_ports";
 import { Reload } from "./reload";
 import { Variables } from "./variables";
+import { isSharedVolume } from "../_shared/shared_volume";
 
 const uses = "org.khutulun:1.0::Uses";
 const directory = "org.khutulun:1.0::Directory";
@@ -153,12 +154,18 @@ export class Container {
         : `:rw${label}`;
       // Bind-mount an explicit path instead of using a volume, so that the image changes neither its owner nor its
       // content.
-      if (properties.has("path")) this.mount(path, inside, end);
+      const isShared = isSharedVolume(properties);
+      if (properties.has("path") && !isShared) this.mount(path, inside, end);
       else if (hasServiceUser(this.item)) {
         // Podman would give a volume the owner that its mount point has in the image.
         this.mount(path, inside, end);
       } else {
-        const name = podmanName(path.substring(path.lastIndexOf("/") + 1));
+        // Podman keeps the path of an existing volume, so another path needs another name.
+        const name = podmanName(
+          isShared
+            ? `${this.item.name}.${fnvHash(path)}`
+            : path.substring(path.lastIndexOf("/") + 1),
+        );
         this.volumes.push(new Volume(name, path));
         this.mount(name, inside, end);
       }

@@ -76,6 +76,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     "features/confinement": [...agentKernel, "features/security"],
     "features/hosts": [...agentKernel, "features/data", "features/security"],
     "features/recovery": [...agentKernel, "features/data", "features/hosts"],
+    "features/state_move": [...agentKernel, "features/hosts"],
     "features/status": [
       ...agentKernel,
       ...["features/data", "features/tasks", "features/security", "features/hosts"],

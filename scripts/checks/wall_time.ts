@@ -59,6 +59,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     why:
       "Timestamps of requests, actions and observations are only displayed and used to sort lists",
     files: [
+      "core/agent/features/state_move/move_coordinator.ts",
       "core/agent/features/status/alerts/alert_dispatcher.ts",
       "core/agent/features/data/backups/read_backup.ts",
       "core/agent/services/overview/failures.ts",

@@ -120,3 +120,14 @@ Deno.test("a mistake in x-khutulun gives one blocking note at its line", async (
     match(`${notes[0].what} ${notes[0].fix}`, expected);
   }
 });
+
+Deno.test("a volume with a share becomes a shared volume below that path", async () => {
+  const withShare = (share) =>
+    convert('volumes: ["files:/data"]', `volumes: { files: { x-khutulun: { share: ${share} } } }`);
+  const { keys, nodes: { files: { properties: { path, ...others } } } } = await withShare(
+    "/mnt/shared/",
+  );
+  deepEqual([keys, others], [[], { keep: true, shared_volume: true }]);
+  match(path, /^\/mnt\/shared\/\w+\/files$/);
+  match((await withShare("true")).keys.join(), /^lost /);
+});

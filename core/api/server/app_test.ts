@@ -58,6 +58,7 @@ Deno.test("every operation's response matches its schema", async () => {
     changeFolder: { path: { name: "home" }, body: { "default/hello": null } },
     addReceiver: { path: { name: "ops" }, body: { mail: ["ops@example.org"] } },
     removeReceiver: { path: { name: "ops" } },
+    beginStateMove: { body: { to: "/mnt/state" } },
     createStateBackup: { body: { id: "1", to: "/var/backups" } },
     scheduleStateBackup: { body: { to: "/var/backups", schedule: "hourly", keep: 48 } },
     confinement: { path: { namespace: "shop" } },

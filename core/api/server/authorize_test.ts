@@ -62,7 +62,7 @@ const table: readonly Expectation[] = [
   {
     allowed: "admin host",
     operations: `confine unconfine
-      found eject move changeHost loseHost removeHost reboot beginReboot cancelReboot createStateBackup
+      found eject move changeHost loseHost removeHost reboot beginReboot cancelReboot stateMove beginStateMove createStateBackup
       scheduleStateBackup unscheduleStateBackup receivers addReceiver removeReceiver testReceiver leave tokens
       createToken revokeToken keys rotateKeys rotateAuthority createContext contexts revokeContext audit`,
   },

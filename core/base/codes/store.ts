@@ -19,4 +19,6 @@ export const storeCodes = {
   STATE_PACKAGE_DAMAGED: "The files of a package do not match its digest",
   STATE_PACKAGE_PATH: "A path inside a package is invalid",
   STATE_MOUNT_UNFIT: "The file system is not suitable for the state",
+  STATE_MOVE_FAILED: "The state was not moved",
+  STATE_MOVED: "The state has moved to another directory",
 } as const;

@@ -2,12 +2,13 @@
  * Converts `x-khutulun`, which holds the settings that Compose has no keys for. The keys have the names of the
  * profile's properties, and the TOSCA processor validates their values.
  */
-import { didYouMean } from "../../base/mod.ts";
+import { didYouMean, normalPath } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, type NodeDraft, type TemplatePath } from "../draft/mod.ts";
 import { toDuration } from "./runtime.ts";
 import type { ProjectContext, ServiceImport } from "./service_import.ts";
 import { entriesOf, get, isNull, itemsOf, type Pair, peek, textOf } from "./tree.ts";
+import { dataFolder } from "./host_paths.ts";
 
 export const extensionKey = "x-khutulun";
 
@@ -31,6 +32,11 @@ const duration = scalarType(
   "a duration, such as 90s",
   (text) => toDuration(text.replaceAll(" ", "")),
 );
+const mountPoint = scalarType(
+  "the path at which all hosts have mounted a share, such as /mnt/shared",
+  (text) => text.startsWith("/") ? literal(text) : undefined,
+);
+
 const list: ValueType = {
   name: "a list of strings",
   read(node) {
@@ -77,6 +83,7 @@ const backupKeys: Readonly<Record<string, ValueType>> = {
   after: list,
   check: list,
   stop: boolean,
+  pause: boolean,
 };
 
 /** Converts a service's `x-khutulun`. The service's ports and volumes must have been converted already. */
@@ -103,10 +110,33 @@ export function applyVolumeExtension(
   volume: YamlNode,
   node: NodeDraft,
 ): void {
-  for (const entry of knownEntries(context, get(volume, extensionKey), ["backup"])) {
-    const place = addBackup(context, entry, [node]);
+  for (const entry of knownEntries(context, get(volume, extensionKey), ["backup", "share"])) {
+    const place = entry.name === "share"
+      ? putOnShare(context, entry, node)
+      : addBackup(context, entry, [node]);
     if (place) context.draft.recordOrigin(entry.at, place);
   }
+}
+
+function putOnShare(
+  context: ProjectContext,
+  entry: Required<Pair>,
+  node: NodeDraft,
+): TemplatePath | void {
+  const share = read(context, entry, mountPoint);
+  if (share === undefined) return;
+  if (node.properties.has("path")) {
+    return context.draft.addNote("lost", {
+      at: entry.at,
+      what: '"share" and "driver_opts" both set the place of the volume',
+    });
+  }
+  node.properties.set("path", normalPath(`${share}/${dataFolder(context)}/${node.name}`)).set(
+    "shared_volume",
+    true,
+  );
+  node.properties.delete("single_copy");
+  return node.at("properties", "shared_volume");
 }
 
 function restrictPorts(service: ServiceImport, entry: Required<Pair>): TemplatePath | void {

@@ -27,6 +27,16 @@ export function contentKind(content: unknown): "data" | "scratch" | "shared" {
   return content === "scratch" || content === "shared" ? content : "data";
 }
 
+/** Whether a directory must be on a network file system that the hosts have mounted. */
+export function isSharedVolume({ properties, types }: Vertex): boolean {
+  return properties.get("shared_volume") === true && types.includes("org.khutulun:1.1::Directory");
+}
+
+/** Whether the files of a directory must survive, so that its users may not start without its file system. */
+export function needsFileSystem(vertex: Vertex): boolean {
+  return mayHoldData(vertex) || isSharedVolume(vertex);
+}
+
 /** Whether a node is a directory: it follows hosts, and its type does not opt out with `khutulun.content: none`. */
 export function isDirectoryNode(vertex: Vertex): boolean {
   return followsOf(vertex) === "host" && vertex.metadata.get("khutulun.content") !== "none";
@@ -39,6 +49,7 @@ export function isDirectoryNode(vertex: Vertex): boolean {
 export function mayHoldData(vertex: Vertex): boolean {
   const type = mountedType(vertex);
   return isDirectoryNode(vertex) && contentKind(vertex.properties.get("content")) === "data" &&
+    !isSharedVolume(vertex) &&
     (type === undefined || !isSharedFileSystem(type) && !isMemoryFileSystem(type));
 }
 

@@ -115,3 +115,37 @@ Deno.test("setting single_copy changes no user, and is refused if the data is on
   deepEqual(split.problems.map(({ severity }) => severity), ["error"]);
   match(split.problems[0].why!, /its data is on host/);
 });
+
+const path = "/mnt/shared/uploads";
+const mounting = (id, source = "nas:/shared") => ({
+  ...host(id),
+  shares: [{ at: "/mnt/shared", source }],
+});
+const hostsOf = ({ instances }) =>
+  [...new Set(instances.filter(({ vertex }) => vertex === "db").map(({ host }) => host))].sort();
+const threeReplicas = { scale: { db: 3 } };
+
+Deno.test("replicas spread if all hosts have the directory on the same share", () => {
+  const clout = shop({ ...single, path });
+  const hosts = [mounting("a"), mounting("b")];
+  const spread = plan(clout, hosts, threeReplicas);
+  deepEqual(hostsOf(spread), ["a", "b"]);
+  for (const other of [host("c"), mounting("c", "nas:/other")]) {
+    equal(hostsOf(plan(clout, [...hosts, other], threeReplicas)).length, 1);
+  }
+  const grown = plan(clout, [...hosts, host("c")], {
+    scale: { db: 6 },
+    before: { clout, instances: spread.instances },
+  });
+  deepEqual(hostsOf(grown), ["a", "b"]);
+});
+
+Deno.test("the users of a shared volume run only on hosts with a share", () => {
+  const clout = shop({ shared_volume: true, path });
+  clout.vertexes.get("data").types.push("org.khutulun:1.1::Directory");
+  deepEqual(hostsOf(plan(clout, [mounting("a"), host("b"), mounting("c")], threeReplicas)), [
+    "a",
+    "c",
+  ]);
+  match(JSON.stringify(plan(clout, three, threeReplicas).problems), /is not on a share there/);
+});

@@ -4,7 +4,7 @@ import { type HostInventory, hostName, overlayObstacles } from "./inventory.ts";
 import { type FolderRequirements, whyNotFolder } from "../graph/folders.ts";
 import { type MachineRequirements, whyNotMachine } from "../graph/machines.ts";
 import type { Reason } from "./reason.ts";
-import type { SelectorPolicy, SubnetConflicts } from "../policies/placement_policies.ts";
+import type { HostExclusion, SelectorPolicy } from "../policies/placement_policies.ts";
 
 /** An instance's requirements on a host that are independent of other instances. */
 export interface HostDemand {
@@ -16,8 +16,8 @@ export interface HostDemand {
   readonly folders?: readonly FolderRequirements[];
   /** The name of an elastic network whose overlay the host must be able to join. */
   readonly overlay?: string;
-  /** The conflicts of the subnets of the instance's networks. */
-  readonly subnetConflicts?: readonly SubnetConflicts[];
+  /** The hosts that cannot provide the instance's networks or directories. */
+  readonly exclusions?: readonly HostExclusion[];
   /** The hosts that hold the instance's data. Normally there is at most one. */
   readonly dataOn?: readonly string[];
   /** The instance stays on a draining host, because local clients still use the instance. */
@@ -165,7 +165,7 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
       lack: { kind: "overlay", fix },
     };
   }
-  for (const { hosts } of demand.subnetConflicts ?? []) {
+  for (const { hosts } of demand.exclusions ?? []) {
     const conflict = hosts.get(host.id);
     if (conflict) return { why: conflict.why, lack: { kind: "overlay", fix: conflict.fix } };
   }

@@ -40,6 +40,7 @@ export interface HostInventory {
   readonly noOverlay?: keyof typeof overlayObstacles;
   /** The destinations of the host's IPv4 routes, such as `10.0.0.0/24`. */
   readonly routes?: readonly string[];
+  readonly shares?: readonly HostShare[];
   /** The plugins' requirements that the host is known not to meet. */
   readonly unmet?: readonly UnmetRequirement[];
   /** Commands that are known to be missing. */
@@ -98,4 +99,10 @@ export interface Machine {
   /** The host's distribution, followed by the distributions that it derives from. */
   readonly distributions?: readonly string[];
   readonly version?: string;
+}
+
+/** A network file system that a host mounts. Hosts with the same `source` see the same files. */
+export interface HostShare {
+  readonly at: string;
+  readonly source: string;
 }

@@ -199,7 +199,7 @@ class UnitBuilder {
     const machines = bundle.flatMap(({ vertex }) => machineRequirements(vertex) ?? []);
     const folders = bundle.flatMap(({ vertex }) => folderRequirements(vertex));
     const overlay = this.#overlayOf(templates);
-    const subnetConflicts = (policies.subnetConflicts ?? []).filter((network) =>
+    const exclusions = (policies.exclusions ?? []).filter((network) =>
       network.templates.some((each) => templates.includes(each))
     );
     const demand: HostDemand = {
@@ -213,7 +213,7 @@ class UnitBuilder {
       ...(machines.length > 0 && { machines }),
       ...(folders.length > 0 && { folders }),
       ...(overlay !== undefined && { overlay }),
-      ...(subnetConflicts.length > 0 && { subnetConflicts }),
+      ...(exclusions.length > 0 && { exclusions }),
       ...(bound.length > 0 && { dataOn: bound }),
     };
     if (home !== undefined) {
@@ -244,7 +244,7 @@ function isSameDemand(a: HostDemand, b: HostDemand): boolean {
     a.requirements?.join("\n") === b.requirements?.join("\n") &&
     a.overlay === b.overlay && a.machines === undefined && b.machines === undefined &&
     JSON.stringify(a.folders) === JSON.stringify(b.folders) &&
-    a.subnetConflicts === undefined && b.subnetConflicts === undefined &&
+    a.exclusions === undefined && b.exclusions === undefined &&
     a.selectors.length === b.selectors.length &&
     a.selectors.every((each, index) => each === b.selectors[index]);
 }

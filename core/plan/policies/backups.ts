@@ -32,7 +32,9 @@ export interface BackupRule {
   readonly after?: Value;
   readonly check?: Value;
   readonly node?: string;
+  /** The programs are stopped or paused during the backup. */
   readonly stops: boolean;
+  readonly pauses?: true;
 }
 
 const backupType = "org.khutulun:1.0::Backup";
@@ -159,6 +161,7 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
     check: get("check"),
     node: text("node"),
     stops: typeof get("stop") === "boolean" ? get("stop") as boolean : get("before") === undefined,
+    ...(get("pause") === true && { stops: true, pauses: true }),
   };
 }
 

@@ -29,8 +29,8 @@ export interface PlacementPolicies {
   readonly hostLocal: ReadonlySet<string>;
   /** The elastic networks that may span hosts, with their members as the templates. */
   readonly overlays?: readonly NamedPolicy[];
-  /** The elastic networks whose subnet is in use on some hosts, with their members as the templates. */
-  readonly subnetConflicts?: readonly SubnetConflicts[];
+  /** The networks and directories that some hosts cannot provide, with their users as the templates. */
+  readonly exclusions?: readonly HostExclusion[];
   /** The plugin that a Delegation policy names, by node template. */
   readonly delegation: ReadonlyMap<string, string>;
   readonly problems: readonly Problem[];
@@ -43,8 +43,8 @@ export interface NamedPolicy {
   readonly templates: readonly string[];
 }
 
-export interface SubnetConflicts extends NamedPolicy {
-  /** The reason why the network cannot be created on a host, by host id. */
+export interface HostExclusion extends NamedPolicy {
+  /** The reason why a host is excluded, by host id. */
   readonly hosts: ReadonlyMap<string, Tie>;
 }
 

@@ -4,11 +4,12 @@ import { isSingleCopy } from "../instances/single_copy.ts";
 import { type ElasticNetworks, isElastic } from "./elastic_networks.ts";
 import type {
   GroupPolicy,
+  HostExclusion,
   NamedPolicy,
   PlacementPolicies,
-  SubnetConflicts,
   Tie,
 } from "./placement_policies.ts";
+import { hostsWithoutShare, type ShareFacts } from "./shared_directories.ts";
 
 /**
  * Adds the implicit policies of networks and single-copy directories.
@@ -21,19 +22,23 @@ export function withOneHost(
   clout: Clout,
   followers: readonly HostFollower[],
   networks: ElasticNetworks,
+  shares: ShareFacts,
 ): PlacementPolicies {
   const colocation: GroupPolicy[] = [...policies.colocation];
   const overlays: NamedPolicy[] = [];
-  const subnetConflicts: SubnetConflicts[] = [];
+  const exclusions: HostExclusion[] = [];
   for (const follower of followers) {
     const { vertex, vertex: { name, source }, users } = follower;
     const templates = [...new Set(users.map((id) => clout.vertexes.get(id)!.name))];
     const policy = { name, ...(source && { source }), templates };
     const colocate = (tie: Tie, only = templates) =>
       colocation.push({ ...policy, templates: only, strictness: "strict", tie });
-    if (isElastic(vertex)) {
+    const withoutShare = hostsWithoutShare(vertex, shares);
+    if (withoutShare) {
+      if (withoutShare.size > 0) exclusions.push({ ...policy, hosts: withoutShare });
+    } else if (isElastic(vertex)) {
       const hosts = networks.conflictingHosts(vertex);
-      if (hosts.size > 0) subnetConflicts.push({ ...policy, hosts });
+      if (hosts.size > 0) exclusions.push({ ...policy, hosts });
       const obstacle = networks.whyOneHost(follower, policies);
       if (obstacle === undefined) overlays.push(policy);
       else colocate({ ...obstacle, why: `network "${name}" cannot span hosts: ${obstacle.why}` });
@@ -44,7 +49,7 @@ export function withOneHost(
       colocate(networkTie(name));
     }
   }
-  return { ...policies, colocation, overlays, subnetConflicts };
+  return { ...policies, colocation, overlays, exclusions };
 }
 
 function networkTie(name: string): Tie {

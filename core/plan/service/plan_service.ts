@@ -56,7 +56,10 @@ function planWanted(clout: Clout, input: ServicePlanInput, reported: CurrentServ
   const found = instantiate(index, given, input.scale, reported);
   const current = new CurrentService({ ...input, held: withSharingUsers(input, found) });
   const networks = new ElasticNetworks(clout, input, current);
-  const policies = withOneHost(given, clout, found.hostFollowers, networks);
+  const policies = withOneHost(given, clout, found.hostFollowers, networks, {
+    ...input,
+    instances: [...current.instances.values()],
+  });
   const wanted = { clout, policies, ...found };
   const problems = graphProblems(wanted, input, current);
   if (hasErrors(problems)) return { instances: [], changes: [], problems };

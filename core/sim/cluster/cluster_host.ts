@@ -84,6 +84,8 @@ export class ClusterHost implements NetworkHost {
   isPowered = true;
   /** Another copy of the state, which this host mounts instead of the shared disk. Not for NFS. */
   otherState?: MemoryDisk;
+  /** Further shared disks, which the next agent process sees. */
+  readonly otherMounts: { readonly at: string; readonly disk: MemoryDisk }[] = [];
   agentProcess?: AgentProcess;
   /** Invariant violations by this host's agent, such as a crash with an unexpected error. */
   readonly findings: string[] = [];
@@ -170,7 +172,7 @@ export class ClusterHost implements NetworkHost {
       get disk() {
         return diskOfState();
       },
-    }];
+    }, ...this.otherMounts];
     const files = new MemoryFiles(this.machine.disk, faults, mounts);
     const locks = new MemoryLocks(files, faults);
     const state = this.nfs?.wrap(files, locks, (ms) => clock.sleep(ms)) ?? { files, locks };
@@ -228,7 +230,7 @@ export class ClusterHost implements NetworkHost {
       life.agent = await createAgent(ports, this.options, this.#parts.language);
       await life.agent.announce({ api: api.local }).catch(() => {});
       await life.agent.run(life.end.signal);
-      if (life.end.signal.aborted) await life.agent.close();
+      if (life.end.signal.aborted || life.agent.hasStateMoved()) await life.agent.close();
       else {this.#recordUnexpectedError(
           life,
           new Error("run() returned without a shutdown request"),

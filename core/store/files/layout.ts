@@ -6,6 +6,7 @@ import type { PackageRef } from "../schemas/packages.ts";
  * The absolute paths of all files in shared storage:
  *
  *     cluster.yaml
+ *     .move/move.<generation>, moved-to
  *     tokens/<id>.<generation>
  *     secrets/<ns>/<name>.<generation>
  *     trusted/<ns>/<service>/nodes.<generation>
@@ -28,6 +29,11 @@ export class Layout {
 
   get cluster(): string {
     return `${this.root}/cluster.yaml`;
+  }
+
+  /** In a retired copy of the state, the file with the path of the next copy. */
+  get movedTo(): string {
+    return `${this.root}/moved-to`;
   }
 
   get rescued(): string {

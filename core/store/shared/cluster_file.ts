@@ -42,10 +42,27 @@ async function explainAbsence(context: StoreContext): Promise<never> {
       fix: "Mount the shared file system there; for a new cluster: khutulun seed",
     });
   }
+  const movedTo = await readMovedTo(context);
+  if (movedTo !== undefined) {
+    fail("STATE_MOVED", {
+      what: `Cannot open the state in "${root}": it has moved to "${movedTo}"`,
+      where,
+      fix: "Mount the new directory, and name it with --state",
+    });
+  }
   fail("STATE_NOT_A_CLUSTER", {
     what: `Cannot open the state in "${root}": it has no cluster.yaml`,
     where,
     why: "The directory has other files, or khutulun seed was interrupted",
     fix: "Check the path; for a new cluster: khutulun seed, in an empty directory",
+  });
+}
+
+/** Returns the path of the next copy if this copy of the state is retired. */
+export function readMovedTo(context: StoreContext): Promise<string | undefined> {
+  const path = new Layout(context.root).movedTo;
+  return guarded(context, `read "${path}"`, async () => {
+    await context.files.statMany([context.root]);
+    return (await readIfThere(context, path))?.replace(/\n$/, "");
   });
 }

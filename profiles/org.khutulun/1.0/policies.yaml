@@ -241,7 +241,7 @@ policy_types:
   Backup:
     description: >-
       Backs up the data of Directories or machines, from the host that holds the data. Programs that use the data are
-      stopped during the backup, unless `before` is set.
+      stopped during the backup, unless `before` or `pause` is set.
     properties:
       to:
         description: >-
@@ -318,6 +318,12 @@ policy_types:
         description: >-
           Whether programs that use the directory are stopped during the backup. Defaults to true unless `before` is
           set.
+        type: boolean
+        required: false
+      pause:
+        description: >-
+          Instead of stopping the programs, freezes them while the directories are copied on the host, and backs up the
+          copy. The backup is like the files after a power cut. If a pause is impossible, the programs are stopped.
         type: boolean
         required: false
       check:

@@ -163,3 +163,10 @@ node_types:
           Has no effect on a network file system, or if `content` is `scratch` or `shared`.
         type: boolean
         required: false
+      shared_volume:
+        description: >-
+          Whether `path` is on a network file system that the hosts have mounted. The directory's users then spread and
+          fail over, and never start without that file system. A container's image fills the directory while it is empty.
+          Not for databases.
+        type: boolean
+        required: false

@@ -15,6 +15,7 @@ import {
 import type { HostSpec } from "../../../store/mod.ts";
 import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { readShares } from "../../services/data/host_shares.ts";
 
 export interface InventoryOptions {
   /** Report the resource requests of all other services. This reads every service. */
@@ -23,6 +24,8 @@ export interface InventoryOptions {
   readonly plugins?: readonly PinnedPlugin[];
   /** Report the ports of unmanaged programs. This may scan every local process. */
   readonly listeners?: boolean;
+  /** Report the network file systems. */
+  readonly shares?: boolean;
 }
 
 const hostConcurrency = 16;
@@ -52,7 +55,7 @@ export async function takeInventory(
 async function readHost(
   context: EngineContext,
   id: string,
-  { plugins = [], listeners: hasListeners }: InventoryOptions,
+  { plugins = [], listeners: hasListeners, shares: hasShares }: InventoryOptions,
 ): Promise<HostInventory | undefined> {
   const { cluster, membership, store } = context;
   const isLocal = id === context.host;
@@ -60,7 +63,7 @@ async function readHost(
     store.host(id).read(),
     store.wanted(id).listed(),
     store.claims(id).list(),
-    isLocal || !hasListeners ? undefined : store.listeners(id).read(),
+    isLocal || !hasListeners && !hasShares ? undefined : store.listeners(id).read(),
   ]);
   if (spec === undefined) return undefined;
   const held = claims.map(({ kind, key, holder: { namespace, service, instance } }): HeldClaim => ({
@@ -95,6 +98,7 @@ async function readHost(
     ...networkOf(spec),
     claims: held,
     listeners,
+    ...(hasShares && { shares: isLocal ? await readShares(context.files) : written?.shares }),
   };
 }
 

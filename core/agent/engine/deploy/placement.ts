@@ -7,6 +7,7 @@ import {
   type Instance,
   instanceId,
   isElastic,
+  mayBeOnShare,
   type PlacementNeeds,
   promoteSurges,
   requestsOf,
@@ -112,6 +113,7 @@ export async function preparePlacement(
   };
   const inventory: InventoryOptions = {
     plugins: resolver.all,
+    shares: clout.vertexes.values().some(mayBeOnShare),
     listeners: [...needs.values()].some(({ claims }) => claims.length > 0),
     ...(asksForResources(clout) && { requests: { except: ref } }),
   };

@@ -130,7 +130,9 @@ export function failStale(saved: SavedPlan, generation: number): never {
 export function unlessConfirmed(problems: readonly Problem[], confirm = false): readonly Problem[] {
   if (confirm) return problems;
   return problems.map((each) =>
-    ["PLAN_DATA_EMPTY", "PLAN_DATA_KEPT", "PLAN_SECRET_REPLACED"].includes(each.code)
+    ["PLAN_DATA_EMPTY", "PLAN_DATA_KEPT", "PLAN_DATA_UNCOPIED", "PLAN_SECRET_REPLACED"].includes(
+        each.code,
+      )
       ? { ...each, severity: "error" }
       : each
   );

@@ -104,9 +104,13 @@ export class ItemHealth {
   #newestCheck(item: string): CheckRunner | undefined {
     const [check, built] = [this.checkOf(item), this.itemOf(item)];
     if (check === undefined || built === undefined) return undefined;
-    const { planner, probes, processes, redactors } = this.context;
+    const { pauses, planner, probes, processes, redactors } = this.context;
     const { ref, resolver } = this.subject.snapshot;
     const ports = { probes, processes, enter: enterInstances(planner, resolver) };
-    return (signal) => runCheck(check, built, { ...ports, redactor: redactors.of(ref) }, signal);
+    return (signal) =>
+      pauses.check(
+        ref,
+        () => runCheck(check, built, { ...ports, redactor: redactors.of(ref) }, signal),
+      );
   }
 }

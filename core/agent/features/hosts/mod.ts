@@ -87,3 +87,5 @@ async function bootHooks(context: DataContext): Promise<ReconcileHooks> {
     removeOrphanFiles: (name) => startFiles.remove(name),
   };
 }
+
+export { checkShare } from "./enrollment/check_share.ts";

@@ -14,6 +14,7 @@ import type { Bus } from "./bus.ts";
 import type { Recorder } from "./recorder.ts";
 import type { Counters } from "./counters.ts";
 import type { Redactors } from "./redactors.ts";
+import type { Pauses } from "./pauses.ts";
 
 /** The runtime layer's context, which every part of the agent can use. `ServicesContext` and `EngineContext` extend it. */
 export interface AgentContext extends
@@ -27,6 +28,7 @@ export interface AgentContext extends
   readonly own: LocalStore;
   readonly bus: Bus;
   readonly recorder: Recorder;
+  readonly pauses: Pauses;
   readonly redactors: Redactors;
   readonly counters: Counters;
   readonly fence: Fence;

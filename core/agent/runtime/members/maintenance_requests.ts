@@ -43,6 +43,9 @@ export const upkeepRequest = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("look") }),
   z.strictObject({ ask: z.literal("state") }),
   z.strictObject({ ask: z.literal("state-copy") }),
+  z.strictObject({ ask: z.literal("move-target"), id: shortText, to: z.string() }),
+  z.strictObject({ ask: z.literal("move-pause"), generation: z.number() }),
+  z.strictObject({ ask: z.literal("move-status") }),
   z.strictObject({ ask: z.literal("sites"), service: z.string(), sites: z.array(z.string()) }),
   z.strictObject({ ask: z.literal("reboot"), withData: z.literal(true).optional() }),
   z.strictObject({ ask: z.literal("challenges"), challenges }),
@@ -76,6 +79,9 @@ export const upkeepAnswer = z.strictObject({
   cannotSend: z.boolean().optional(),
   /** The serial of the host's copy of the state. The copy is in use unless it is unreachable or outdated. */
   stateCopy: z.strictObject({ serial: z.number(), isInUse: z.boolean() }).optional(),
+  /** The directory in which the host's agent uses the state. */
+  statePath: z.string().optional(),
+  warnings: z.array(z.string()).optional(),
   siteFault: siteFault.optional(),
   needsReboot: z.boolean().optional(),
   backups: z.array(backupResult).optional(),

@@ -13,6 +13,7 @@ import type { ServicesContext } from "../services_context.ts";
 import { instancesOf, isRemoved, type ServiceState } from "../state/service_state.ts";
 import { readLocalState } from "../state/local_state.ts";
 import { takeMissingClaims } from "./take_claims.ts";
+import { readShares } from "../data/host_shares.ts";
 
 /** Claims and listeners are reviewed every 30 heartbeats, which is one minute. */
 const beatsPerReview = 30;
@@ -65,9 +66,9 @@ export function claimReviewController(context: ServicesContext, deployer: Deploy
   };
 }
 
-/** Publishes the sockets that other programs listen on, so that placement avoids their ports. */
+/** Publishes the sockets that other programs listen on, so that placement avoids their ports, and the host's shares. */
 export function listenersController(
-  { heartbeat, host, listeners: sockets, store }: ServicesContext,
+  { files, heartbeat, host, listeners: sockets, store }: ServicesContext,
 ): Controller {
   const keys = (all: readonly { readonly key: string }[]) => all.map(({ key }) => key).join();
   return {
@@ -79,8 +80,13 @@ export function listenersController(
       const claims = await store.claims(host).list();
       const claimed = new Set(claims.map(({ kind, key }) => `${kind}/${key}`));
       const listeners = await sockets.find(claimed);
-      const before = (await store.listeners(host).read())?.listeners ?? [];
-      if (keys(before) !== keys(listeners)) await store.listeners(host).write({ listeners });
+      const shares = await readShares(files);
+      const before = await store.listeners(host).read();
+      if (
+        keys(before?.listeners ?? []) === keys(listeners) &&
+        stableJson(before?.shares ?? []) === stableJson(shares)
+      ) return;
+      await store.listeners(host).write({ listeners, ...(shares.length > 0 && { shares }) });
     },
   };
 }

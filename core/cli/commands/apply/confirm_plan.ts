@@ -8,7 +8,7 @@ const manyMin = 3;
 const namedMax = 5;
 
 export function needsConfirm({ code }: Problem): boolean {
-  return code === "PLAN_DATA_EMPTY" || code === "PLAN_DATA_KEPT" ||
+  return code === "PLAN_DATA_EMPTY" || code === "PLAN_DATA_KEPT" || code === "PLAN_DATA_UNCOPIED" ||
     code === "PLAN_SECRET_REPLACED" || code === "CLI_PRUNE_MANY";
 }
 

@@ -73,6 +73,18 @@ export const restoreStateCommand = command<RestoreStateFlags, [string?]>({
   },
 });
 
+export const moveStateCommand = command<AgentFlags, [string]>({
+  brief: "Move the shared state to another directory",
+  details:
+    "Every host must be up, and see the same empty directory at that path. Services keep running. " +
+    "The old directory is retired, but not deleted.",
+  load: async () => (await import("./move_state.ts")).moveState,
+  parameters: {
+    flags: { root: rootFlag },
+    positional: argument("DIR", "New directory of the state"),
+  },
+});
+
 function parseKeep(text: string): number {
   if (/^[1-9]\d*$/.test(text) && Number(text) <= keepMax) return Number(text);
   throw new SyntaxError(`"${text}" is not a number from 1 to ${keepMax}`);

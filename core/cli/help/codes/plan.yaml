@@ -29,6 +29,12 @@ PLAN_SECRET_REPLACED:
     To keep the stored value, put the same value in the project, or use `--secret VARIABLE=SECRET`.
     To replace the value, repeat the command with `--confirm`. See deploy/compose.md in the manual.
 
+PLAN_DATA_UNCOPIED:
+  cause: >-
+    A directory becomes a shared volume, stops being one, or moves to another share. Its files stay at the old path.
+  fix: >-
+    Copy the files with the printed commands, and repeat the deploy with `--confirm`.
+
 PLAN_DATA_KEPT:
   cause: >-
     A deleted service or a removed node has left data on a host, and this deploy would start with an empty directory instead. The placement excludes that host, or a name or the path has changed.

@@ -161,3 +161,16 @@ STATE_MOUNT_UNFIT:
     Apply the fix in the message. For NFS, remove the mount options `nolock`, `local_lock` and
     `nocto`, and mount the share below a directory with mode `700`. Then repeat the command. See
     operate/shared-storage.md in the manual.
+
+STATE_MOVE_FAILED:
+  cause: >-
+    `khutulun cluster move-state` was refused or cancelled. The cluster still uses the old directory.
+  fix: >-
+    Mount an empty directory at the same path on every host, start or remove the hosts that are down, and repeat the command. See
+    operate/move-state.md in the manual.
+
+STATE_MOVED:
+  cause: >-
+    The directory holds a retired copy of the state. A join token from before the move names that directory.
+  fix: >-
+    Pass the new directory with `--state`, or create a new token.

@@ -26,19 +26,23 @@ export async function recordFailure(
 
 /**
  * Records the warning of a successful backup, or clears the previous warning. Returns the warning's text. Damage raises
- * an alert at once. A failed deletion raises an alert only if it repeats, because the next backup retries it.
+ * an alert at once. Another warning raises an alert only if it repeats, because the next backup retries it.
  */
 export async function recordWarning(
   context: AgentContext,
   group: readonly Series[],
-  { damage, failedDeletion }: { readonly damage?: Fault; readonly failedDeletion?: Fault },
+  { damage, failedDeletion, missedPause }: Partial<
+    Record<"damage" | "failedDeletion" | "missedPause", Fault>
+  >,
 ): Promise<string | undefined> {
   const [first] = group;
-  const fault = damage ?? failedDeletion;
+  const fault = damage ?? failedDeletion ?? missedPause;
   const isRepeated = (await readRecord(context.store, first))?.warning !== undefined;
   const warning = fault && `${reasonOf(fault)}${fault.fix ? `. ${fault.fix}` : ""}`;
   if (fault || isRepeated) await changeSeries(context, group, (before) => ({ ...before, warning }));
-  const title = `The backup repository "${withoutLogin(first.rule.to)}" needs attention`;
+  const title = fault && fault === missedPause
+    ? `The backup of ${formatServiceRef(first.ref)} cannot pause its programs`
+    : `The backup repository "${withoutLogin(first.rule.to)}" needs attention`;
   const cause = fault && (damage || isRepeated) ? causeOf(first, title, fault) : undefined;
   for (const series of group) {
     await recordMaintenanceFailure(

@@ -36,6 +36,7 @@ import {
   type Series,
   storedName,
 } from "./series.ts";
+import { PausedCopy } from "./paused_copy.ts";
 
 export interface MakeOptions extends PrepareOptions {
   readonly by?: string;
@@ -50,11 +51,14 @@ export class BackupRun {
   readonly #group: readonly Series[];
   /** The agent's shutdown. The agent cleans up the interrupted backup after it restarts. */
   readonly #signal: AbortSignal;
+  readonly #pausedCopy: PausedCopy;
+  #whyNotPaused: string | undefined;
 
   constructor(context: BackupContext, state: ServiceState, group: readonly Series[]) {
     this.#context = context;
     this.#state = state;
     this.#group = group;
+    this.#pausedCopy = new PausedCopy(context, state, group);
     this.#signal = context.shutdown.signal;
   }
 
@@ -80,6 +84,7 @@ export class BackupRun {
   /** Removes the parts of an incomplete backup. */
   async discard(backup: string): Promise<void> {
     try {
+      await this.#pausedCopy.remove();
       const repository = await repositoryOf(this.#context, this.#group[0], this.#signal);
       const parts = this.#group.map((each) => this.#storedOf(each, backup));
       // An agent of an earlier release may have started the backup, without a cluster id.
@@ -132,6 +137,13 @@ export class BackupRun {
     const warning = await recordWarning(this.#context, this.#group, {
       damage: damage && { what: `The repository "${to}" is damaged`, ...damage },
       failedDeletion,
+      ...(this.#whyNotPaused &&
+        {
+          missedPause: {
+            what: "The programs were stopped instead of paused",
+            why: this.#whyNotPaused,
+          },
+        }),
     });
     return [...results.values()].map((each) => ({ ...each, ...(warning && { warning }) }));
   }
@@ -143,10 +155,11 @@ export class BackupRun {
     paths: ReadonlyMap<Series, string>,
     by?: string,
   ): Promise<Series[]> {
-    const { stops } = this.#group[0].rule;
+    const { pauses, stops } = this.#group[0].rule;
     const saved: Series[] = [];
-    const read = async () => {
-      for (const [each, path] of paths) {
+    const read = async (sources = [...paths.values()]) => {
+      for (const [at, each] of [...paths.keys()].entries()) {
+        const path = sources[at];
         if ((await this.#context.files.list(path)).length === 0) continue;
         await repository.add(this.#storedOf(each, backup), path, !stops);
         saved.push(each);
@@ -156,8 +169,14 @@ export class BackupRun {
       await this.#runCommand("before", this.#signal);
       const directories = this.#group.map(({ directory }) => directory);
       const options = { by, signal: this.#signal };
-      if (stops) await this.#context.exports.whileStopped(this.#state, directories, read, options);
-      else await read();
+      if (pauses) this.#whyNotPaused = await this.#pausedCopy.whyImpossible([...paths.values()]);
+      if (pauses && this.#whyNotPaused === undefined) {
+        await this.#pausedCopy.make([...paths.values()]).then(read).finally(() =>
+          this.#pausedCopy.remove()
+        );
+      } else if (stops) {
+        await this.#context.exports.whileStopped(this.#state, directories, read, options);
+      } else await read();
     } catch (error) {
       await this.runAfter(backup);
       throw error;

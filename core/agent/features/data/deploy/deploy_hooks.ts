@@ -9,6 +9,7 @@ import { changedSources } from "./changed_sources.ts";
 import { emptiedData } from "./emptied_data.ts";
 import { missedKeptData, sharedPathWarnings } from "./data_owners.ts";
 import { listKept, returningData } from "../../../services/data/kept_data.ts";
+import { movedVolumes } from "../directories/shared_volumes.ts";
 
 /** The hooks that keep a deploy from separating a program from its data. */
 export function dataDeployHooks(context: EngineContext): DeployHooks {
@@ -22,6 +23,7 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
           ? await earlierDataWarnings(state.ref, store, await listKept(store, state.ref))
           : [],
         ...changedSources(state, clout, instances),
+        ...movedVolumes(state, clout),
         ...emptiedData(
           state,
           clout,

@@ -1,10 +1,10 @@
 import { isMemoryFileSystem, isSharedFileSystem, toProblem } from "../../../../base/mod.ts";
-import { FileError } from "../../../../ports/mod.ts";
 import { type DiskSpec, mountOf, skipDamaged } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { realPathOf } from "./local_directories.ts";
 import { readMounts } from "./read_mounts.ts";
+import { fstabEntries, readFstab } from "../../../services/data/host_shares.ts";
 
 type Parts = Pick<AgentContext, "clock" | "files" | "logger" | "options" | "own" | "processes">;
 
@@ -115,25 +115,13 @@ export class DataDisks {
   /** Returns the entries of `/etc/fstab` that contain a path. Other entries are not resolved, because a dead share would block. */
   async #configuredDisks(path: string, real: string): Promise<DiskSpec[]> {
     const { files } = this.#parts;
-    const text = await files.readText("/etc/fstab").catch((error) => {
-      if (error instanceof FileError && ["ENOENT", "EACCES"].includes(error.code)) return "";
-      throw error;
-    });
-    const entries = parseFstab(text).filter(({ at }) => isWithin(path, at) || isWithin(real, at));
+    const entries = fstabEntries(await readFstab(files)).filter(({ at }) =>
+      isWithin(path, at) || isWithin(real, at)
+    );
     return await Promise.all(
       entries.map(async ({ at, type }) => ({ at: await realPathOf(files, at), type })),
     );
   }
-}
-
-/** Returns the mount points in an fstab(5) text, without the root file system and swap space. */
-export function parseFstab(text: string): DiskSpec[] {
-  return text.split("\n").flatMap((line) => {
-    const [source, target = "", type = "auto"] = line.trim().split(/\s+/);
-    const at = target.replace(/\/+$/, "")
-      .replaceAll(/\\([0-7]{3})/g, (_all, octal) => String.fromCharCode(parseInt(octal, 8)));
-    return source.startsWith("#") || !at.startsWith("/") || type === "swap" ? [] : [{ at, type }];
-  });
 }
 
 function isWithin(path: string, directory: string): boolean {

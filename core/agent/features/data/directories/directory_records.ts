@@ -5,7 +5,7 @@ import type { DataContext } from "./data_context.ts";
 import type { DirectoryUsers } from "./directory_users.ts";
 import { type LocalDirectories, realPathOf } from "./local_directories.ts";
 import { writtenNodes } from "../../../services/data/kept_data.ts";
-import { isMountedByService } from "../../../../plan/mod.ts";
+import { isMountedByService, isSharedVolume } from "../../../../plan/mod.ts";
 
 /** Maintains the directory records of one service on the local disk, and publishes them in the host's status. */
 export class DirectoryRecords {
@@ -103,6 +103,12 @@ export class DirectoryRecords {
         ? !this.#users.mayStayUnused(record)
         : current.want === "absent" && !current.rests;
       const owned = left.get(id) ?? [];
+      const node = this.#state.graph?.spec.clout.vertexes.get(record.directory.vertex);
+      if (node && isSharedVolume(node)) {
+        // The former local directory no longer pins an instance. `data list` shows it until it is purged.
+        await this.#parts.keptStore.keep(this.#state.ref, record, owned);
+        continue;
+      }
       const { rests: _, isMade: wasCreated, isMountPoint: _was, ...rest } = record;
       const isMountPoint = this.#users.isMountPoint(record);
       const isDiskMissing = await this.#directories.isDiskMissing(record);

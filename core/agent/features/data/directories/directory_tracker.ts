@@ -11,7 +11,7 @@ import {
   type ServiceRef,
   shellLine,
 } from "../../../../base/mod.ts";
-import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
+import { type Instance, isMountedByService, isSharedVolume } from "../../../../plan/mod.ts";
 import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { PathOf } from "../../../engine/hooks.ts";
 import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
@@ -22,6 +22,7 @@ import type { DataDisk } from "./data_disks.ts";
 import { DirectoryUsers } from "./directory_users.ts";
 import { LocalDirectories } from "./local_directories.ts";
 import { DirectoryRecords, withRecord } from "./directory_records.ts";
+import { notOnShare } from "./shared_volumes.ts";
 
 /**
  * Tracks the data directories of one service on this host, during one reconcile pass.
@@ -178,7 +179,7 @@ export class DirectoryTracker {
     pathOf?: PathOf,
   ): Promise<ReadonlyMap<string, Problem>> {
     const problems = new Map<string, Problem>();
-    for (const directory of pathOf && items.size > 0 ? this.#users.all() : []) {
+    for (const directory of pathOf && items.size > 0 ? this.#users.persistent() : []) {
       const users = this.#users.of(directory).filter((id) => this.#users.isWantedRunning(id));
       const affected = [directory.id, ...users];
       const path = pathOf!(directory.id);
@@ -215,7 +216,7 @@ export class DirectoryTracker {
 
   /** Returns a problem if the disk of a directory that an item uses is not mounted. */
   async unmounted(item: string, pathOf: PathOf): Promise<Problem | undefined> {
-    for (const directory of this.#users.usedBy(new Set([item]))) {
+    for (const directory of this.#users.persistent(new Set([item]))) {
       const path = pathOf(directory.id);
       const found = path === undefined ? undefined : await this.#unmountedProblem(directory, path);
       if (found) return found;
@@ -230,7 +231,10 @@ export class DirectoryTracker {
       return this.#missingData(directory.id, notMounted(record.mount!));
     }
     const disk = await this.#parts.disks.missingAfterMount(path);
-    if (disk === undefined) return undefined;
+    if (disk === undefined) {
+      const node = this.#state.graph!.spec.clout.vertexes.get(directory.vertex)!;
+      return isSharedVolume(node) ? await notOnShare(this.#parts, directory.id, path) : undefined;
+    }
     const found = this.#missingData(directory.id, notMounted(disk.at));
     // An empty local directory would split the data between the hosts.
     const fix = "Start the share's server, and check its line in /etc/fstab. " +

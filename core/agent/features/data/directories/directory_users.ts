@@ -1,8 +1,15 @@
-import { type Instance, mayHoldData, mountedType } from "../../../../plan/mod.ts";
+import {
+  type Instance,
+  isDirectoryNode,
+  mayHoldData,
+  mountedType,
+  needsFileSystem,
+} from "../../../../plan/mod.ts";
 import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { usersOf } from "../../../services/data/held_data.ts";
+import type { Vertex } from "../../../../clout/mod.ts";
 
 /** Finds a service's directories on one host, and the instances that use them, in the service's graph. */
 export class DirectoryUsers {
@@ -17,18 +24,29 @@ export class DirectoryUsers {
 
   /** Returns the data directories on this host that the given instances use. */
   usedBy(users: ReadonlySet<string>): Instance[] {
+    return this.#find(users, mayHoldData);
+  }
+
+  /** Like `usedBy`, but includes the directories with shared content. By default, all instances count as users. */
+  persistent(
+    users: ReadonlySet<string> = new Set(this.#state.instances.map(({ id }) => id)),
+  ): Instance[] {
+    return this.#find(
+      users,
+      (node) =>
+        needsFileSystem(node) ||
+        isDirectoryNode(node) && node.properties.get("content") === "shared",
+    );
+  }
+
+  #find(users: ReadonlySet<string>, matches: (node: Vertex) => boolean): Instance[] {
     const { graph, instances } = this.#state;
     return instances.filter((each) => {
       const node = graph?.spec.clout.vertexes.get(each.vertex);
       return each.host === this.#host && each.want !== "absent" && node !== undefined &&
-        mayHoldData(node) &&
+        matches(node) &&
         this.of(each).some((id) => users.has(id));
     });
-  }
-
-  /** Returns the data directories on this host that an instance uses. */
-  all(): Instance[] {
-    return this.usedBy(new Set(this.#state.instances.map(({ id }) => id)));
   }
 
   isWantedRunning(id: string): boolean {

@@ -93,6 +93,10 @@ export class DisposalPlanner {
       ? await this.#findUseByOtherService(ref, path, item)
       : `${user} uses it`;
     if (reason !== undefined) return { stays: reason };
+    // Replicas on other hosts may still use the files, and only the host that created the directory has it in its ledger.
+    if (item.properties.shared_volume === true && item.properties.path === path) {
+      return { stays: "it is a shared volume" };
+    }
     if (purged.has(item.id)) return "removed";
     if (resting?.has(item.id)) return { stays: "its instances may be needed again" };
     const content = contentKind(await this.#contentOf(ref, item));

@@ -8,7 +8,8 @@ import {
   helloRequest,
 } from "../../../../../tests/support/simulation/simulated_service.ts";
 import { MemoryDisk, MemoryFiles, VirtualClock } from "../../../../sim/mod.ts";
-import { DataDisks, parseFstab } from "./data_disks.ts";
+import { DataDisks } from "./data_disks.ts";
+import { fstabEntries } from "../../../services/data/host_shares.ts";
 
 const site = "/own/data/khutulun.hello.site-0";
 
@@ -141,7 +142,7 @@ Deno.test("a move waits until the disk of the new host is mounted", async () => 
   await cluster.close();
 });
 
-Deno.test("parseFstab() returns mount points, without comments, swap and the root file system", () => {
+Deno.test("fstabEntries() returns mount points, without comments, swap and the root file system", () => {
   const text = [
     "# /dev/sdz1 /old ext4 defaults 0 0",
     "UUID=1 / ext4 defaults 0 1",
@@ -150,9 +151,9 @@ Deno.test("parseFstab() returns mount points, without comments, swap and the roo
     "  LABEL=big\t/srv/my\\040disk/  xfs nofail",
     "server:/export /mnt/share nfs",
   ].join("\n");
-  deepEqual(parseFstab(text), [
-    { at: "/srv/my disk", type: "xfs" },
-    { at: "/mnt/share", type: "nfs" },
+  deepEqual(fstabEntries(text), [
+    { at: "/srv/my disk", source: "LABEL=big", type: "xfs" },
+    { at: "/mnt/share", source: "server:/export", type: "nfs" },
   ]);
 });
 

@@ -1,5 +1,11 @@
 import { parentOf, type Problem, problem, toProblem } from "../../../../base/mod.ts";
-import { contentKind, type Instance, mountedType, type Step } from "../../../../plan/mod.ts";
+import {
+  contentKind,
+  type Instance,
+  isSharedVolume,
+  mountedType,
+  type Step,
+} from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { DataContext } from "../directories/data_context.ts";
@@ -32,6 +38,7 @@ export async function relocateData(
       if (left !== undefined) reportProblem(notMounted(context, instance, left));
       continue;
     }
+    if (isOnShare(snapshot, instance)) continue;
     const from = tracker.records.of(instance.id)?.path;
     const to = snapshot.attributes.get(instance.id)?.path;
     if (from === undefined || typeof to !== "string" || from === to) continue;
@@ -82,7 +89,7 @@ export async function plannedRenames(
   for (const { directory: { id }, path: from } of marks) {
     const isHere = instances.some((each) =>
       each.id === id && each.host === host && each.want === "running" &&
-      !isMountPoint(snapshot, each)
+      !isMountPoint(snapshot, each) && !isOnShare(snapshot, each)
     );
     const to = attributes.get(id)?.path;
     if (!isHere || typeof to !== "string" || from === to || !await files.stat(from)) continue;
@@ -110,4 +117,10 @@ export async function plannedRenames(
 function isMountPoint({ clout }: ServiceSnapshot, { vertex }: Instance): boolean {
   const node = clout.vertexes.get(vertex);
   return node !== undefined && mountedType(node) !== undefined;
+}
+
+/** The user copies the files to a shared volume. The local directory stays as it is. */
+function isOnShare({ clout }: ServiceSnapshot, { vertex }: Pick<Instance, "vertex">): boolean {
+  const node = clout.vertexes.get(vertex);
+  return node !== undefined && isSharedVolume(node);
 }

@@ -3,7 +3,7 @@ import {
   contentKind,
   isDirectoryNode,
   isMountedByService,
-  mayHoldData,
+  needsFileSystem,
   partsOfInstanceId,
 } from "../../../../plan/mod.ts";
 import type { BootNeeds, Item } from "../../../../plugin/mod.ts";
@@ -73,7 +73,8 @@ export function bootNeedsOf(
 export function dataPathsOf(item: Item, clout: Clout): string[] {
   return directoriesOf(item, directoryNodes(clout)).filter(({ node, path }) => {
     const vertex = clout.vertexes.get(node);
-    return vertex !== undefined && mayHoldData(vertex) && !isMountedByService(clout, node, path);
+    return vertex !== undefined && needsFileSystem(vertex) &&
+      !isMountedByService(clout, node, path);
   }).map(({ path }) => path);
 }
 
