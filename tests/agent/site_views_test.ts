@@ -170,3 +170,21 @@ Deno.test("open_to: [connections] admits the hosts of the fronts", async () => {
   deepEqual(await callers(), []);
   await web.cluster.close();
 });
+
+Deno.test("a new front starts once a replica's firewall admits it, or after a minute", async () => {
+  for (const returns of [true, false]) {
+    const web = await WebCluster.started(2);
+    await deploySites(
+      web,
+      "shop",
+      siteTemplate(["a.org"], { ...onBravo, port: "open_to: [ connections ]" }),
+    );
+    await web.cluster.stopAgent("bravo", { isRestart: true });
+    await deploySites(web, "edge/front", siteFrontTemplate("alpha"));
+    equal(routesOn(web), undefined);
+    if (returns) await web.cluster.startAgent("bravo");
+    await web.cluster.clock.advance(returns ? 5_000 : 70_000);
+    deepEqual(routedHosts(web), { "a.org": returns ? ["bravo"] : [] });
+    await web.cluster.close();
+  }
+});

@@ -42,7 +42,11 @@ export function createServicesContext(context: AgentContext, language: Language)
     membership,
     cluster.name,
     confinements,
-    { read: () => sites.read(), frontHostsFor: (clout) => siteWatcher.frontHostsFor(clout) },
+    {
+      read: () => sites.read(),
+      isNewFront: (ref) => siteWatcher.isNewFront(ref),
+      frontHostsFor: (clout) => siteWatcher.frontHostsFor(clout),
+    },
     userIds,
   );
   return {

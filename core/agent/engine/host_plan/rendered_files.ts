@@ -110,6 +110,14 @@ export class RenderedFiles {
         ...heldBack(`its files cannot be rendered without the sites: ${lowerFirst(what)}`),
       };
     }
+    const closed = snapshot.front?.found?.closed;
+    // The front would be ready, but answer the site's requests with errors.
+    if (isFront && closed && snapshot.isFrontNew && item.owned.length === 0) {
+      return {
+        ...built,
+        ...heldBack(`no replica of ${closed} admits this host through its firewall yet`),
+      };
+    }
     const values = valuesOf(viewFrom(service, instance), built.trusted?.shown);
     const artifacts: Record<string, ItemArtifact> = { ...item.artifacts };
     for (const [name, artifact] of Object.entries(item.artifacts)) {

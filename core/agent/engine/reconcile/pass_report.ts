@@ -19,6 +19,8 @@ import { finishTombstones } from "./tombstones.ts";
 
 /** The delay before files are rendered again after a phase change. More changes usually follow in this time. */
 const rerenderDelayMs = 1_000;
+/** No notification reports that a new front has waited long enough for a firewall. */
+const closedSitePollMs = 5_000;
 
 /**
  * Ends a pass: writes the host's status, acknowledges removals and records events. `pending` are the steps that the pass
@@ -107,9 +109,10 @@ async function finishIfComplete(
 function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {
   const {
     context: { host, siteWatcher },
-    subject: { snapshot: { clout, front, instances, ref } },
+    subject: { snapshot: { clout, front, instances, isFrontNew, ref } },
   } = pass;
   if (front?.found === undefined) return;
+  if (isFrontNew && front.found.closed) pass.requeueAfter(closedSitePollMs);
   const fronts = instances.filter((each) =>
     each.host === host && each.want === "running" && servesSites(clout.vertexes.get(each.vertex))
   );

@@ -82,6 +82,8 @@ export interface ServiceSnapshot {
   readonly drainingFronts?: () => Promise<DrainingFronts>;
   /** Set if a port with sites is open to connections. */
   readonly frontHosts?: FrontHosts;
+  /** Whether the service's front was placed on this host only recently. */
+  readonly isFrontNew?: boolean;
   /** Set if the service has a front: the cluster's sites, or the reason why they cannot be read. */
   readonly front?: { readonly found?: ClusterSites; readonly problem?: Problem };
   /** See `ExternalNodes.openedBy`. */
@@ -113,6 +115,8 @@ export interface ServiceSnapshot {
 
 export interface ClusterSites {
   readonly sites: readonly ServedSite[];
+  /** A site whose replicas' firewalls do not admit this host yet. */
+  readonly closed?: string;
   /** The drain acknowledgements that a front owes once it has loaded `sites`, which omits the draining replicas. */
   readonly draining: readonly string[];
 }

@@ -41,7 +41,9 @@ export class SnapshotBuilder {
     private readonly membership: Pick<Membership, "api" | "liveness">,
     cluster: string,
     private readonly confinements: Pick<ConfinementCache, "of">,
-    private readonly sites: Pick<SiteCache, "read"> & Pick<SiteWatcher, "frontHostsFor">,
+    private readonly sites:
+      & Pick<SiteCache, "read">
+      & Pick<SiteWatcher, "frontHostsFor" | "isNewFront">,
     private readonly userIds?: UserIds,
   ) {
     this.#zone = new Zone(cluster);
@@ -72,6 +74,7 @@ export class SnapshotBuilder {
       drainingFronts: this.#drainingFrontsOf(parts),
       frontHosts: await this.sites.frontHostsFor(parts.clout),
       front: hasFronts(parts.clout) ? await this.#readSites() : undefined,
+      isFrontNew: this.sites.isNewFront(parts.ref),
       openedBy,
       callers: await findCallers(parts.ref, parts.clout, this.#sources),
       artifact: (file) => artifacts.get(file) ?? artifacts.get(fetchedPath(file)),

@@ -22,7 +22,7 @@ import type { ServiceState } from "../state/service_state.ts";
 export function servedSitesOf(
   state: ServiceState,
   service: ObservedService,
-  frontHost: string,
+  frontHost: string | undefined,
 ): ServedSite[] {
   const sites = sitesIn(service.clout);
   if (sites.length === 0) return [];
@@ -53,6 +53,18 @@ export function servedSitesOf(
   });
 }
 
+/** Returns the first of a front's sites that has no replica only because no firewall admits the front yet. */
+export function closedSite(
+  state: ServiceState,
+  service: ObservedService,
+  seen: readonly ServedSite[],
+): string | undefined {
+  if (seen.every(({ to }) => to.length > 0)) return undefined;
+  return servedSitesOf(state, service, undefined).find(({ to }, at) =>
+    to.length > 0 && seen[at].to.length === 0
+  )?.name;
+}
+
 /** Returns a name that is unique for a Port. Any other character than `a-z`, `0-9` and `-` is written as its code point: `_5f_`. */
 export function backendName({ namespace, service }: ServiceRef, port: string): string {
   const escaped = port.replace(/[^a-z0-9-]/gu, (each) => `_${each.codePointAt(0)!.toString(16)}_`);
@@ -74,7 +86,7 @@ function atPort(
   service: ObservedService,
   replica: Replica,
   site: ServiceSite,
-  frontHost: string,
+  frontHost: string | undefined,
 ): Replica | undefined {
   const instance = state.instances.find(({ id, want }) =>
     id === replica.instance && want !== "absent"
@@ -87,7 +99,8 @@ function atPort(
   const vertex = service.clout.vertexes.get(reserved.vertex)!;
   const port = replica.ports[vertex.name];
   const { callers } = service.attributesOn?.(replica.host).get(reserved.id) ?? {};
-  const isClosed = isOpenToConnections(vertex) && replica.host !== frontHost &&
+  const isClosed = frontHost !== undefined && isOpenToConnections(vertex) &&
+    replica.host !== frontHost &&
     Array.isArray(callers) && !callers.includes(frontHost);
   if (port === undefined || replica.address === "" || isClosed) return undefined;
   // A front may belong to another namespace, and needs no attributes.

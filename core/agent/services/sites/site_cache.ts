@@ -25,7 +25,7 @@ import { observedService } from "../items/known_service.ts";
 import { observedAttributes } from "../items/observed_attributes.ts";
 import { isDraining, readServiceState, servingPhaseOf } from "../state/service_state.ts";
 import { frontAcknowledgement } from "./fronts.ts";
-import { backendName, servedSitesOf } from "./served_sites.ts";
+import { backendName, closedSite, servedSitesOf } from "./served_sites.ts";
 import { liveGraphOf, readSiteHolders } from "./site_claims.ts";
 
 const readsMax = 16;
@@ -84,6 +84,7 @@ export class SiteCache {
       const result = {
         sites: parts.flatMap(({ sites }) => sites).sort(compareSites),
         draining: parts.flatMap(({ draining }) => draining).sort(),
+        closed: parts.find(({ closed }) => closed)?.closed,
       };
       const [before, digest] = [this.#digest, sha256(stableJson(result))];
       this.#digest = digest;
@@ -191,8 +192,10 @@ export class SiteCache {
     const attributes = observedAttributes(state);
     const service = clout && observedService({ clout, instances, addresses, attributes }, state);
     cached.hosts = new Set(instances.map((each) => each.host));
+    const sites = service ? servedSitesOf(state, { ...service, steadiness: damper }, host) : [];
     cached.found = {
-      sites: service ? servedSitesOf(state, { ...service, steadiness: damper }, host) : [],
+      sites,
+      closed: service && closedSite(state, service, sites),
       draining: [...observed.values()].flatMap(({ ending = [] }) =>
         ending.map((entry) => frontAcknowledgement(ref, entry))
       ),

@@ -22,6 +22,8 @@ import { hasUnsettledSites, trySettleSites } from "./site_claims.ts";
 
 /** Gossip can lose a notification, so the watcher also runs every 15 heartbeats, which is 30 seconds. */
 const beatsPerPoll = 15;
+/** One host that does not open its firewall must not keep a front from serving the other sites. */
+const newFrontMs = 60_000;
 
 export class SiteWatcher {
   /** The services that run a front on this host, by name. */
@@ -30,6 +32,8 @@ export class SiteWatcher {
   readonly #opened = new Map<string, ServiceRef>();
   /** The sites that each local front service has loaded, by name. */
   readonly #loaded = new Map<string, readonly ServedSite[]>();
+  /** The monotonic time of each local front service's first pass. */
+  readonly #placedMs = new Map<string, number>();
   /** The result of the last `frontHosts`. */
   #known: { readonly hosts: string; readonly services: ReadonlySet<string> } | undefined;
 
@@ -37,19 +41,26 @@ export class SiteWatcher {
 
   /** Called at the start of each reconcile pass. Also takes the service's missing claims, as after the loss of the claims' document. */
   async track({ ref, graph, instances }: ServiceState): Promise<void> {
-    const { bus, host, membership, store } = this.context;
+    const { bus, clock, host, membership, store } = this.context;
     const clout = graph?.spec.clout;
     const here = instances.filter((each) => each.host === host && each.want === "running")
       .map(({ vertex }) => clout?.vertexes.get(vertex));
     const record = (services: Map<string, ServiceRef>, isMember: boolean) =>
       isMember ? services.set(formatServiceRef(ref), ref) : services.delete(formatServiceRef(ref));
     record(this.#fronts, here.some(servesSites));
-    if (!here.some(servesSites)) this.#loaded.delete(formatServiceRef(ref));
+    if (here.some(servesSites)) {
+      this.#placedMs.getOrInsert(formatServiceRef(ref), clock.monotonicMs());
+    } else for (const each of [this.#loaded, this.#placedMs]) each.delete(formatServiceRef(ref));
     record(this.#opened, here.some((each) => isSitePort(each) && isOpenToConnections(each)));
     if (here.length === 0 || !await hasUnsettledSites(store, ref, clout!)) return;
     if (!await trySettleSites(this.context, ref)) return;
     bus.publish({ kind: "observed", ref, host: "" });
     membership.hint({ ref, generation: graph!.generation });
+  }
+
+  isNewFront(ref: ServiceRef): boolean {
+    return this.context.clock.monotonicMs() -
+        (this.#placedMs.get(formatServiceRef(ref)) ?? -Infinity) < newFrontMs;
   }
 
   /** Records that a service's fronts on this host have loaded their configuration for these sites. */
