@@ -20,6 +20,10 @@ export const rows: readonly Benchmark[] = [
   worstOf("game_day", "outage of the floating address after a power cut", {
     target: { atMost: 3_000 },
   }),
+  worstOf("three_hosts", "pause of uploads after a power cut", { target: { atMost: 15_000 } }),
+  worstOf("three_hosts", "replacement of a replica after a power cut", {
+    target: { atMost: 30_000 },
+  }),
   ...["large base image", "large folder"].flatMap((kind) => [
     medianOf("source_change", `${kind}, until the change is served`, {
       floor: `${kind}, podman build`,

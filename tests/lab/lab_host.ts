@@ -79,6 +79,13 @@ export abstract class LabHost {
     await this.start();
   }
 
+  /** Replaces the host with a new machine that has the same name and address. */
+  async replace(): Promise<void> {
+    await this.destroy();
+    await this.create();
+    await this.start();
+  }
+
   /** Freezes all processes. The kernel of a container host still answers pings and accepts connections. */
   async pause(): Promise<void> {
     await Deno.writeTextFile(`${this.group}/cgroup.freeze`, "1");

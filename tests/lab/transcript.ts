@@ -17,6 +17,7 @@ import { type Area, parseArea } from "./areas.ts";
  *     lab> kill h1
  *     lab> start h1
  *     lab> revive h1
+ *     lab> replace h1
  *     lab> pause h1 for 3s
  *     lab> starve h1 for 20s
  *
@@ -120,6 +121,7 @@ const labActions = [
   "kill",
   "reboot",
   "revive",
+  "replace",
   "pause",
   "resume",
   "cut",

@@ -11,7 +11,7 @@ export interface Fault {
 /** The longest duration causes a failover, and the shortest does not. */
 const durationsSeconds = [5, 15, 40];
 
-export function drawFault(random: SeededRandom, host: string): Fault {
+export function drawFault(random: SeededRandom, host: string, mountUnit: string): Fault {
   const seconds = random.pick(durationsSeconds);
   return random.pick<Fault>([
     {
@@ -34,7 +34,7 @@ export function drawFault(random: SeededRandom, host: string): Fault {
     {
       title: `shared storage hangs on ${host}`,
       lines: [
-        `${host}# systemctl kill -s STOP store; sleep ${seconds}; systemctl kill -s CONT store`,
+        `${host}# systemctl kill -s STOP ${mountUnit}; sleep ${seconds}; systemctl kill -s CONT ${mountUnit}`,
       ],
     },
     {

@@ -5,6 +5,7 @@
 import { SeededRandom } from "../../core/sim/mod.ts";
 import { drawFault } from "./faults.ts";
 import { hosts, type Operation, Operations, serviceOf, sites } from "./operations.ts";
+import { type Storage, storages } from "./storages.ts";
 
 export interface SoakOptions {
   readonly seed: number;
@@ -13,6 +14,7 @@ export interface SoakOptions {
   readonly release?: string;
   /** Continues after a broken invariant, and fails at the end. */
   readonly keepGoing?: boolean;
+  readonly storage?: Storage;
 }
 
 /** One numbered part of the scenario. */
@@ -26,11 +28,13 @@ interface Step {
 const secondsPerOperation = 120;
 const allDown = `downtime=${sites.join()}`;
 
-export function generateSoak({ seed, operations: count, release, keepGoing }: SoakOptions): string {
+export function generateSoak(
+  { seed, operations: count, release, keepGoing, storage = storages.bindfs }: SoakOptions,
+): string {
   const random = new SeededRandom(seed).stream("soak");
   const operations = new Operations(random);
   const steps = [firstDeploy(random, operations)];
-  while (steps.length <= count) steps.push(drawStep(random, operations));
+  while (steps.length <= count) steps.push(drawStep(random, operations, storage));
   return [
     `# Soak test with seed ${seed} and ${count} operations.`,
     "areas: cluster compose data sites status updates",
@@ -39,10 +43,9 @@ export function generateSoak({ seed, operations: count, release, keepGoing }: So
     "kernel: vxlan",
     `takes: ${count * secondsPerOperation}s`,
     `needs: khutulun examples${release ? ` khutulun-released\nreleases: ${release}` : ""}`,
-    // The same packages as in the merge check, which has cached their layer.
-    "packages: etcd-client etcd-server haproxy keepalived patroni podman postgresql python3-etcd python3-psycopg2 restic",
+    `packages: ${storage.packages}`,
     "",
-    ...createCluster(release ? `khutulun-released-${release}` : "khutulun"),
+    ...createCluster(release ? `khutulun-released-${release}` : "khutulun", storage),
     ...steps.flatMap(({ title, effects, lines }, number) => [
       "",
       `h4# soak begin ${effects.join(" ")} # Operation ${number}: ${title}`,
@@ -56,10 +59,11 @@ export function generateSoak({ seed, operations: count, release, keepGoing }: So
   ].join("\n");
 }
 
-function createCluster(executable: string): string[] {
+function createCluster(executable: string, storage: Storage): string[] {
   return [
     ...onAllHosts(`/mnt/lab/examples/soak/prepare_host /mnt/lab/${executable}`),
     "h4# /mnt/lab/examples/soak/prepare_host",
+    ...storage.setup,
     "h1# khutulun seed --install --name lab --state /mnt/state && khutulun cluster token create > /mnt/lab/token",
     ...onAllHosts("khutulun join @/mnt/lab/token --install --state /mnt/state").slice(1),
     ...allHostsAlive(),
@@ -86,13 +90,13 @@ function firstDeploy(random: SeededRandom, operations: Operations): Step {
   return { title: "deploy the services", effects: [allDown], lines };
 }
 
-function drawStep(random: SeededRandom, operations: Operations): Step {
+function drawStep(random: SeededRandom, operations: Operations, storage: Storage): Step {
   const host = random.pick(hosts);
   const draw = random.next();
   if (draw < 0.12) return twoAtOnce(random, operations);
   const operation = random.chance(0.1) ? operations.drain() : operations.next(random.pick(sites));
   if (draw < 0.22) return interrupted(operation, host, random.integer(1, 6));
-  return draw < 0.5 ? withFault(operation, host, random) : undisturbed(operation, host);
+  return draw < 0.5 ? withFault(operation, host, random, storage) : undisturbed(operation, host);
 }
 
 function undisturbed(operation: Operation, host: string): Step {
@@ -112,9 +116,14 @@ function interrupted(operation: Operation, host: string, seconds: number): Step 
   };
 }
 
-function withFault(operation: Operation, host: string, random: SeededRandom): Step {
+function withFault(
+  operation: Operation,
+  host: string,
+  random: SeededRandom,
+  storage: Storage,
+): Step {
   const victim = random.pick(hosts);
-  const fault = drawFault(random, victim);
+  const fault = drawFault(random, victim, storage.unit);
   return {
     title: `${operation.title}, while ${fault.title}`,
     effects: [
@@ -126,6 +135,7 @@ function withFault(operation: Operation, host: string, random: SeededRandom): St
       ...on(host, succeeding(operation.before)),
       `${host}# ${inBackground(operation.command)}; sleep ${random.integer(0, 6)}`,
       ...fault.lines,
+      ...storage.afterFault,
       ...allHostsAlive(),
       ...on(host, [awaitBackground, ...retry(operation)]),
     ],

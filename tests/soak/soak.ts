@@ -5,6 +5,7 @@ import { printIndented } from "../lab/report.ts";
 import { runScenarios } from "../lab/run.ts";
 import { parseTranscript } from "../lab/transcript.ts";
 import { generateSoak } from "./generate.ts";
+import { storages } from "./storages.ts";
 
 const { values } = readArguments({
   task: "deno task soak",
@@ -18,13 +19,24 @@ const { values } = readArguments({
       oneOf: releasedCommits.map(releaseName).slice(2),
       about: "tests the executable of a released commit",
     },
+    storage: {
+      value: "NAME",
+      oneOf: Object.keys(storages),
+      about: "the state's file system (default: bindfs)",
+    },
     "keep-going": { about: "continues after a broken invariant, and lists all of them at the end" },
     keep: { about: "leaves the hosts running, and prints how to enter them" },
     verbose: { about: "prints each command and its output" },
   },
 });
 const { seed = 1, operations = 40, release, "keep-going": keepGoing, keep, verbose } = values;
-const options = { seed, operations, release, keepGoing };
+const options = {
+  seed,
+  operations,
+  release,
+  keepGoing,
+  storage: storages[values.storage ?? "bindfs"],
+};
 const transcript = parseTranscript(generateSoak(options));
 
 let started = { number: 0, line: "" };

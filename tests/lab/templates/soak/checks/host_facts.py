@@ -3,7 +3,7 @@ import re
 import socket
 from pathlib import Path
 
-from records import append, read, shell, state, violation
+from records import append, read, shell, state, state_listing, violation
 
 inventory_commands = {
     "unit file": "find /etc/systemd/system /run/systemd/system /run/systemd/transient -name 'khutulun*'",
@@ -21,6 +21,8 @@ inventory_commands = {
 
 
 def record():
+    if socket.gethostname() == "h1":
+        state_listing.write_text(shell(f"find {state} -ignore_readdir_race -name '.glusterfs*' -prune -o -printf '%y %T@ /%P\\n'"))
     units = shell("systemctl show --state=running -p Id,InvocationID 'khutulun.*.service'")
     journal = shell("journalctl -q -o short-unix --cursor-file /root/cursor | grep -a ': soak: '")
     memory = shell("grep RssAnon /proc/$(systemctl show -P MainPID khutulun)/status")

@@ -2,9 +2,10 @@
 import re
 import time
 from collections import defaultdict
+from pathlib import Path
 
 import client
-from records import hosts, read, services, shops, state, violation
+from records import hosts, read, services, shops, state_listing, violation
 
 # Two base images. For two built nodes of two shops: the current, the previous and a failed build, with four steps each.
 images_max = 2 + 2 * 2 * 3 * 4
@@ -86,29 +87,28 @@ def check_uploads(facts):
 
 
 def state_files():
-    """Returns the modification times of each document's generations, and the files that no history accounts for."""
-    documents, others = defaultdict(list), []
-    for folder, _, names in state.walk():
-        for path in (folder / name for name in names):
-            if re.fullmatch(r"\.\d+", path.suffix):
-                try:
-                    documents[path.with_suffix("")].append(path.stat().st_mtime)
-                except FileNotFoundError:
-                    pass  # The generation was pruned meanwhile.
-            elif not re.search(r"/(image-[^/]+|chunks|template)/", str(path)):
-                others.append(path)
-    return documents, others
+    """Returns the modification times of each document's generations, the directories, and the files that no history accounts for."""
+    documents, folders, others = defaultdict(list), [], []
+    for kind, modified, name in (line.split(" ", 2) for line in state_listing.read_text().splitlines()):
+        path = Path(name)
+        if kind == "d":
+            folders.append(path)
+        elif re.fullmatch(r"\.\d+", path.suffix):
+            documents[path.with_suffix("")].append(float(modified))
+        elif not re.search(r"/(image-[^/]+|chunks|template)/", name):
+            others.append(path)
+    return documents, folders, others
 
 
 def check_growth(operations, facts):
-    documents, others = state_files()
+    documents, folders, others = state_files()
     for path, times in documents.items():
         if any(max(times) - each > generation_seconds_max for each in sorted(times)[:-generations_max]):
             violation(f"The old generations of {path} are not pruned")
     for site in shops:
-        service = state / f"namespaces/{site}/service/shop"
+        service = Path(f"/namespaces/{site}/service/shop")
         requests = max(len(times) for path, times in documents.items() if path == service / "service")
-        if len(list(service.glob("images/image-*"))) > 2 + 2 * requests:
+        if sum(each.match(f"{service}/images/image-*") for each in folders) > 2 + 2 * requests:
             violation(f"{site} stores more images than its history can use")
     if len(operations) > warm_up_operations and len(others) > 1.5 * operations[warm_up_operations]["state_files"]:
         violation("The number of files in the state keeps growing")

@@ -33,7 +33,7 @@ def begin(*arguments):
     for key, values in (each.split("=") for each in arguments):
         lists[key] += values.split(",")
     pages = {site: client.request(site) for site in services} if read("operations") else {}
-    append("operations", {**lists, "start": time.time(), "pages": pages, "state_files": len(invariants.state_files()[1])})
+    append("operations", {**lists, "start": time.time(), "pages": pages, "state_files": len(invariants.state_files()[2])})
     print(time.strftime("%T"))
 
 

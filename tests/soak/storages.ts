@@ -1,0 +1,34 @@
+/** The file systems that the soak test can mount at /mnt/state. */
+import { hosts } from "./operations.ts";
+
+export interface Storage {
+  /** The same packages as in another scenario, which has cached their layer. */
+  readonly packages: string;
+  readonly setup: readonly string[];
+  /** The unit with the process that serves a host's mount. */
+  readonly unit: string;
+  readonly afterFault: readonly string[];
+}
+
+export const storages: Readonly<Record<string, Storage>> = {
+  bindfs: {
+    packages:
+      "etcd-client etcd-server haproxy keepalived patroni podman postgresql python3-etcd python3-psycopg2 restic",
+    setup: hosts.map((host) => `${host}# /mnt/lab/examples/soak/mount_bindfs`),
+    unit: "store",
+    afterFault: [],
+  },
+  glusterfs: {
+    packages:
+      "ansible-core glusterfs-client glusterfs-server haproxy keepalived openssh-server podman postgresql python3-apt",
+    setup: [
+      ...hosts.map((host) => `${host}# /mnt/lab/ssh_host`),
+      "h1# cd; ansible-playbook -i h1,h2,h3 three-hosts.yaml",
+    ],
+    unit: "mnt-state.mount",
+    // GlusterFS survives the next fault only after it has healed.
+    afterFault: [
+      "h1 within 120s# gluster volume heal state info | grep -cx 'Number of entries: 0' | grep -qx 3 || ! sleep 3",
+    ],
+  },
+};
