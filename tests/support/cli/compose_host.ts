@@ -16,6 +16,7 @@ import { IncludedPluginsHost } from "../simulation/included_plugins_host.ts";
 import type { SimulatedHost } from "../simulation/simulated_host.ts";
 import { type CliRun, type FakeCliOptions, runInMemory } from "./fake_environment.ts";
 import { ContainerCluster } from "../simulation/container_cluster.ts";
+import { x509 } from "../../../core/trust/_x509.ts";
 
 type RunOptions = FakeCliOptions & { readonly caller?: Caller };
 
@@ -44,6 +45,8 @@ export class ComposeHost {
       const hosts = new ContainerCluster(cluster);
       for (let count = 0; count < 3; count++) await hosts.add("x86_64");
       await hosts.pass(3_000);
+      // The virtual clock cannot see the first import of the library.
+      await x509();
       const restoreCrypto = holdDuringCrypto(cluster.clock);
       try {
         await test(new ComposeHost(cluster.of("alpha").host, cluster.agent("alpha")), hosts);
