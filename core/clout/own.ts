@@ -78,7 +78,7 @@ export function separateFirstReleaseValues(clout: Clout): Clout {
 
 /** The properties that the types of the built-in profile gained after its second release, by type. */
 export const addedAfterSecondRelease: Readonly<Record<string, readonly string[]>> = {
-  Backup: ["keep_daily", "keep_monthly", "keep_weekly"],
+  Backup: ["keep_daily", "keep_monthly", "pause", "keep_weekly"],
   Certificate: ["external_account_id", "external_account_key", "for_sites"],
   Package: ["start"],
   Placement: ["host_local"],

@@ -46,6 +46,7 @@ export {
   localPlugins,
   pluginSecretOf,
   removalWrappers,
+  staysInUnit,
 } from "./node_traits.ts";
 export { isPlainPath, type PathMatch, PathPatterns } from "./path_patterns.ts";
 export { type HostCall, lastingMsMax, readHostCall } from "./read_host_call.ts";

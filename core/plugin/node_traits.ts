@@ -22,7 +22,9 @@ type Trait =
   /** The plugin needs the artifacts' content to show a plan, before the artifacts are stored. */
   | "previewsArtifacts"
   /** Applying the instance may create users, groups and directories on the host. */
-  | "preparesHost";
+  | "preparesHost"
+  /** The instance's programs run in the control group of its systemd unit. */
+  | "runsInUnit";
 
 interface NodeTraits {
   readonly traits: readonly string[];
@@ -31,6 +33,8 @@ interface NodeTraits {
     readonly property: string;
     readonly unless?: { readonly property: string; readonly matches: string };
   };
+  /** The trait `runsInUnit` does not apply if this property matches a regular expression. */
+  readonly leavesUnit?: { readonly property: string; readonly matches: string };
   readonly image?: ImageTrait;
 }
 
@@ -76,4 +80,11 @@ export function pluginSecretOf({ types }: Typed, get: (property: string) => unkn
   const { property, unless } = secret;
   const isUnused = unless && new RegExp(unless.matches).test(String(get(unless.property)));
   return isUnused ? undefined : get(property);
+}
+
+/** Whether freezing an instance's unit freezes all of its programs. `get` returns a property's value. */
+export function staysInUnit(node: Typed, get: (property: string) => unknown): boolean {
+  const leaves = node.types.map((type) => byType.get(type)?.leavesUnit).find(Boolean);
+  return hasTrait(node, "runsInUnit") &&
+    !(leaves && new RegExp(leaves.matches).test(String(get(leaves.property))));
 }

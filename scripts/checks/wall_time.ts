@@ -13,6 +13,11 @@ export interface WallTimeUse {
 export const wallTimeUses: readonly WallTimeUse[] = [
   {
     why:
+      "A file's modification time is only compared for equality, to detect a change between two passes of a copy",
+    files: ["core/store/move/state_copier.ts"],
+  },
+  {
+    why:
       "Names the automatic backups of the state. A wrong clock can only make a host keep more or fewer of its older backups",
     files: [
       "core/agent/features/recovery/automatic_backups.ts",

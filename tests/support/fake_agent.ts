@@ -566,6 +566,11 @@ export function fakeAgent(
       unconfine: (namespace) => Promise.resolve({ ...unconfined, namespace }),
       isConfined: () => Promise.resolve(false),
     },
+    stateMove: {
+      get: () => Promise.resolve({ state: "/state", waiting: [] }),
+      begin: (to) =>
+        Promise.resolve({ state: "/state", waiting: [], move: { to, phase: "copying" } }),
+    },
     stateBackups: {
       list: () =>
         Promise.resolve([{ host: "alpha", to: "/var/backups", schedule: "hourly", keep: 48 }]),
@@ -629,6 +634,7 @@ export function fakeAgent(
     folders: record({ ...answers.folders, ...folders }, "folders."),
     alerts: record({ ...answers.alerts, ...alerts }, "alerts."),
     backups: record({ ...answers.backups, ...backups }, "backups."),
+    stateMove: answers.stateMove,
     stateBackups: record({ ...answers.stateBackups, ...stateBackups }, "stateBackups."),
     confinement: { ...answers.confinement, ...confinement },
     reboots: record({ ...answers.reboots, ...reboots }, "reboots."),

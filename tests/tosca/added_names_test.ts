@@ -275,8 +275,9 @@ Deno.test("the list of first-release property names matches the golden file and 
     [...firstReleaseNames].sort(),
     [...new Set(released.map(([, , , name]) => name))].sort(),
   );
-  // A graph of the first release has no Package node.
+  // A graph of the first release has no Package node and no Backup policy.
   deepEqual((await gainedValues()).filter((each) => firstReleaseNames.has(each.split(" ")[3])), [
+    "policy_types Backup properties pause",
     "node_types Package properties start",
   ]);
 });

@@ -12,12 +12,14 @@ const profiles = [
 ];
 /** Files that an example's script generates and that are not committed. */
 const made = ["busybox.tar"];
+/** Ansible runs this file in the lab scenario `three_hosts`. */
+const playbook = "examples/three-hosts/three-hosts.yaml";
 /** The first line of a template that is deliberately invalid. */
 const mistaken = "# This template has a mistake.";
 
 Deno.test("every example validates and includes its artifact files", async () => {
   const entries = [...walkFiles(root, ["examples"], ".yaml")]
-    .filter((path) => !path.endsWith("/plugin.yaml"));
+    .filter((path) => !path.endsWith("/plugin.yaml") && path !== playbook);
   for (const path of entries) {
     const at = path.lastIndexOf("/");
     const files = folderFiles(`${root}/${path.slice(0, at)}`);

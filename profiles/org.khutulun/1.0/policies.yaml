@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Policies for replica counts, placement, health checks, updates and backups.
 
 metadata:
-  khutulun.added: [ Backup, Backup.keep_daily, Backup.keep_monthly, Backup.keep_weekly, HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Placement.host_local, Reaction, Update.min_uptime, Update.order ]
+  khutulun.added: [ Backup, Backup.keep_daily, Backup.keep_monthly, Backup.keep_weekly, Backup.pause, HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Placement.host_local, Reaction, Update.min_uptime, Update.order ]
 
 imports:
 - data.yaml

@@ -36,7 +36,7 @@ async function examineServers({ stateLocation }: AgentContext): Promise<DoctorFi
   const { needed } = stateLocation;
   if (needed.length === 0) return [];
   const fix =
-    "To survive the loss of any host, put the state on a separate file server or a replicated file system";
+    "To survive the loss of any host, put the state on a separate file server or a replicated file system: khutulun cluster move-state DIR";
   return [warning("state: server", describeStateOutage(needed), fix)];
 }
 

@@ -163,6 +163,7 @@ async function printJoinInstructions(
           client: "NEW_HOST",
           mode: cluster.mode,
         }),
+        "For three hosts of which any may fail, see operate/three-hosts.md in the manual instead",
       ].join("\n     "),
       installed.isPackaged
         ? `  2. Install the package "khutulun" on the new host, as on this one`

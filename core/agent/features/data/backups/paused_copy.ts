@@ -14,11 +14,11 @@ import type { BackupContext } from "./backup_context.ts";
 import { keyOf, type Series } from "./series.ts";
 import { readMounts } from "../directories/read_mounts.ts";
 import { usersOfData } from "../restore/restore_data.ts";
+import { staysInUnit } from "../../../../plugin/mod.ts";
 
 const pauseMsMax = 10 * 60_000;
 const timeoutMs = pauseMsMax + 60_000;
 const reserveBytes = 256 * 1024 * 1024;
-const pausableTypes = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Process"];
 
 /** Runs in the copy's directory. The arguments are the directories to copy, and the file `units` lists the units to freeze. */
 const script = `set -eu
@@ -68,9 +68,8 @@ export class PausedCopy {
       return "a pause needs root, systemd and cgroup v2";
     }
     const other = this.#users().find(({ vertex }) => {
-      const { properties, types } = this.state.graph!.spec.clout.vertexes.get(vertex)!;
-      return !types.some((each) => pausableTypes.includes(each)) ||
-        /--cgroup(s|-parent)/.test(String(properties.get("podman_arguments")));
+      const node = this.state.graph!.spec.clout.vertexes.get(vertex)!;
+      return !staysInUnit(node, (name) => node.properties.get(name));
     });
     if (other) return `${other.id} may run outside its unit`;
     // du fails if a file disappears meanwhile, but still prints the total.
