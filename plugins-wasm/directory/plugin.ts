@@ -252,7 +252,22 @@ function change(item: Item, path: string, found: PathStatus | null): void {
   const make = makeKey(path);
   const owner = item.properties.textOr("owner", "");
   if (found === null) {
+    const needs: string[] = [];
+    // The image determines the volume's mode, so a new parent directory keeps the host's users out.
+    if (isSharedVolume(item.properties) && isPopulatedByImage(item)) {
+      const parent = path.substring(0, path.lastIndexOf("/") + 1);
+      needs.push(`make parent of ${path}`);
+      new Step(needs[0], item.id, `create the directory "${parent}"`).exec([
+        "mkdir",
+        "-p",
+        "-m",
+        "0700",
+        "--",
+        parent,
+      ]);
+    }
     new Step(make, item.id, `create the directory "${path}"`).owning(resourceOf(item, path))
+      .needingAll(needs)
       .exec(["mkdir", "-p", "-m", modeOf(item), "--", path]);
     if (owner.length > 0) chownStep(item, path, owner).needing(make).exec(chown(path, owner));
     return;

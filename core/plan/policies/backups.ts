@@ -1,7 +1,7 @@
 import { didYouMean, type Problem, problem, type ProblemParts } from "../../base/mod.ts";
 import { type Clout, CloutIndex, type Policy, type Value } from "../../clout/mod.ts";
 import { parseCalendar } from "../schedules/calendar.ts";
-import { isDirectoryNode, mayHoldData } from "../instances/held_data.ts";
+import { isDirectoryNode, isSharedVolume, mayHoldData } from "../instances/held_data.ts";
 import { whereOf } from "./placement_policies.ts";
 import { scheduleFix } from "../schedules/schedule.ts";
 import { storageOf } from "../graph/storage.ts";
@@ -111,7 +111,12 @@ function checkTargets({ templates, node }: BackupRule, index: CloutIndex): Valid
   const invalid = targets.find((each) => !mayHoldData(each));
   if (invalid) {
     const why = isDirectoryNode(invalid) ? "is scratch or shared" : "is not a Directory";
-    return { why: `"${invalid.name}" ${why}, so it has no local data to back up`, fix };
+    return {
+      why: `"${invalid.name}" ${why}, so it has no local data to back up`,
+      fix: isSharedVolume(invalid)
+        ? "Set the backup only for the local volumes, and back up the share with another tool"
+        : fix,
+    };
   }
   const ids = new Set(targets.map(({ id }) => id));
   const users = all.filter(({ edges }) => edges.some(({ target }) => ids.has(target)))

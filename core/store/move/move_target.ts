@@ -26,7 +26,9 @@ export class MoveTarget {
         why: names.includes("moved-to")
           ? "It holds a retired copy of the state"
           : `It holds "${other}"`,
-        fix: "Name an empty directory",
+        fix: names.includes("moved-to")
+          ? "Delete the retired copy, or name an empty directory"
+          : "Name an empty directory",
       });
     }
     // `rm -r DIR/*` leaves the record of the move that retired this directory.

@@ -33,7 +33,7 @@ PLAN_DATA_UNCOPIED:
   cause: >-
     A directory becomes a shared volume, stops being one, or moves to another share. Its files stay at the old path.
   fix: >-
-    Copy the files with the printed commands, and repeat the deploy with `--confirm`.
+    Move the files with the printed commands, and repeat the deploy with `--confirm`.
 
 PLAN_DATA_KEPT:
   cause: >-
@@ -44,6 +44,7 @@ PLAN_DATA_KEPT:
 PLAN_PATH_SHARED:
   cause: >-
     Another service on the same host writes to this path or keeps data there, or one path contains the other. This is a warning.
+    A shared volume inside the cluster's state is an error.
   fix: >-
     Give each service its own path, or use a named volume. If one service only reads the files, mount the directory read-only.
 
@@ -57,7 +58,7 @@ PLAN_DATA_LEFT:
   cause: >-
     The plan takes an instance off its host without copying its data. This is a warning: a moved
     instance starts empty, and the old data stays on the old host. Instances of an `each_host` node
-    never take over each other's data.
+    never take over each other's data. The files of a shared volume stay after a deletion.
   fix: >-
     No action is needed if the data is disposable. To return to set-aside data, run `khutulun data
     restore SERVICE DIRECTORY`. An `each_host` instance resumes with its data when its host is

@@ -149,7 +149,11 @@ export async function examineBackups(context: AgentContext): Promise<DoctorFindi
     fix,
   }));
   if (warnings.length > 0 || count === 0) return warnings;
-  return [{ check: "backups", status: "ok", message: "All data on this host is backed up" }];
+  return [{
+    check: "backups",
+    status: "ok",
+    message: "All data on this host is backed up, not counting shares",
+  }];
 }
 
 /** Returns the backup age metrics of this host. `hasDetails` adds a sample for each directory and policy. */

@@ -9,7 +9,7 @@ import { changedSources } from "./changed_sources.ts";
 import { emptiedData } from "./emptied_data.ts";
 import { missedKeptData, sharedPathWarnings } from "./data_owners.ts";
 import { listKept, returningData } from "../../../services/data/kept_data.ts";
-import { movedVolumes } from "../directories/shared_volumes.ts";
+import { movedVolumes, stayingVolumes, volumesInState } from "./share_changes.ts";
 
 /** The hooks that keep a deploy from separating a program from its data. */
 export function dataDeployHooks(context: EngineContext): DeployHooks {
@@ -17,13 +17,15 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
   return {
     async validate(draft) {
       const { clout, instances, isRequested, state } = draft;
-      if (instances === undefined) return [];
+      if (instances === undefined) {
+        return isRequested ? volumesInState(clout, context.options.state) : [];
+      }
       return [
         ...state.graph === undefined
           ? await earlierDataWarnings(state.ref, store, await listKept(store, state.ref))
           : [],
         ...changedSources(state, clout, instances),
-        ...movedVolumes(state, clout),
+        ...await movedVolumes(context, draft),
         ...emptiedData(
           state,
           clout,
@@ -34,6 +36,8 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
         ...isRequested ? await sharedPathWarnings(store, { ...draft, instances }) : [],
       ];
     },
+    afterCommit: ({ outcome, state }) =>
+      Promise.resolve(outcome === "deleted" ? stayingVolumes(state.graph?.spec.clout) : []),
     async reserve({ instances, state }) {
       await recordRelocation(store, state, instances);
       if (state.graph) await checkNoNewData(context, state);

@@ -106,7 +106,9 @@ export class DirectoryRecords {
       const node = this.#state.graph?.spec.clout.vertexes.get(record.directory.vertex);
       if (node && isSharedVolume(node)) {
         // The former local directory no longer pins an instance. `data list` shows it until it is purged.
-        await this.#parts.keptStore.keep(this.#state.ref, record, owned);
+        const isLeft = await this.#directories.isDiskMissing(record) ||
+          (await this.#directories.inspect(record.path)).hadFiles;
+        if (isLeft) await this.#parts.keptStore.keep(this.#state.ref, record, owned);
         continue;
       }
       const { rests: _, isMade: wasCreated, isMountPoint: _was, ...rest } = record;
