@@ -23,7 +23,7 @@ export class MoveCoordinator {
   async get(): Promise<StateMoveView> {
     const { moves, options: { state }, stateLocation } = this.context;
     const record = await moves.read();
-    const view = { state, fileSystem: stateLocation.mount?.type, waiting: [] };
+    const view = { state, waiting: [] };
     if (typeof record === "string") return { ...view, move: { to: record, phase: "switching" } };
     const move = record && this.#describe(record.spec);
     if (move && move.phase !== "cancelled") return { ...view, move };
@@ -31,7 +31,8 @@ export class MoveCoordinator {
     const waiting = [...answers].filter(([, { value }]) => value?.statePath !== state).map((
       [host],
     ) => host);
-    return { ...view, move, waiting };
+    await stateLocation.refresh();
+    return { ...view, fileSystem: stateLocation.mount?.type, move, waiting };
   }
 
   /** Returns after the checks. The move continues in the background. */
