@@ -53,7 +53,12 @@ Deno.test("planInstall() reports the reason and the fix if the installation is i
       /not the init/,
       /Boot it.*; or run.*: \.\/khutulun seed$/,
     ],
-    [{ ...install, state: "/mnt/other" }, { knownState: "/srv/shop" }, /none in/, /leave out --state/],
+    [
+      { ...install, state: "/mnt/other" },
+      { knownState: "/srv/shop" },
+      /none in/,
+      /leave out --state/,
+    ],
     [
       install,
       { knownState: "/mnt/other" },

@@ -10,6 +10,8 @@ import { stillMsMin } from "../../runtime/members/liveness.ts";
 import type { CopyFence } from "./copy_fence.ts";
 
 const hostsMax = 8;
+/** In a large cluster, the first round waits this long for gossip to find most of the hosts. */
+const joinMs = 1_000;
 const timeoutMs = 5_000;
 const intervalMsMin = 10_000;
 /** Keeps the total rate of requests constant in a large cluster. */
@@ -20,6 +22,7 @@ export function copyPollController(context: AgentContext, copies: CopyFence): Co
   const queue = new WorkQueue(clock);
   let intervalMs = intervalMsMin;
   let askedCount = 0;
+  let hasWaitedForGossip = false;
   return {
     name: "state-copy-poll",
     action: "ask the other hosts for their copy of the state",
@@ -39,6 +42,10 @@ export function copyPollController(context: AgentContext, copies: CopyFence): Co
         ? await store.hosts()
         : members.map(({ id }) => id);
       const unheard = all.filter((id) => !settled.has(id));
+      if (unheard.length > hostsMax && !hasWaitedForGossip) {
+        hasWaitedForGossip = true;
+        return { ms: joinMs };
+      }
       const sample = unheard.slice(0, hostsMax).map(() => unheard[askedCount++ % unheard.length]);
       await Promise.all(sample.map((id) => ask(context, copies, id, signal)));
       copies.notePeersAsked();
