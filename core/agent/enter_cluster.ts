@@ -33,6 +33,7 @@ import { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { HostLoads } from "./runtime/members/host_loads.ts";
 import { StateLocation } from "./runtime/members/state_location.ts";
 import { Pauses } from "./runtime/context/pauses.ts";
+import { Mutex } from "./runtime/controllers/mutex.ts";
 
 /**
  * Startup: opens local and shared storage, starts gossip, and writes the host document. `apiBefore` and
@@ -198,6 +199,7 @@ function createContext(
     redactors,
     heartbeat: new Heartbeat({ clock, store }, fence, host, { meter, counters }),
     meter,
+    stateBackupLock: new Mutex(),
     pauses: new Pauses(),
     isolation: new Isolation(logger, () => stateLocation.hosts),
     stateLocation,

@@ -82,10 +82,13 @@ export class AutomaticBackups {
   }
 
   async #backUp(): Promise<void> {
-    const { clock, host, shutdown, store } = this.context;
+    const { clock, host, shutdown, stateBackupLock, store } = this.context;
     const [beganMs, at] = [clock.monotonicMs(), formatRfc3339(clock.nowMs())];
     try {
-      const { path, isComplete } = await this.#local.create();
+      const { path, isComplete } = await stateBackupLock.run(() => {
+        shutdown.signal.throwIfAborted();
+        return this.#local.create();
+      });
       this.#failures = 0;
       const why = isComplete
         ? undefined
@@ -120,7 +123,7 @@ export class AutomaticBackups {
     const lastOf = (id: string): string => hosts[id]?.last?.at ?? "";
     if (holders.some((id) => lastOf(id) <= lastOf(host))) return false;
     await this.#record(undefined);
-    if (holders.length > 0) await this.#local.removeAll();
+    if (holders.length > 0) await this.context.stateBackupLock.run(() => this.#local.removeAll());
     return true;
   }
 

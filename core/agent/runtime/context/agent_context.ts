@@ -15,6 +15,7 @@ import type { Recorder } from "./recorder.ts";
 import type { Counters } from "./counters.ts";
 import type { Redactors } from "./redactors.ts";
 import type { Pauses } from "./pauses.ts";
+import type { Mutex } from "../controllers/mutex.ts";
 
 /** The runtime layer's context, which every part of the agent can use. `ServicesContext` and `EngineContext` extend it. */
 export interface AgentContext extends
@@ -28,6 +29,8 @@ export interface AgentContext extends
   readonly own: LocalStore;
   readonly bus: Bus;
   readonly recorder: Recorder;
+  /** Held while the automatic backups of the state are written or deleted. */
+  readonly stateBackupLock: Mutex;
   readonly pauses: Pauses;
   readonly redactors: Redactors;
   readonly counters: Counters;

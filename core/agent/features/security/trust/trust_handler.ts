@@ -169,10 +169,13 @@ export class TrustHandler {
     await own.agent.remove();
     await HostTrust.remove(files, options);
     // The backups contain the inputs and templates of all services.
-    if (options.stateBackups) {
-      await removeTree({ files }, `${options.stateBackups}/${this.#context.cluster.id}`);
-    }
-    this.#context.shutdown.abort();
+    const { cluster, shutdown, stateBackupLock } = this.#context;
+    await stateBackupLock.run(async () => {
+      if (options.stateBackups) {
+        await removeTree({ files }, `${options.stateBackups}/${cluster.id}`);
+      }
+      shutdown.abort();
+    });
   }
 
   async rotateAuthority(): Promise<AuthorityView> {
