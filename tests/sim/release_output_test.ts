@@ -91,3 +91,16 @@ Deno.test("the placement problems of a compose project name compose settings", a
     }
   });
 });
+
+Deno.test("a release of a stopped service says that the service stays stopped", async () => {
+  await ComposeHost.with(async (cli) => {
+    cli.files["/src/shop/compose.yaml"] =
+      'services: { web: { image: "example.org/web:${V}", restart: always } }';
+    await cli.succeed("service deploy shop /src/shop -i V=1");
+    await cli.succeed("service stop shop");
+    const { stdout, stderr } = await cli.succeed("service deploy shop /src/shop -i V=2");
+    match(stdout, /"shop" is stopped \(generation 3, .*\)\n$/);
+    match(stderr, /To start it: khutulun service start shop/);
+    match((await cli.succeed("service start shop")).stdout, /^Started "shop"/);
+  });
+});

@@ -20,6 +20,15 @@ import { type AgentFlags, isUnknownField } from "./with_agent.ts";
 /** The warnings that are known only at the end of a change. */
 const lateWarnings: readonly string[] = ["AGENT_DATA_UNKEPT", "AGENT_HOST_UNKNOWN"];
 
+/** The ways in which a change ends, with the service's resulting status. */
+export const statusAfter = {
+  settled: "ready",
+  waiting: "not fully ready",
+  held: "held",
+  stopped: "stopped",
+} as const;
+type ChangeEnd = keyof typeof statusAfter;
+
 /**
  * Shows progress until a generation has settled or is held, or until the remaining work waits for a host or a stopped instance.
  * Throws on failure or timeout. Prints new data-loss warnings and appends them to `problems`.
@@ -35,7 +44,7 @@ export async function followChange(
     readonly planned?: ReadonlySet<string>;
   },
   toLocalPaths: (problem: Problem) => Problem = (found) => found,
-): Promise<"settled" | "waiting" | "held" | "interrupted"> {
+): Promise<ChangeEnd | "interrupted"> {
   const path = { namespace: ref.namespace, name: ref.service };
   let release = planned && new ReleaseProgress(env, ref, planned);
   let last: Progress | undefined;
@@ -73,6 +82,7 @@ export async function followChange(
   });
   if (end === "interrupted") return "interrupted";
   if (end === "done") {
+    if (last?.kind === "settled" && last.phase === "stopped") return "stopped";
     const isHeld = last?.phase === "held";
     if (last?.kind !== "settled" || last.done >= last.total && !isHeld) return "settled";
     env.stderr.write(`${last.message}\n`);

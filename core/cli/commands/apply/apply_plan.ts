@@ -4,7 +4,7 @@ import { deployWithNote } from "../../client/release_note.ts";
 import { needsConfirm } from "./confirm_plan.ts";
 import type { RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
-import { followChange, plannedRows } from "../../client/follow_change.ts";
+import { followChange, plannedRows, statusAfter } from "../../client/follow_change.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
@@ -132,8 +132,7 @@ class Applier implements ApplyResult {
     if (ended === "interrupted") return;
     this.done.push(ref);
     const name = `"${formatServiceRef(ref)}"`;
-    const state = ended === "waiting" ? "not fully ready" : ended === "held" ? "held" : "ready";
-    this.#env.stderr.write(request ? `${name} is ${state}\n` : `Deleted ${name}\n`);
+    this.#env.stderr.write(request ? `${name} is ${statusAfter[ended]}\n` : `Deleted ${name}\n`);
   }
 
   async #attempt({ ref, request }: PlannedService, work: () => Promise<void>): Promise<void> {

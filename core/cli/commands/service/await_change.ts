@@ -3,7 +3,7 @@ import { formatDurationMs, formatServiceRef, type ServiceRef } from "../../../ba
 import type { DeployAnswer } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
-import { followChange, plannedRows } from "../../client/follow_change.ts";
+import { followChange, plannedRows, statusAfter } from "../../client/follow_change.ts";
 import { formatValue, printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
@@ -84,7 +84,7 @@ export async function awaitChange(
     if (messages.undo) log(`To undo it: ${messages.undo}`);
     return exitCodes.interrupted;
   }
-  const urls = (answer.urls ?? []).map((url) => `  ${url}\n`).join("");
+  const urls = ended === "stopped" ? "" : (answer.urls ?? []).map((url) => `  ${url}\n`).join("");
   if (flags.output === "json" || flags.output === "yaml") {
     const { plan: _, request: _request, ...shown } = answer;
     await printData(env, flags.output, {
@@ -109,9 +109,12 @@ export async function awaitChange(
   else {
     const took = formatDurationMs(env.monotonicMs());
     const done = messages.done ??
-      `"${formatServiceRef(ref)}" is ${ended === "waiting" ? "not fully ready" : "ready"}`;
+      `"${formatServiceRef(ref)}" is ${statusAfter[ended]}`;
     env.stdout.write(`${done} (generation ${answer.generation}, ${took})\n${urls}`);
     if (messages.undo) env.stdout.write(await fetchOutputs(env, flags, ref));
+  }
+  if (ended === "stopped" && messages.isRelease) {
+    log(`The service stays stopped. To start it: khutulun service start ${formatServiceRef(ref)}`);
   }
   return exitCodes.ok;
 }

@@ -32,6 +32,7 @@ import { awaitSites } from "./await_sites.ts";
 import { ReleaseRows } from "./release_rows.ts";
 import { remoteFingerprints, remoteProgress } from "./remote_progress.ts";
 import { supersededProblem } from "./superseded.ts";
+import { serviceStatus } from "../../../services/state/make_views.ts";
 
 /** Progress on other hosts is polled from shared storage. Local progress arrives immediately through the bus. */
 const pollIntervalMs = 2_000;
@@ -76,6 +77,9 @@ export async function* follow(
       for (const each of found) {
         yield { ...progress, kind: "phase", message: each.what, problem: each };
       }
+    }
+    if (progress.kind === "settled" && serviceStatus(state) === "stopped") {
+      return yield { ...progress, phase: "stopped", message: "The service is stopped" };
     }
     const end = progress.kind === "settled" && progress.phase !== "held"
       ? yield* awaitSites(context, state, progress, signal)
