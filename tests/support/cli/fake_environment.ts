@@ -45,6 +45,7 @@ export interface FakeCliOptions {
   readonly onStdout?: (text: string) => void;
   readonly onStderr?: (text: string) => void;
   readonly runProgram?: CliEnvironment["runProgram"];
+  readonly restoreState?: CliEnvironment["restoreState"];
   readonly seed?: CliEnvironment["seed"];
   readonly install?: CliEnvironment["install"];
   readonly installNames?: CliEnvironment["installNames"];
@@ -193,7 +194,8 @@ export async function runInMemory(
     makeContextKey: (name) => Promise.resolve({ request: `request of ${name}`, privateKey: "key" }),
     readCertificate: () =>
       Promise.resolve({ ...world.grant, notAfterMs: Date.parse("2026-02-02T03:05:05.000Z") }),
-    restoreState: () => Promise.reject(new Error("The test has no state to restore")),
+    restoreState: world.restoreState ??
+      (() => Promise.reject(new Error("The test has no state to restore"))),
     join: world.join ??
       (() => Promise.resolve({ host: "beta", cluster: "home", by: "alpha" })),
     seed: world.seed ?? (() => Promise.resolve(0)),

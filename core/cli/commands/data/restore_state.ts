@@ -1,16 +1,20 @@
 import { fail, listOf, nfsSetupLines, shellLine } from "../../../base/mod.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 import type { CliEnvironment, RestoreOutcome } from "../../environment.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import type { WaitFlags } from "../../parser/flags.ts";
 import { installAgent } from "../agent/install.ts";
+import { awaitRecovery } from "./await_recovery.ts";
 
-export type RestoreStateFlags = AgentFlags & { readonly state?: string };
+export type RestoreStateFlags = AgentFlags & WaitFlags & { readonly state?: string };
 
-/** Without a file, the command also switches this host's agent to the restored state. */
+/** Without a file, the command also switches this host's agent to the restored state, and waits for the services. */
 export async function restoreState(
   env: CliEnvironment,
-  { root, state }: RestoreStateFlags,
+  flags: RestoreStateFlags,
   file?: string,
-): Promise<void> {
+): Promise<number> {
+  const { root, state, wait } = flags;
   if (file !== undefined) await requireFile(env, file);
   const print = (...lines: string[]): void =>
     env.stdout.write(lines.map((each) => `${each}\n`).join(""));
@@ -24,20 +28,22 @@ export async function restoreState(
   }`;
   const isSwitched = !restored.isNewPath || file === undefined && isUnit;
   if (restored.isNewPath && isSwitched) await installAgent(env, { state: restored.state });
+  const waits = wait && file === undefined && isUnit && !restored.waiting?.length;
+  const follow = waits ? "" : `. To follow: ${env.program} cluster status`;
   print(
     isSwitched
-      ? `The hosts now add their changes since the backup. To follow: ${env.program} cluster status`
+      ? `The hosts now add their changes since the backup${follow}`
       : `To use this copy, start the agent with it: ${seed}`,
     ...waitingLines(restored, seed),
   );
   const { silent } = restored;
-  if (silent?.length === 0) return;
-  warn(
-    `${
-      silent ? `No answer from ${listOf(silent)}. ` : ""
-    }A host that reaches the old state but not this host ` +
-      "would run exclusive instances a second time. Power such a host off",
-  );
+  if (silent?.length !== 0) {
+    warn(
+      (silent ? `No answer from ${listOf(silent)}. ` : "") +
+        "A host that reaches the old state but not this host would run exclusive instances a second time. Power such a host off",
+    );
+  }
+  return waits ? await awaitRecovery(env, flags) : exitCodes.ok;
 }
 
 function waitingLines(

@@ -1,7 +1,15 @@
 import { command, group } from "../../parser/command.ts";
 import type { RestoreStateFlags } from "./restore_state.ts";
 import type { ScheduleFlags } from "./state_backups.ts";
-import { argument, outputFlag, type OutputFlags, rootFlag, textFlag } from "../../parser/flags.ts";
+import {
+  argument,
+  outputFlag,
+  type OutputFlags,
+  rootFlag,
+  textFlag,
+  timeoutFlag,
+  waitFlag,
+} from "../../parser/flags.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
 const keepMax = 10_000;
@@ -60,6 +68,8 @@ export const restoreStateCommand = command<RestoreStateFlags, [string?]>({
     flags: {
       root: rootFlag,
       state: textFlag("DIR", "Restore to this directory (default: this host's state directory)"),
+      wait: { ...waitFlag, brief: "Without FILE, wait for the services and report their problems" },
+      timeout: timeoutFlag,
     },
     positional: {
       kind: "tuple",

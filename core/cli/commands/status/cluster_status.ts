@@ -20,7 +20,11 @@ const waitingMax = 5;
 const numbers = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
 /** Shows the problems that need attention, then hosts and services, unhealthy ones first. */
-export async function showCluster(env: CliEnvironment, flags: HostFlags): Promise<void> {
+export async function showCluster(
+  env: CliEnvironment,
+  flags: HostFlags,
+  { withAllCauses }: { readonly withAllCauses?: boolean } = {},
+): Promise<void> {
   const { output } = flags;
   const status = await withAgent(
     env,
@@ -37,7 +41,9 @@ export async function showCluster(env: CliEnvironment, flags: HostFlags): Promis
   const { causes = [], remarks = status.notes, hosts, services } = status;
   env.stdout.write(headline(env, status));
   for (const each of remarks) env.stdout.write(`  ${each}\n`);
-  if (causes.length > 0) env.stdout.write(formatCauses(env, causes, output === "wide"));
+  if (causes.length > 0) {
+    env.stdout.write(formatCauses(env, causes, withAllCauses || output === "wide"));
+  }
   await printTruncated(env, output, {
     rows: unhealthyFirst(hosts, ({ liveness }) => liveness === "alive"),
     listing: hostListing,
