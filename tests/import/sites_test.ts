@@ -151,3 +151,100 @@ Deno.test("x-sites replaces the labels, and a variable in a converted label is n
   const { sites, inputs } = await sitesOf(web);
   deepEqual([sites, inputs], [{ 80: ["a.org"] }, undefined]);
 });
+
+const office = labels("traefik.http.middlewares.office.ipallowlist.sourcerange=10.9.0.0/24");
+const traefik = (settings) => `  proxy: { image: "traefik:v3", ${office}, ${settings} }`;
+const sibling = (...lines) => `  other: { image: "other:1", ${labels(...lines)} }`;
+const caddySite = ["caddy=a.example.org", "caddy.reverse_proxy={{upstreams}}"];
+const proxyKeys = (notes) =>
+  notes.filter(({ key, services }) => services.includes("web") && key.startsWith("proxy-")).map((
+    { kind, key },
+  ) => `${kind} ${key}`);
+
+Deno.test("a restriction anywhere in the project prevents a site, and stops the deploy of x-sites", async () => {
+  const entry = "entryPoints.websecure";
+  const cases = [
+    [[host], traefik(`command: [--${entry}.http.middlewares=office@docker]`)],
+    [[host], traefik(`command: --providers.docker --${entry}.http.middlewares login@file`)],
+    [[host], traefik("environment: [TRAEFIK_ENTRYPOINTS_WEB_HTTP_MIDDLEWARES=office]")],
+    [[host], traefik(`command: [--${entry}.http.tls.options=mutual@file]`)],
+    [[host], traefik(`command: ["--${entry}.address=10.9.0.1:443"]`)],
+    [[host], traefik('ports: ["10.9.0.1:443:443"]')],
+    [
+      [host, "traefik.http.services.app.loadbalancer.server.port=80"],
+      sibling(
+        rule("Host(`a.example.org`) && Path(`/admin`)", "b"),
+        "traefik.http.routers.b.service=app@docker",
+        "traefik.http.routers.b.middlewares=login@file",
+      ),
+    ],
+    [
+      [
+        host,
+        "traefik.http.routers.a.middlewares=all",
+        "traefik.http.middlewares.all.chain.middlewares=all,office",
+      ],
+      traefik("init: true"),
+    ],
+    [[host, "traefik.http.routers.a.entrypoints=intranet"], ""],
+    [[rule("Host(`a.example.org`) && ClientIP(`10.0.0.0/8`)")], ""],
+    [caddySite, sibling("caddy_1=https://a.example.org", "caddy_1.basicauth.admin=hash")],
+    [[...caddySite, "caddy.route.0_forward_auth=login:80"], ""],
+    [caddySite, '  proxy: { image: "x/caddy-docker-proxy:2", ports: ["127.0.0.1:80:80"] }'],
+  ];
+  for (const [lines, rest] of cases) {
+    for (const site of [undefined, "a.example.org", "new.example.org"]) {
+      const web = `expose: [80], ${labels(...lines)}${site ? `, x-sites: [${site}]` : ""}`;
+      const { sites, notes } = await sitesOf(web, rest);
+      const key = site ? "lost proxy-restriction" : "decide proxy-labels";
+      deepEqual([sites, proxyKeys(notes)], [{}, [key]], `${web}\n${rest}`);
+    }
+  }
+});
+
+Deno.test("a setting that rejects no client of a site does not prevent x-sites", async () => {
+  const cases = [
+    [[
+      host,
+      "traefik.http.routers.a.middlewares=h",
+      "traefik.http.middlewares.h.headers.stsseconds=1",
+    ], ""],
+    [[host, rule("Host(`admin.org`)", "b"), "traefik.http.routers.b.middlewares=login@file"], ""],
+    [[host], traefik('ports: ["443:443", "127.0.0.1:8080:8080"]')],
+    [
+      [host],
+      traefik(
+        'command: ["--entrypoints.web.address=:80", "--entrypoints.ping.address=127.0.0.1:8082"]',
+      ),
+    ],
+    [[], traefik("command: [--entrypoints.web.http.middlewares=office]")],
+    [[...caddySite, "caddy.header=-Server"], sibling("caddy=b.org", "caddy.basicauth.admin=hash")],
+  ];
+  for (const [lines, rest] of cases) {
+    const web = `expose: [80], x-sites: [a.example.org], ${labels(...lines)}`;
+    const { sites, notes } = await sitesOf(web, rest);
+    deepEqual([sites, proxyKeys(notes)], [{ 80: ["a.example.org"] }, []], `${web}\n${rest}`);
+  }
+});
+
+Deno.test("a service that Traefik does not expose gets no site", async () => {
+  const hidden = traefik("command: [--providers.docker.exposedByDefault=false]");
+  const cases = [
+    [["traefik.enable=0"], "", []],
+    [["traefik.enable=F"], "", []],
+    [[], hidden, []],
+    [["traefik.enable=True"], hidden, ["80"]],
+    [[], traefik('command: ["--providers.docker.constraints=Label(`zone`,`public`)"]'), []],
+  ];
+  for (const [lines, rest, ports] of cases) {
+    const { sites } = await sitesOf(`expose: [80], ${labels(host, ...lines)}`, rest);
+    deepEqual(Object.keys(sites), ports, lines + rest);
+  }
+});
+
+Deno.test("an entry of x-sites with an unknown key is refused and not served, whatever other notes it has", async () => {
+  for (const setting of ["allow: [10.9.0.0/24]", "allow: []", "allow: null", "allow: {}"]) {
+    const { keys, nodes } = await convert(`x-sites: [{ site: a.example.org, ${setting} }]`);
+    deepEqual([keys, nodes["web-site"]], [["lost x-sites.allow"], undefined], setting);
+  }
+});

@@ -5,8 +5,15 @@
  * access to a part of the application, and any converted site would bypass that restriction.
  */
 import type { YamlNode } from "../../yaml/mod.ts";
-import { usesOf } from "./load/mod.ts";
-import { entriesOf, get, peek } from "./tree.ts";
+import {
+  isEnabledInTraefik,
+  isPublicEntryPoint,
+  type Label,
+  labelsOf,
+  middlewareSettings,
+  type ProxySetting,
+  traefikOptionsOf,
+} from "./proxy_settings.ts";
 
 /** A site that a compose service asks for. */
 export interface SiteRequest {
@@ -16,22 +23,13 @@ export interface SiteRequest {
   readonly at: YamlNode;
 }
 
-export interface Label {
-  readonly name: string;
-  readonly value: string;
-  /** The label's key. */
-  readonly at: YamlNode;
-  /** The names of the variables in the label's value. */
-  readonly variables: readonly string[];
-}
-
 export interface LabelSites {
   readonly proxy: "Traefik" | "Caddy";
   readonly requests: readonly SiteRequest[];
   /** The labels that the proxy reads. */
   readonly labels: readonly Label[];
-  /** The first label that prevents the conversion. */
-  readonly unsupported?: Label;
+  /** The first setting that prevents the conversion. */
+  readonly unsupported?: ProxySetting;
 }
 
 /** Returns `undefined` if no label routes requests to the service. Middlewares may be defined on any of `services`. */
@@ -40,17 +38,9 @@ export function sitesOfLabels(
   services: readonly YamlNode[],
 ): LabelSites | undefined {
   const labels = (prefix: RegExp) => labelsOf(service).filter(({ name }) => prefix.test(name));
-  return traefikSites(labels(/^traefik\./i), services.flatMap(labelsOf)) ??
+  const forTraefik = isEnabledInTraefik(service, services) ? labels(/^traefik\./i) : [];
+  return traefikSites(forTraefik, services) ??
     caddySites(labels(/^caddy(\b|_)/));
-}
-
-/** Swarm files have the proxy's labels in `deploy.labels`. */
-function labelsOf(service: YamlNode): readonly Label[] {
-  return [get(service, "labels"), get(service, "deploy", "labels")].flatMap(entriesOf)
-    .map(({ name, value, at }) => {
-      const variables = usesOf(value).map((use) => use.name);
-      return { name, value: peek(value)?.trim() ?? "", at, variables };
-    });
 }
 
 /** Traefik labels whose effect the front provides by itself, or that do not change who can reach the application. */
@@ -59,14 +49,14 @@ const minorTraefikLabel =
 
 function traefikSites(
   labels: readonly Label[],
-  projectLabels: readonly Label[],
+  services: readonly YamlNode[],
 ): LabelSites | undefined {
   const valueOf = (name: string) =>
     labels.find((each) => each.name.toLowerCase() === name.toLowerCase())?.value;
   const routerKey = ({ name }: Label) =>
     /^traefik\.http\.routers\.[^.]+\.(\w+)$/i.exec(name)?.[1].toLowerCase();
   const rules = labels.filter((each) => routerKey(each) === "rule");
-  if (rules.length === 0 || /^false$/i.test(valueOf("traefik.enable") ?? "")) return undefined;
+  if (rules.length === 0) return undefined;
   const ports = labels.filter(({ name }) => /^traefik\.http\..+\.server\.port$/i.test(name));
   const portOf = (rule: Label) => {
     const service = valueOf(rule.name.replace(/\w+$/, "service"))?.replace(/@(docker|swarm)$/, "");
@@ -79,10 +69,9 @@ function traefikSites(
       case "rule":
         return sitesOfRule(label.value) !== undefined;
       case "entrypoints":
-        // An entry point with another name is often reachable only from an internal network.
-        return words.every((word) => /^(https?|web(-?secure)?)$/i.test(word));
+        return words.every(isPublicEntryPoint);
       case "middlewares":
-        return words.every((word) => isMinorMiddleware(word, projectLabels));
+        return words.every((word) => isMinorMiddleware(word, services.flatMap(labelsOf)));
       case "service":
         return !/@(?!(docker|swarm)$)/.test(label.value);
       default:
@@ -93,7 +82,10 @@ function traefikSites(
   return {
     proxy: "Traefik",
     labels,
-    unsupported: labels.find((each) => !isSupported(each)),
+    unsupported: labels.find((each) => !isSupported(each)) ??
+      services.flatMap(traefikOptionsOf).find(({ name }) =>
+        /^providers\.(docker|swarm)\.constraints$/.test(name)
+      ),
     requests: rules.flatMap((rule) =>
       (sitesOfRule(rule.value) ?? []).map((site) => ({ site, port: portOf(rule), at: rule.at }))
     ),
@@ -102,14 +94,12 @@ function traefikSites(
 
 /** Whether the project defines the middleware, and the middleware only redirects to HTTPS or compresses responses. */
 function isMinorMiddleware(name: string, labels: readonly Label[]): boolean {
-  const prefix = `traefik.http.middlewares.${name.replace(/@(docker|swarm)$/, "")}.`.toLowerCase();
-  const settings = labels.map((each) => each.name.toLowerCase())
-    .filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length));
+  const settings = middlewareSettings(name, labels).map((each) => each.name);
   return settings.length > 0 && settings.every((each) => /^(redirectscheme|compress)\b/.test(each));
 }
 
 /** Converts a rule of `Host` matchers, each with at most one `PathPrefix`. Returns `undefined` for other rules. */
-function sitesOfRule(rule: string): readonly string[] | undefined {
+export function sitesOfRule(rule: string): readonly string[] | undefined {
   const sites: string[] = [];
   for (const alternative of splitOutsideParentheses(rule, "||")) {
     const terms = splitOutsideParentheses(withoutParentheses(alternative), "&&");

@@ -3,8 +3,9 @@ import { joinPath, normalPath, parseSite } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, readText, type TemplatePath } from "../draft/mod.ts";
 import { type SiteRequest, sitesOfLabels } from "./proxy_labels.ts";
+import { restrictionOf } from "./proxy_restrictions.ts";
 import type { ServiceImport } from "./service_import.ts";
-import { get, itemsOf, peek, textOf } from "./tree.ts";
+import { entriesOf, get, itemsOf, peek, textOf } from "./tree.ts";
 
 const sitesKey = "x-sites";
 
@@ -54,7 +55,28 @@ function requestOf(service: ServiceImport, item: YamlNode): readonly SiteRequest
     return refuse(`"${site}" is not a site. ${parsed.why}`, fix);
   }
   if (port !== undefined && !isPort(port)) return refuse(`"${port}" is not a port number`);
-  return [{ site, port, at: item }];
+  // An unknown key may be meant as a restriction.
+  const unknown = entriesOf(item).filter(({ name }) => !/^(site|port|x-.*)$/.test(name));
+  for (const { name, at } of unknown) {
+    const what = `"${site}" is not served, because ${sitesKey} has no key "${name}"`;
+    service.addNote("lost", at, what, { fix: 'Use only the keys "site" and "port"' });
+  }
+  return unknown.length > 0 || reportRestriction(service, site, "lost")
+    ? []
+    : [{ site, port, at: item }];
+}
+
+/** Adds a note if the site would bypass a restriction of the project's proxy, and returns whether it would. */
+function reportRestriction(service: ServiceImport, site: string, kind: "lost" | "decide"): boolean {
+  const found = restrictionOf(site, service.definition, [...service.context.services.values()]);
+  if (!found) return false;
+  const what =
+    `"${site}" is not served, because "${found.name}" may restrict access, and the front cannot apply it`;
+  const fix = `To keep the application private, keep its proxy and write "${sitesKey}: []". ` +
+    "If anyone may reach the site, remove that setting";
+  const key = kind === "lost" ? "proxy-restriction" : "proxy-labels";
+  service.addNote(kind, found.at, what, { key, fix });
+  return true;
 }
 
 function labelRequests(service: ServiceImport): readonly SiteRequest[] {
@@ -65,6 +87,7 @@ function labelRequests(service: ServiceImport): readonly SiteRequest[] {
   for (const name of labels.flatMap(({ variables }) => variables)) {
     service.context.inputs.exclude(name);
   }
+  if (requests.some(({ site }) => reportRestriction(service, site, "decide"))) return [];
   const invalid = requests.find(({ site, port }) =>
     "why" in parseSite(site) || !isPort(port ?? defaultPort)
   );
