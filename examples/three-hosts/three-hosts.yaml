@@ -21,6 +21,7 @@
       network.ping-timeout 5 server.tcp-user-timeout 5 server.keepalive-time 2 server.keepalive-interval 1
       client.tcp-user-timeout 5 client.keepalive-time 2 client.keepalive-interval 1
       cluster.quorum-type auto cluster.heal-timeout 5 cluster.favorite-child-policy majority
+      storage.gfid2path off
   tasks:
     - name: Check the list of hosts
       ansible.builtin.assert:

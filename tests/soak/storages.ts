@@ -28,7 +28,7 @@ export const storages: Readonly<Record<string, Storage>> = {
     unit: "mnt-state.mount",
     // GlusterFS survives the next fault only after it has healed.
     afterFault: [
-      "h1 within 120s# gluster volume heal state info | grep -cx 'Number of entries: 0' | grep -qx 3 || ! sleep 3",
+      "h1 within 120s# gluster volume heal state info > ~/heals; grep -cx 'Number of entries: 0' ~/heals | grep -qx 3 || { cat ~/heals; ! sleep 3; }",
     ],
   },
 };

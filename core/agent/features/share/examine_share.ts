@@ -22,6 +22,7 @@ const replicaOptions = {
   "cluster.quorum-type": "auto",
   "cluster.heal-timeout": 5,
   "cluster.favorite-child-policy": "majority",
+  "storage.gfid2path": "off",
 };
 
 export async function examineShare(context: AgentContext): Promise<DoctorFinding[]> {
@@ -56,7 +57,7 @@ async function examineGluster(context: AgentContext): Promise<DoctorFinding[]> {
   const findings = [
     missing.length > 0 && warning(
       check,
-      `Volume "${name}" lacks options without which one broken link or dead host can block the state for minutes`,
+      `Volume "${name}" lacks options without which a broken link, a dead host or a full disk can block the state`,
       `gluster volume set ${name} ${missing.join(" ")}`,
     ),
     volume.fields.get("Type") !== "Replicate" && volume.machines.length > 1 && warning(
