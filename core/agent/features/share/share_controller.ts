@@ -13,11 +13,14 @@ import {
 
 const healthyDelay = { ms: 60_000 };
 const healingDelay = { ms: 10_000 };
+/** The queries of GlusterFS take seconds of CPU time, so they wait for the failovers after the loss of a server. */
+const failoverMs = 30_000;
 
 export function shareController(context: AgentContext): Controller {
-  const { host, isolation, membership, stateLocation, store } = context;
+  const { clock, host, isolation, membership, stateLocation, store } = context;
   /** A file that is being written can appear as pending once. */
   let wasPending = false;
+  let serverLostMs: number | undefined;
   const clear = (): Promise<void> =>
     clearMaintenanceFailures(
       store,
@@ -35,6 +38,11 @@ export function shareController(context: AgentContext): Controller {
     async reconcile() {
       await stateLocation.refresh();
       const name = stateVolumeName(context);
+      const isServerLost = name !== undefined && stateLocation.bricks !== undefined &&
+        stateLocation.hosts.some((each) => membership.liveness(each) !== "alive");
+      serverLostMs = isServerLost ? serverLostMs ?? clock.monotonicMs() : undefined;
+      const waitMs = (serverLostMs ?? -Infinity) + failoverMs - clock.monotonicMs();
+      if (waitMs > 0) return { ms: waitMs };
       // If glusterd is down, the known bricks stay valid, and the check of the heals reports the error.
       stateLocation.bricks = await readVolumes(context)
         .then((all) => all.find((each) => each.name === name), () => stateLocation.bricks);

@@ -93,14 +93,18 @@ async function failOverAll(
 
 /**
  * Returns the services with instances on dead hosts. Services with fewer surviving hosts come first, because they are more
- * likely to be down. Falls back to all services if a summary cannot be read.
+ * likely to be down. Among equals, those that run on each host come last, because they get no replacement.
+ * Falls back to all services if a summary cannot be read.
  */
 async function affected({ context, goneSince }: FailoverState): Promise<ServiceRef[]> {
   try {
     const all = await context.summaries.all();
     return all.filter(({ hosts }) => hosts.some(({ host }) => goneSince.has(host)))
       .map(({ hosts, view }) => ({ view, live: hosts.filter(({ host }) => !goneSince.has(host)) }))
-      .sort((a, b) => a.live.length - b.live.length)
+      .sort((a, b) =>
+        a.live.length - b.live.length ||
+        (a.view.eachHost?.length ?? 0) - (b.view.eachHost?.length ?? 0)
+      )
       .map(({ view }) => view.ref);
   } catch {
     return await context.store.services();
