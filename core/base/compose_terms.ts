@@ -34,6 +34,11 @@ const phrases: readonly (readonly [RegExp, string])[] = [
     /put directory ("[^"]+") on a shared file system \("content: shared"\), or .* can be lost/g,
     'mount volume $1 from a file server ("driver_opts"), or give each service its own volume',
   ],
+  [/no Directory is mounted/g, "no volume is mounted"],
+  [
+    /Add a node of type Directory, .* inside: "(.*)" } } }/g,
+    'Mount a named volume: add NAME:$1 to the service\'s "volumes", and NAME to the top-level "volumes"',
+  ],
   [/set "open_to"/g, 'set "x-khutulun.open_to"'],
   [/set registry_login/g, "set x-khutulun.registry_login"],
   [/ in its arguments/g, ""],

@@ -74,7 +74,11 @@ export async function* follow(
       const found = ephemeralVolumeWarnings(
         wanted.map((each) => [each.id, observedHere(state, each)?.attributes]),
       );
-      for (const each of found) {
+      for (
+        const each of isCompose(state.asked?.spec.template)
+          ? found.map(problemInComposeTerms)
+          : found
+      ) {
         yield { ...progress, kind: "phase", message: each.what, problem: each };
       }
     }
