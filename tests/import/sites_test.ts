@@ -248,3 +248,16 @@ Deno.test("an entry of x-sites with an unknown key is refused and not served, wh
     deepEqual([keys, nodes["web-site"]], [["lost x-sites.allow"], undefined], setting);
   }
 });
+
+Deno.test("x-sites uses the port in the proxy's labels if the service names no other port", async () => {
+  const port = "traefik.http.services.a.loadbalancer.server.port=3000";
+  const { sites, keys } = await sitesOf(`x-sites: [a.example.org], ${labels(host, port)}`);
+  deepEqual([sites, keys], [{ 3000: ["a.example.org"] }, []]);
+});
+
+Deno.test("a misspelled x-sites gets a note", async () => {
+  for (const key of ["x-site", "x-Sites"]) {
+    const { notes } = await sitesOf(`${key}: []`);
+    deepEqual(notes.map(({ fix }) => fix), ['Did you mean "x-sites"?']);
+  }
+});

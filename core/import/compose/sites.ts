@@ -15,6 +15,10 @@ const portExample = `${sitesKey}: [{ site: shop.example.org, port: 8080 }]`;
 /** Adds the service's sites, and returns whether the service has any. */
 export async function addSites(service: ServiceImport): Promise<boolean> {
   const given = get(service.definition, sitesKey);
+  for (const { name, at } of entriesOf(service.definition)) {
+    if (name === sitesKey || !/^x-sites?$/i.test(name)) continue;
+    service.addNote("decide", at, `"${name}" is ignored`, { fix: `Did you mean "${sitesKey}"?` });
+  }
   const all = given
     ? itemsOf(given).flatMap((item) => requestOf(service, item))
     : labelRequests(service);
@@ -70,10 +74,14 @@ function requestOf(service: ServiceImport, item: YamlNode): readonly SiteRequest
 function reportRestriction(service: ServiceImport, site: string, kind: "lost" | "decide"): boolean {
   const found = restrictionOf(site, service.definition, [...service.context.services.values()]);
   if (!found) return false;
+  const setting = /\.(middlewares|entrypoints)$/i.test(found.name)
+    ? `${found.name}=${found.value}`
+    : found.name;
   const what =
-    `"${site}" is not served, because "${found.name}" may restrict access, and the front cannot apply it`;
-  const fix = `To keep the application private, keep its proxy and write "${sitesKey}: []". ` +
-    "If anyone may reach the site, remove that setting";
+    `"${site}" is not served, because the front cannot apply "${setting}", which may protect all or part of it`;
+  const fix =
+    `To keep the protection, write "${sitesKey}: []", and run the proxy on a host or port that the front does not use. ` +
+    `Remove "${found.name}" only if anyone may reach every path of the site`;
   const key = kind === "lost" ? "proxy-restriction" : "proxy-labels";
   service.addNote(kind, found.at, what, { key, fix });
   return true;
@@ -127,18 +135,22 @@ function addPort(
   return place;
 }
 
-/** Returns the container's only TCP port, from the first source that names any: `expose`, `ports`, the Dockerfile. */
+/** Returns the container's only TCP port, from the first source that names any: `expose`, `ports`, the Dockerfile, proxy labels. */
 async function findOnlyPort(
   service: ServiceImport,
   at: YamlNode,
   isRequired: boolean,
 ): Promise<string | undefined> {
-  const { definition } = service;
+  const { context, definition } = service;
+  const labelled = isRequired
+    ? sitesOfLabels(definition, [...context.services.values()])
+    : undefined;
   const sources = [
     itemsOf(get(definition, "expose")).map(peek),
     itemsOf(get(definition, "ports"))
       .map((item) => `${peek(get(item, "target"))}/${peek(get(item, "protocol")) ?? "tcp"}`),
     await exposedByDockerfile(service),
+    labelled?.requests.map(({ port }) => port) ?? [],
   ].map((words) => [...new Set(words.map((word) => word?.replace(/\/tcp$/, "") ?? ""))]);
   const ports = sources.map((words) => words.filter(isPort)).find(({ length }) => length > 0) ?? [];
   if (ports.length === 1) return ports[0];
