@@ -174,6 +174,10 @@ export class Image {
 
   private pullFix(login: string): string {
     if (this.shortNameNotice != "") return this.shortNameNotice;
+    if (this.name.startsWith("localhost/") && login.length == 0) {
+      return `Load "${this.name}" on this host with podman load, or deploy with --with-images from a machine that has the image. ` +
+        "The agent retries automatically";
+    }
     const access = login.length > 0
       ? `the secret "${login}" has a valid login for it`
       : "the registry needs no login (otherwise set registry_login)";

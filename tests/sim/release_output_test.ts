@@ -100,7 +100,7 @@ Deno.test("a release of a stopped service says that the service stays stopped", 
     await cli.succeed("service stop shop");
     const { stdout, stderr } = await cli.succeed("service deploy shop /src/shop -i V=2");
     match(stdout, /"shop" is stopped \(generation 3, .*\)\n$/);
-    match(stderr, /To start it: khutulun service start shop/);
+    match(stderr, /khutulun service start shop/);
     match((await cli.succeed("service start shop")).stdout, /^Started "shop"/);
   });
 });

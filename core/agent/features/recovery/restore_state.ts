@@ -122,7 +122,7 @@ function checkEmpty(what: string, names: readonly string[]): void {
       what,
       why: "The directory already has the state of a cluster",
       fix:
-        `${fix}. If an earlier restore has filled it, switch this host to it: khutulun seed --install --state DIR`,
+        `If an earlier restore has filled it, see: khutulun cluster status. If this host does not use it yet: khutulun seed --install --state DIR\nOtherwise: ${fix}`,
     });
   }
   const other = names.find((name) => !isForeign(name));

@@ -113,9 +113,6 @@ export async function awaitChange(
     env.stdout.write(`${done} (generation ${answer.generation}, ${took})\n${urls}`);
     if (messages.undo) env.stdout.write(await fetchOutputs(env, flags, ref));
   }
-  if (ended === "stopped" && messages.isRelease) {
-    log(`The service stays stopped. To start it: khutulun service start ${formatServiceRef(ref)}`);
-  }
   return exitCodes.ok;
 }
 
