@@ -15,7 +15,7 @@ inventory_commands = {
     "link": "ls /sys/class/net",
     "address": "ip -4 -o address | awk '{ print $4 }'",
     "rule": r"nft -s list ruleset | grep -iE 'khutulun|dport [0-9]{5}|\b10\.[0-9]+\.'",
-    "data": "find /srv /var/lib/khutulun/data -type f 2> /dev/null | cut -d / -f 1-6 | uniq",
+    "data": f"find /srv /var/lib/khutulun/data -path {state} -prune -o -type f -print 2> /dev/null | cut -d / -f 1-6 | uniq",
     "claim": f"find {state}/hosts/$(hostname) -path '*/claims/*' -type f ! -name '.*'; grep -hs example.org {state}/upkeep/sites/claims.yaml",
 }
 
