@@ -56,6 +56,8 @@ export class LinkedClaims implements Claims {
     const attempt = uniqueName(this.#context);
     const claim = { kind, key, holder: { namespace, service, instance, epoch, at, attempt } };
     return guarded(this.#context, `claim ${kind}/${key}`, async () => {
+      const held = options.isPlaced ? await this.#heldBy(claim) : undefined;
+      if (held) return { taken: true, isNew: false, holder: held };
       await makeDurableDirectory(this.#context, `${this.#directory}/${encodeName(kind)}`);
       return await this.#underLock(() => this.#take(claim, options));
     });
@@ -97,6 +99,14 @@ export class LinkedClaims implements Claims {
     if (stamp === undefined) this.#lists.delete(directory);
     else this.#lists.set(directory, { stamp, claims });
     return claims;
+  }
+
+  /** Every plan takes all its claims again. A read spares the unchanged ones a lock and a durable write. */
+  async #heldBy({ kind, key, holder }: ClaimFile): Promise<ClaimHolder | undefined> {
+    const path = this.#path(kind, key);
+    const text = await readIfThere(this.#context, path);
+    const by = text === undefined ? undefined : parseClaim(text, path).holder;
+    return by && isSameInstance(by, holder) && by.epoch >= holder.epoch ? by : undefined;
   }
 
   async #take(claim: ClaimFile, { isPlaced, isHostDown }: ClaimOptions): Promise<ClaimResult> {

@@ -204,3 +204,18 @@ Deno.test("take() does not change the claim file of the same instance if the cla
     assert.deepEqual(await those.list(), before);
   })());
 });
+
+Deno.test("a placed claim is confirmed without a write, and is restored if it is missing", async () => {
+  const state = await MemoryState.seeded();
+  await state.clock.run((async () => {
+    const { options } = state.life();
+    const files = new Proxy(options.files, {
+      get: (target, name) => name === "readText" ? target.readText.bind(target) : undefined,
+    });
+    const take = (those: LinkedClaims, instance: string) =>
+      those.take("tcp", "9001", holder(instance), { isPlaced: true }).then(outcomeOf);
+    assert.equal(await take(claims(options), "web-0"), "new");
+    assert.equal(await take(claims({ ...options, files }), "web-0"), "had");
+    assert.equal(await take(claims(options), "web-1"), "held by web-0");
+  })());
+});
