@@ -51,7 +51,6 @@ export {
   type FailoverInput,
   takeoverOrder,
   takeoverRank,
-  takeoverStepMs,
 } from "./runtime/failover.ts";
 export {
   contentKind,

@@ -3,8 +3,11 @@ import { hashText } from "../placement/hash.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 
-/** The extra delay per rank before a host takes over a failover. */
-export const takeoverStepMs = 4_000;
+/**
+ * The extra delay per rank before a host takes over a failover. It exceeds the duration of a failover on slow storage,
+ * because a second attempt competes with the first for the same files.
+ */
+export const takeoverStepMs = 8_000;
 
 export interface FailoverInput {
   readonly ref: ServiceRef;

@@ -1,5 +1,4 @@
 import { ProblemError } from "../../../../base/mod.ts";
-import { takeoverStepMs } from "../../../../plan/mod.ts";
 import { type AbsenceSpec, isConflict } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { AgentEvent } from "../../../runtime/context/events.ts";
@@ -15,6 +14,9 @@ import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 
 /** The number of live hosts that try to record an absence, one after the other. */
 const recordersMax = 4;
+
+/** The delay before the next of those hosts tries. */
+const takeoverStepMs = 4_000;
 
 /** Permanent errors that affect the documents of a single host. */
 const damageCodes: ReadonlySet<string> = new Set(["STATE_DAMAGED", "STATE_FORMAT_NEWER"]);
