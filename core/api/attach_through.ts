@@ -26,7 +26,7 @@ export function attachThrough(
 function showLogs(
   client: Client,
   { host, ref, instance }: RemoteAttachRequest,
-  { lines, since, follow, run, own, after }: LogOptions,
+  { lines, since, follow, run, own, site, after }: LogOptions,
 ): AttachedProcess {
   const stop = new AbortController();
   const outputs = { stdout: new Output(), stderr: new Output() };
@@ -41,6 +41,7 @@ function showLogs(
         here: true,
         ...(run && { run }),
         ...(own && { own }),
+        ...(site && { site }),
       };
       const input = { path, query: { ...query, ...(after !== undefined && { after }) } };
       for await (const { id, value } of client.streamWithIds("logs", input, stop.signal)) {

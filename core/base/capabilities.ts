@@ -51,6 +51,7 @@ const published = {
   "mirror": { without: "takes no part in a restore of the state", legacy: (host) => host.mirrors },
   "pinned-images": { without: "starts a container with the image that has its tag on the host" },
   "runs": { without: "cannot run operations or workflows", legacy: (host) => host.runs },
+  "site-settings": { without: "ignores the settings and wildcard names of sites" },
   "slots": { without: "cannot keep the new replica of a start-first update" },
   "start-first": { without: "has no start-first or held updates", legacy: (host) => host.surges },
   "state-backups": { without: "makes no automatic backups of the state" },

@@ -52,7 +52,7 @@ export {
 export { livenessText } from "./liveness.ts";
 export { lowerFirst, upperFirst } from "./lower_first.ts";
 export { didYouMean, nearest } from "./nearest.ts";
-export { parseIp } from "./parse_ip.ts";
+export { isSubnet, parseIp } from "./parse_ip.ts";
 export { joinPath, normalPath, parentOf, relativePath } from "./paths.ts";
 export {
   fail,
@@ -85,10 +85,21 @@ export {
   compareSites,
   formatSite,
   type InvalidSite,
+  isWildcard,
   parseSite,
   type Site,
   siteUrl,
+  wildcardOf,
 } from "./sites.ts";
+export { parseLogins } from "./site_logins.ts";
+export {
+  type ConfiguredSite,
+  configureSite,
+  isOptionalFeature,
+  missingFeatures,
+  siteSettingNames,
+  type SiteSettings,
+} from "./site_settings.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";
 export { formatPosition, formatWhere, type SourcePosition, type Where } from "./where.ts";
 export { slotToEvict } from "./fair_eviction.ts";

@@ -16,6 +16,14 @@ export function parseIp(text: string): Uint8Array {
   return Uint8Array.from([...head, ...new Array(missing).fill(0), ...rest]);
 }
 
+/** Whether a value is an IP address with an optional prefix length. Only such text may appear in the rules of a firewall or proxy. */
+export function isSubnet(value: unknown): value is string {
+  const [, address, prefix = "0"] =
+    (typeof value === "string" && /^([\da-f:.]+)(?:\/(0|[1-9]\d*))?$/i.exec(value)) || [];
+  if (address === undefined || Number(prefix) > (address.includes(":") ? 128 : 32)) return false;
+  return !/\..*:/.test(address) && parseIp(address).length > 0;
+}
+
 function parseIpv4(text: string): Uint8Array {
   const parts = text.split(".");
   const isValid = parts.length === 4 &&

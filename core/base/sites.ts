@@ -4,7 +4,7 @@ import { isDnsLabel } from "./names.ts";
 
 /** A host name and a path prefix, under which a front serves a port. */
 export interface Site {
-  /** A lower-case DNS name. */
+  /** A lower-case DNS name. The first label may be `*`, which matches any one label. */
   readonly name: string;
   /** `/`, or a path without a trailing slash, such as `/api`. */
   readonly path: string;
@@ -43,6 +43,15 @@ export function siteUrl(site: Site): string {
   return `https://${formatSite(site)}`;
 }
 
+/** Returns the wildcard name that matches a name. */
+export function wildcardOf(name: string): string {
+  return name.replace(/^[^.]*/, "*");
+}
+
+export function isWildcard(name: string): boolean {
+  return name.startsWith("*.");
+}
+
 /** Orders sites by name, then by longest path first, so that the first match of a request is the most specific. */
 export function compareSites(a: Site, b: Site): number {
   return compareStrings(a.name, b.name) || b.path.length - a.path.length ||
@@ -51,7 +60,11 @@ export function compareSites(a: Site, b: Site): number {
 
 function checkName(name: string): InvalidSite | undefined {
   if (name.includes("*")) {
-    return { why: "Wildcard names are not supported", fix: "List each name separately" };
+    const isValid = /^\*\..+\./.test(name) && isDnsName(name.replace("*", "a"));
+    return isValid ? undefined : {
+      why: 'A wildcard name is "*." followed by a lower-case DNS name with at least two labels',
+      fix: "Use a name such as *.example.org",
+    };
   }
   if (/[^\p{ASCII}]/u.test(name)) {
     const ascii = URL.parse(`https://${name}`)?.hostname ?? "";

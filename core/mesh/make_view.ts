@@ -17,6 +17,7 @@ import {
 } from "./endpoints.ts";
 import type { FlapDamper } from "./flap_damper.ts";
 import type { Replica, ServiceView, View } from "./view.ts";
+import { offeredSites } from "./offered_sites.ts";
 
 /** A placed service together with the status that its hosts report. */
 export interface ObservedService extends PlacedService {
@@ -80,6 +81,7 @@ export function viewFrom(service: KnownService, instance: Instance): View {
     to[nameOf(service, edge.target)] = led.to;
     all[nameOf(service, edge.target)] = led.all;
   }
+  const vertex = clout.vertexes.get(instance.vertex);
   return {
     instance: instance.id,
     service: ref.service,
@@ -92,7 +94,7 @@ export function viewFrom(service: KnownService, instance: Instance): View {
       attributes: attributes.get(instance.id) ?? {},
     },
     ...{ to, all },
-    ...(servesSites(clout.vertexes.get(instance.vertex)) && { sites: service.sites }),
+    ...(servesSites(vertex) && { sites: service.sites && offeredSites(service.sites, vertex) }),
   };
 }
 

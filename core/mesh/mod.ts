@@ -70,3 +70,4 @@ export {
 } from "./dns_names.ts";
 export { type KnownNames, type NameSubject, Zone } from "./dns_zone.ts";
 export type { Replica, ReplicasByNode, ServedSite, ServiceView, View, ViewedSelf } from "./view.ts";
+export { offeredSites } from "./offered_sites.ts";

@@ -1,4 +1,4 @@
-import type { JsonObject, ServiceRef, Site } from "../base/mod.ts";
+import type { ConfiguredSite, JsonObject, ServiceRef } from "../base/mod.ts";
 import type { Phase } from "../plugin/mod.ts";
 
 /**
@@ -25,7 +25,7 @@ export interface View {
 }
 
 /** A site, as it appears in the view of a front. */
-export interface ServedSite extends Site, ServiceRef {
+export interface ServedSite extends ConfiguredSite, ServiceRef {
   /** A stable name that is unique for the site's Port, and has only the characters `a-z0-9_.-`. */
   readonly backend: string;
   /** The replicas that should get the site's requests, without attributes. `port` is the site's port. */

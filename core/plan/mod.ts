@@ -82,6 +82,7 @@ export {
   isSitePort,
   servesSites,
   type ServiceSite,
+  siteFeaturesOf,
   sitesIn,
   siteUrlsIn,
 } from "./graph/sites.ts";

@@ -64,3 +64,4 @@ export {
 } from "./sealed.ts";
 export { checkTokenUse, isPastRetention, type TokenRecord } from "./token_record.ts";
 export { clusterServerName, hostServerName } from "./server_names.ts";
+export { type OwnCertificate, parseOwnCertificate } from "./own_certificate.ts";

@@ -3,13 +3,14 @@ tosca_definitions_version: tosca_2_0
 description: Workloads and the host resources that they need.
 
 metadata:
-  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, Package.start, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Port.sites, Unit ]
+  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, Package.start, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Port.sites, Port.site_settings, Unit ]
 
 imports:
 - data.yaml
 - capabilities.yaml
 - relationships.yaml
 - mesh.yaml
+- sites.yaml
 - operations.yaml
 - certificates.yaml
 
@@ -208,10 +209,17 @@ node_types:
       sites:
         description: >-
           The names under which the cluster's front serves this port over HTTPS, each with an optional path prefix, such
-          as [ shop.example.org, example.org/api ]. The program on the port speaks plain HTTP. Only one service can have
-          a site, and only services of one namespace can share a name.
+          as [ shop.example.org, example.org/api, "*.example.org" ]. The program on the port speaks plain HTTP. Only one
+          service can have a site, and only services of one namespace can share a name.
         type: list
         entry_schema: string
+        required: false
+      site_settings:
+        description: >-
+          More sites, each with its settings, such as { example.org/admin: { allow: [ 10.9.0.0/24 ] } }. Do not list these
+          sites under `sites` too.
+        type: map
+        entry_schema: SiteSettings
         required: false
     attributes:
       address:

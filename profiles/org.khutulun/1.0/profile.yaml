@@ -13,6 +13,7 @@ imports:
 - mesh.yaml
 - operations.yaml
 - certificates.yaml
+- sites.yaml
 - nodes.yaml
 - workloads.yaml
 - machines.yaml

@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings ]
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -46,6 +46,13 @@ node_types:
           have the list `sites`. With a `reload_signal`, a changed site only reloads the program.
         type: boolean
         required: false
+      site_features:
+        description: >-
+          What the front implements: properties of SiteSettings, `wildcard` and `access_log`. The front gets no replicas
+          for a site that depends on anything else.
+        type: list
+        entry_schema: string
+        required: false
       settings:
         description: >-
           Additional directives for the unit's [Service] section (systemd.exec(5)). A directive replaces the sandbox's
@@ -73,6 +80,13 @@ node_types:
           Whether the container is a front: a proxy for the `sites` of all services. Its rendered files and its socket then
           have the list `sites`. With a `reload_signal`, a changed site only reloads the program.
         type: boolean
+        required: false
+      site_features:
+        description: >-
+          What the front implements: properties of SiteSettings, `wildcard` and `access_log`. The front gets no replicas
+          for a site that depends on anything else.
+        type: list
+        entry_schema: string
         required: false
       service_user:
         description: >-

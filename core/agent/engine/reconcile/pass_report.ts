@@ -16,6 +16,7 @@ import type { Observation } from "./readiness.ts";
 import { rememberPass } from "./remember_pass.ts";
 import { rollBackIfFailed } from "./rolling_update/rollback_trigger.ts";
 import { finishTombstones } from "./tombstones.ts";
+import { offeredSites } from "../../../mesh/mod.ts";
 
 /** The delay before files are rendered again after a phase change. More changes usually follow in this time. */
 const rerenderDelayMs = 1_000;
@@ -119,7 +120,11 @@ function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {
   const hasLoaded = fronts.every(({ id }) =>
     !pass.isDown(id) && hasLoadedConfiguration(pass, id, pending)
   );
-  if (fronts.length > 0 && hasLoaded) siteWatcher.recordLoaded(ref, front.found.sites);
+  if (fronts.length === 0 || !hasLoaded) return;
+  siteWatcher.recordLoaded(
+    ref,
+    offeredSites(front.found.sites, clout.vertexes.get(fronts[0].vertex)),
+  );
 }
 
 /** Whether a local program has loaded its latest configuration, or is not running. */

@@ -1,17 +1,30 @@
-import type { SecretRef, Store } from "../../../store/mod.ts";
+import type { SecretRef } from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { DeployHooks } from "../../engine/deploy_hooks.ts";
 import { ownSecrets } from "../../services/state/own_secrets.ts";
 import { missingSecrets } from "../../services/state/secrets_read.ts";
 import type { TrustHandler } from "./trust/trust_handler.ts";
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
 import { stayingData } from "../../services/data/kept_data.ts";
+import { siteSecretProblems } from "./site_secrets/secret_checks.ts";
 
 /** The hooks that check, store and remove the secrets of a service. */
-export function secretDeployHooks(store: Store, trust: TrustHandler): DeployHooks {
+export function secretDeployHooks(
+  { clock, store }: Pick<AgentContext, "clock" | "store">,
+  trust: TrustHandler,
+): DeployHooks {
   return {
-    async validate({ clout, instances, secrets, state }) {
+    async validate(draft) {
+      const { clout, instances, isRequested, secrets, state } = draft;
       if (instances === undefined) return [];
-      return await missingSecrets(state.ref, clout, store, secrets.map(({ name }) => name));
+      const missing = await missingSecrets(
+        state.ref,
+        clout,
+        store,
+        secrets.map(({ name }) => name),
+      );
+      if (missing.length > 0 || !isRequested) return missing;
+      return await siteSecretProblems(draft, (ref) => trust.openSecret(ref), clock.nowMs());
     },
     async reserve({ secrets, state: { ref: { namespace, service } } }, by) {
       for (const { name, base64, unaffected } of secrets) {

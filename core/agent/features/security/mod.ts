@@ -1,6 +1,7 @@
 /**
  * Security: the cluster's certificate authority, join tokens, gossip keys, secrets and the audit log (`trust/`), and the certificates
  * of Certificate nodes, including ACME (`certificates/`). Its hooks give instances their secrets, certificates and access to their data.
+ * `site_secrets/` has the logins and own certificates of sites.
  * `nfs_guard/` keeps workloads away from the NFS server of the state.
  */
 
@@ -28,6 +29,8 @@ import { trustController, type TrustTasks } from "./trust/trust_controller.ts";
 import { followRing, TrustHandler } from "./trust/trust_handler.ts";
 import { TrustedFiles } from "./trust/trusted_files.ts";
 import { secretDeployHooks } from "./deploy_hooks.ts";
+import { frontCredentials } from "./site_secrets/front_credentials.ts";
+import { viewServiceSites } from "./certificates/service_sites.ts";
 
 export type SecurityFeature = Awaited<ReturnType<typeof securityFeature>>;
 
@@ -68,7 +71,7 @@ export async function securityFeature(
       ...hostTrust ? [trustController(kernel, maintain), ...nfsGuard.controllers(kernel)] : [],
     ],
     hooks: await securityHooks(kernel, trust, certificates),
-    deployHooks: secretDeployHooks(kernel.store, trust),
+    deployHooks: secretDeployHooks(kernel, trust),
     handlers: securityHandlers(kernel, { trust, certificates, keys }),
     peerHandlers: { ring: () => trust.ring(), offerRing: (ring) => trust.ring(ring) },
     peerRequests: {
@@ -76,7 +79,13 @@ export async function securityFeature(
       authority: (request) => trust.require().rotation.applyStage(request),
     },
     status: {
-      why: async (state) => ({ lines: await certificateNotes(kernel, state) }),
+      why: async (state) => ({
+        lines: await certificateNotes(
+          kernel,
+          state,
+          await viewServiceSites(kernel, openSecret, state),
+        ),
+      }),
       doctor: () => nfsGuard.doctor(),
       metrics: (perService) => certificateMetrics(kernel, perService),
     },
@@ -105,8 +114,7 @@ async function securityHooks(
     authorities: () => trust.require().authorities,
     certificateOf: (ref, { node, wish }) =>
       certificates.current({ ref, node, wish: wish.forSites ? fallbackSettings : wish }),
-    siteCertificatesOf: (ref, { node, wish }, names) =>
-      siteCertificates.current({ ref, node, wish }, names),
+    siteCredentialsOf: frontCredentials(kernel, (ref) => trust.openSecret(ref), siteCertificates),
   });
   return {
     describeItems: (items) => trustedFiles.describe(items),

@@ -1,7 +1,7 @@
 /** API operations on certificates, join tokens, gossip keys, contexts, secrets and the audit log. */
 
 import * as z from "zod";
-import { fail, type ServiceRef } from "../../../base/mod.ts";
+import { coversNamespace, fail, type Grant, type ServiceRef } from "../../../base/mod.ts";
 import type { AuditFilter, SecretRef } from "../../../store/mod.ts";
 import { ringCharactersMax } from "../../../trust/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
@@ -38,6 +38,7 @@ import {
   tokenOptions,
   tokenView,
 } from "./trust/views.ts";
+import { viewServiceSites } from "./certificates/service_sites.ts";
 
 export function securityHandlers(kernel: Kernel, { trust, certificates, keys }: {
   readonly trust: TrustHandler;
@@ -73,8 +74,15 @@ export function securityHandlers(kernel: Kernel, { trust, certificates, keys }: 
       audited: (limit: number, filter?: AuditFilter) => kernel.store.audit.read(limit, filter),
     },
     certificates: kernel.isolation.guardAll({
-      list: (filter: ServiceFilter) =>
-        viewEachService(kernel, filter, (state) => viewCertificates(kernel, state)),
+      list: (filter: ServiceFilter, grant: Pick<Grant, "namespaces"> = {}) => {
+        const isListed = ({ namespace }: ServiceRef): boolean =>
+          filter.service === undefined && namespace === (filter.namespace ?? namespace) &&
+          coversNamespace(grant, namespace);
+        return viewEachService(kernel, filter, async (state) => [
+          ...await viewCertificates(kernel, state),
+          ...await viewServiceSites(kernel, (ref) => trust.openSecret(ref), state, isListed),
+        ]);
+      },
       renew: (ref: ServiceRef, { node }: { readonly node?: string }) =>
         renewCertificates(kernel, certificates, ref, node),
       authority: async () => ({ certificate: (await keys.authority()).certificate }),
@@ -89,7 +97,8 @@ export const securityOperations = {
     access: { role: "viewer", scope: "list" },
     query: serviceQuery,
     response: z.array(certificateView),
-    handle: ({ certificates }, { query }) => certificates.list(query),
+    handle: ({ certificates }, { query }, { namespaces }) =>
+      certificates.list(query, { namespaces }),
   }),
   renewCertificates: operation({
     access: { role: "operator", scope: "namespace" },

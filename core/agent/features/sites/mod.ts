@@ -11,6 +11,13 @@ import {
   trySettleSites,
 } from "../../services/sites/site_claims.ts";
 import { SiteMonitor } from "./site_monitor.ts";
+import {
+  bypassWarnings,
+  routeCount,
+  routeProblems,
+  unsupportedSites,
+  withheldSiteWarnings,
+} from "./front_support.ts";
 
 export function sitesFeature(kernel: Kernel) {
   const { membership, store } = kernel;
@@ -31,10 +38,19 @@ export function sitesFeature(kernel: Kernel) {
     deployHooks: {
       async validate({ clout, instances, isRequested, state }) {
         if (instances === undefined) return [];
+        const tooMany = routeProblems(
+          state.ref,
+          routeCount(state.graph?.spec.clout, state.instances),
+          routeCount(clout, instances),
+        );
+        if (tooMany.length > 0) return tooMany;
         // A failover or a restart must not depend on the claims.
         if (!isRequested && !await hasOtherSiteClaims(store, state, clout)) return [];
         return [
           ...await siteConflicts(store, state, clout),
+          ...isRequested ? await unsupportedSites(kernel, state.ref, clout) : [],
+          ...isRequested ? await withheldSiteWarnings(kernel, clout) : [],
+          ...isRequested ? bypassWarnings(clout) : [],
           ...await missingFrontWarnings(state.ref, clout, { store, presence: membership }),
         ];
       },

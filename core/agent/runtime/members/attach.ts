@@ -12,6 +12,8 @@ export interface LogOptions extends ReachOptions {
   readonly run?: number;
   /** Only the program's own output. */
   readonly own?: boolean;
+  /** Only the access log of this site, from the fronts. */
+  readonly site?: string;
   /** Resume after these positions. Overrides the other options. */
   readonly after?: LogPositions;
 }

@@ -208,6 +208,7 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   processVariables: map(processVariable),
   pull: text(/^(missing|always)$/, '"missing" or "always"'),
   secretName: word,
+  siteSettings: map((key, _, context) => site(key, context)),
   sites: list(site),
   true: (value) => value === true ? undefined : "The value must be true",
   urlPath: text(/^\/\S*$/, 'a path that starts with "/"'),

@@ -1,6 +1,6 @@
 import { isDnsLabel, type JsonObject } from "../../../base/mod.ts";
 import { edgeKey, type Vertex } from "../../../clout/mod.ts";
-import { labelOf } from "../../../mesh/mod.ts";
+import { labelOf, offeredSites } from "../../../mesh/mod.ts";
 import {
   certificateSettingsOf,
   externalNodeOf,
@@ -11,6 +11,7 @@ import {
   type CertificateNeed,
   hasFiles,
   isTrusted,
+  loginsFolder,
   ownPaths,
   pathFor,
   sitesFolder,
@@ -78,18 +79,21 @@ export function tlsNeedsOf(values: ItemValues, instance: Instance): TrustedNeeds
 
 function certificatesOf(
   { clout, artifact, front }: ServiceSnapshot,
-  { edges }: Vertex,
+  vertex: Vertex,
   { seenAt }: TrustedPlace,
 ): CertificateNeed[] {
-  return edges.filter(hasFiles).flatMap((edge) => {
+  return vertex.edges.filter(hasFiles).flatMap((edge) => {
     const target = clout.vertexes.get(edge.target);
     if (target === undefined || !isCertificate(target)) return [];
     const { acme, ...settings } = certificateSettingsOf(target);
     const [first, ...rest] = acme?.dnsCommand ?? [];
     const script = artifact(target.artifacts.get(first)?.file ?? "")?.path;
     const whole = acme && { ...acme, ...(script && { dnsCommand: [script, ...rest] }) };
-    const sites = settings.forSites && front?.found && {
-      names: [...new Set(front.found.sites.map(({ name }) => name))],
+    const offered = settings.forSites && front?.found && offeredSites(front.found.sites, vertex);
+    const sites = offered && {
+      names: [...new Set(offered.map(({ name }) => name))],
+      configured: offered.filter((each) => each.settings),
+      logins: `${seenAt}/${edgeKey(edge)}/${loginsFolder}`,
       directory: `${seenAt}/${edgeKey(edge)}/${sitesFolder}`,
     };
     return [{

@@ -93,7 +93,7 @@ async function activeHosts(context: Context): Promise<HostSpec[]> {
 }
 
 /** Returns the hosts that run or may return, sorted by name. */
-async function expectedHosts({ membership, store }: Context): Promise<HostSpec[]> {
+export async function expectedHosts({ membership, store }: Context): Promise<HostSpec[]> {
   const hosts = await Promise.all((await store.hosts()).map(async (host) => {
     const [spec, wanted] = await Promise.all([
       store.host(host).read(),

@@ -1,9 +1,9 @@
 /** Lists the sites of all services. */
-import type { ServiceRef, Site } from "../../../base/mod.ts";
+import type { ConfiguredSite, ServiceRef } from "../../../base/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
 
 /** A site with the service that has it. */
-export interface ClusterSite extends Site, ServiceRef {}
+export interface ClusterSite extends ConfiguredSite, ServiceRef {}
 
 /**
  * Returns the sites of all namespaces, in the order of `compareSites`. A service that cannot be read keeps its sites. On a host that runs

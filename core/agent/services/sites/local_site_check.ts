@@ -4,16 +4,18 @@ import {
   formatSite,
   type Problem,
   problem,
+  sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
 import type { ServedSite } from "../../../mesh/mod.ts";
 import type { SiteFault } from "../../runtime/members/maintenance_requests.ts";
 import type { ServicesContext } from "../services_context.ts";
+import { sitesIn } from "../../../plan/mod.ts";
 
 const connectTimeoutMs = 2_000;
 const replicasTriedMax = 4;
 
-/** Returns the first of a service's sites that a front on this host has not loaded, or cannot forward to any replica. */
+/** Returns the first of a service's sites that a front on this host has not loaded with its current settings, or cannot forward to any replica. */
 export async function checkLocalFronts(
   context: ServicesContext,
   { service, sites }: { readonly service: string; readonly sites: readonly string[] },
@@ -22,10 +24,16 @@ export async function checkLocalFronts(
   for (const all of loaded.length > 0 ? loaded : [[]]) {
     const own = all.filter((each) => formatServiceRef(each) === service);
     const routes = new Map(own.map((each) => [formatSite(each), each]));
+    const graph = own[0] && await context.store.graph(own[0]).newest();
+    const wanted = new Map(
+      sitesIn(graph?.spec.clout).map((each) => [formatSite(each), each.settings]),
+    );
     const reached = new Set<string>();
     for (const site of sites) {
       const route = routes.get(site);
-      if (route === undefined) return { site, kind: "no-route" };
+      if (route === undefined || !sameJson(route.settings, wanted.get(site))) {
+        return { site, kind: "no-route" };
+      }
       const fault = reached.has(route.backend) ? undefined : await checkReplicas(context, route);
       if (fault) return fault;
       reached.add(route.backend);

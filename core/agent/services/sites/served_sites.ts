@@ -49,7 +49,8 @@ export function servedSitesOf(
   return sites.map((site) => {
     const key = site.ports.join();
     if (!routes.has(key)) routes.set(key, routeOf(site));
-    return { name: site.name, path: site.path, ...state.ref, ...routes.get(key)! };
+    const { ports: _, ...configured } = site;
+    return { ...configured, ...state.ref, ...routes.get(key)! };
   });
 }
 

@@ -208,7 +208,16 @@ export class SiteCache {
     const { ref, found } = this.#services.get(formatServiceRef(holder))!;
     const claimed = new Set(holder.sites);
     if (found) {
-      return { ...found, sites: found.sites.filter((each) => claimed.has(formatSite(each))) };
+      // Without a restricted site, a shorter path would serve its requests.
+      const unsafe = new Set(
+        found.sites.filter((each) => each.settings && !claimed.has(formatSite(each))).map((
+          { name },
+        ) => name),
+      );
+      const sites = found.sites.filter((each) =>
+        claimed.has(formatSite(each)) && !unsafe.has(each.name)
+      );
+      return { ...found, sites };
     }
     const sites = [...claimed].map(parseSite).flatMap((site): ServedSite[] =>
       "why" in site ? [] : [{ ...site, ...ref, backend: backendName(ref, ""), to: [] }]

@@ -17,6 +17,7 @@ import {
   ProblemError,
   sameJson,
   type ServiceRef,
+  wildcardOf,
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { hasFronts, sitesIn } from "../../../plan/mod.ts";
@@ -42,6 +43,8 @@ interface Needs {
 interface Conflict {
   readonly site: string;
   readonly holder: ServiceRef;
+  /** False if one of the names is the wildcard of the other. */
+  readonly isSameName: boolean;
 }
 
 export async function readSiteHolders(store: Store): Promise<readonly SiteHolderSpec[]> {
@@ -189,11 +192,16 @@ async function resolve(
   sites: readonly string[],
 ): Promise<{ own?: SiteHolderSpec; others: SiteHolderSpec[]; conflicts: Conflict[] }> {
   const byName = Map.groupBy(sites, nameOf);
+  const byWildcard = Map.groupBy(sites, (site) => wildcardOf(nameOf(site)));
+  const overlapping = (name: string): string[] =>
+    [byName.get(name), byName.get(wildcardOf(name)), byWildcard.get(name)].flatMap((it) =>
+      it ?? []
+    );
   const conflicts = new Map<string, Conflict>();
   const others: SiteHolderSpec[] = [];
   for (const holder of holders.filter((each) => !isSameService(each, ref))) {
     const blockedBy = (held: string): string[] =>
-      (byName.get(nameOf(held)) ?? []).filter((site) =>
+      overlapping(nameOf(held)).filter((site) =>
         site === held || holder.namespace !== ref.namespace
       );
     if (!holder.sites?.some((held) => blockedBy(held).length > 0)) {
@@ -203,7 +211,9 @@ async function resolve(
     const valid = await validClaimsOf(store, holder);
     others.push({ ...holder, sites: valid });
     for (const held of valid) {
-      for (const site of blockedBy(held)) conflicts.set(site, { site, holder });
+      for (const site of blockedBy(held)) {
+        conflicts.set(site, { site, holder, isSameName: nameOf(site) === nameOf(held) });
+      }
     }
   }
   const own = holders.find((each) => isSameService(each, ref));
@@ -224,7 +234,11 @@ function nameOf(site: string): string {
   return site.split("/", 1)[0];
 }
 
-function conflictProblem(ref: ServiceRef, clout: Clout, { site, holder }: Conflict): Problem {
+function conflictProblem(
+  ref: ServiceRef,
+  clout: Clout,
+  { site, holder, isSameName }: Conflict,
+): Problem {
   const [subject] = sitesIn(clout).find((each) => formatSite(each) === site)!.ports;
   const position = clout.vertexes.get(subject)!.source;
   const other = describeOtherService(holder, ref);
@@ -237,7 +251,9 @@ function conflictProblem(ref: ServiceRef, clout: Clout, { site, holder }: Confli
         fix: `Choose another name or path, or first remove the site from ${other}`,
       }
       : {
-        why: `The name "${nameOf(site)}" belongs to ${other}`,
+        why: `The name "${nameOf(site)}" ${
+          isSameName ? "belongs to" : "overlaps a name of"
+        } ${other}`,
         fix: "Choose another name. Only services of one namespace can share a name",
       }),
   });

@@ -1,6 +1,6 @@
 import { didYouMean, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { isCertificate, isWorkload, readBackups } from "../../../plan/mod.ts";
+import { isCertificate, isWorkload, readBackups, sitesIn } from "../../../plan/mod.ts";
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
 import { runAsOf } from "../users/run_as.ts";
@@ -133,6 +133,11 @@ export function secretsNamedIn(clout: Clout): Map<string, string> {
     const names = maps.flatMap((each) => each instanceof Map ? [...each.values()] : []);
     for (const name of login ? [...names, login] : names) {
       if (typeof name === "string" && !wanted.has(name)) wanted.set(name, id);
+    }
+  }
+  for (const { settings: { login, certificate } = {}, ports } of sitesIn(clout)) {
+    for (const name of [login, certificate]) {
+      if (name && !wanted.has(name)) wanted.set(name, ports[0]);
     }
   }
   for (const { policy, password, secretValues } of readBackups(clout)) {

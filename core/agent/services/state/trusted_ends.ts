@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../base/mod.ts";
+import type { ConfiguredSite, JsonObject, ServiceRef } from "../../../base/mod.ts";
 import {
   Call,
   type Clout,
@@ -36,6 +36,9 @@ const ownFolder = "own";
 /** The subfolder in which a Certificate node with `for_sites` has one file for each host name. */
 export const sitesFolder = "sites";
 
+/** The subfolder in which such a node has the file `NAMESPACE.SECRET` for each login. */
+export const loginsFolder = "logins";
+
 /** The mount point of the certificate directory inside a container. */
 const directoryInside = "/run/trusted";
 
@@ -65,6 +68,10 @@ export interface CertificateNeed {
     readonly names: readonly string[];
     /** The subfolder with the sites' certificates, as the program sees it. */
     readonly directory: string;
+    /** The subfolder with the users of the sites' logins, as the program sees it. */
+    readonly logins: string;
+    /** The sites that have settings. */
+    readonly configured: readonly (ConfiguredSite & ServiceRef)[];
   };
 }
 

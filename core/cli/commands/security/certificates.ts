@@ -73,7 +73,9 @@ export async function renewCertificates(
         flags,
         (client) => client.call("certificates", { query: ref }),
       );
-      rows = all.filter((row) => node === undefined || row.node === node || row.site === node);
+      rows = all.filter((row) =>
+        !row.secret && (node === undefined || row.node === node || row.site === node)
+      );
     }
   });
   const [late, failed] = [pending(), rows.find(({ why }) => why)];
@@ -105,7 +107,8 @@ export async function renewCertificates(
   }
 }
 
-function issuerOf({ acme }: { readonly acme?: string }): string {
+function issuerOf({ acme, secret }: { readonly acme?: string; readonly secret?: string }): string {
+  if (secret) return `secret ${secret}`;
   return URL.parse(acme ?? "")?.host ?? "this cluster";
 }
 

@@ -18,6 +18,7 @@ export type LogFlags = ServiceFlags & {
   readonly times?: boolean;
   /** The number of a job's run. */
   readonly run?: number;
+  readonly site?: string;
 };
 
 /** Prints a service's logs. Lines are prefixed with time and instance, unless a single instance's log is piped. */
@@ -31,7 +32,7 @@ export async function showLogs(
   const ref = parseRef(name, flags.namespace);
   const since = flags.since === undefined ? undefined : parseSince(flags.since, env.nowMs());
   const path = { namespace: ref.namespace, name: ref.service };
-  const { run } = flags;
+  const { run, site } = flags;
   if (run !== undefined && (instance === undefined || since !== undefined)) {
     fail("CLI_USAGE", {
       what: instance === undefined
@@ -42,7 +43,14 @@ export async function showLogs(
       } --run ${run}`,
     });
   }
-  const query = { instance, lines: flags.lines, since, follow: flags.follow, ...(run && { run }) };
+  const query = {
+    instance,
+    lines: flags.lines,
+    since,
+    follow: flags.follow,
+    ...(run && { run }),
+    ...(site !== undefined && { site }),
+  };
   const print = linePrinter(env, {
     isNamed: instance === undefined,
     isTimed: flags.times ?? (instance === undefined || env.stdout.isTerminal),

@@ -330,6 +330,13 @@ const logs = command<LogFlags, [string, string?]>({
     flags: {
       ...serviceFlags,
       follow: switchFlag("Keep showing new lines until Ctrl-C"),
+      site: {
+        kind: "parsed",
+        parse: String,
+        optional: true,
+        placeholder: "SITE",
+        brief: "Show the fronts' access log of this site instead",
+      },
       lines: {
         kind: "parsed",
         parse: parseCount,

@@ -241,10 +241,11 @@ PLAN_NOT_MADE:
 PLAN_SITE:
   cause: >-
     An entry of `sites` is not a lower-case DNS name with an optional path, two ports have the same
-    site, or the port is a UDP port or is reserved by no workload. The deploy was refused.
+    site, or the port is a UDP port or is reserved by no workload. Or a site's setting is invalid,
+    or a front does not support it. For `service logs`, the service does not have the site.
   fix: >-
-    Write each site as `shop.example.org` or `example.org/api`, without a scheme, a port number or a
-    wildcard. Write international names in punycode. See `khutulun type show Port`.
+    Write each site as `shop.example.org` or `example.org/api`, without a scheme or a port number.
+    Write international names in punycode. See deploy/site-settings.md in the manual.
 
 PLAN_CERTIFICATE:
   cause: >-

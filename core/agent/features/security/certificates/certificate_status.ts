@@ -29,6 +29,8 @@ export const certificateView = z.strictObject({
   names: texts,
   /** The ACME server. Absent if the cluster's CA issues the certificate. */
   acme: z.string().optional(),
+  /** Set if the certificate comes from this secret, and is therefore not renewed. */
+  secret: z.string().optional(),
   /** While `waiting`, programs use the `previous` certificate, or else one from the cluster's CA. */
   state: z.enum(["valid", "waiting", "expired"]),
   until: z.string().optional(),
@@ -47,13 +49,16 @@ export function certificateNodes({ ref, graph }: ServiceState): CertificateNode[
   return certificatesIn(graph?.spec.clout).map((each) => ({ ref, ...each }));
 }
 
-/** Replaces each node with `for_sites` by the certificates of the cluster's host names. */
+/** Replaces each node with `for_sites` by the certificates of the cluster's host names that have no own certificate. */
 export async function expandSites(
   context: ServicesContext,
   nodes: readonly CertificateNode[],
 ): Promise<CertificateNode[]> {
   const sites = nodes.some(({ wish }) => wish.forSites) ? await listSites(context) : [];
-  const names = [...new Set(sites.map(({ name }) => name))];
+  const own = new Set(
+    sites.filter(({ settings }) => settings?.certificate).map(({ name }) => name),
+  );
+  const names = [...new Set(sites.map(({ name }) => name)).difference(own)];
   return nodes.flatMap((each) =>
     each.wish.forSites ? names.map((name) => siteCertificate(each, name)) : each
   );
@@ -109,10 +114,13 @@ const siteNotesMax = 10;
 export async function certificateNotes(
   context: ServicesContext,
   state: ServiceState,
+  ofOwnSites: readonly CertificateView[],
 ): Promise<string[]> {
   const views = await viewCertificates(context, state);
   const sites = views.filter(({ site }) => site);
-  const troubled = sites.filter(({ state, why }) => state !== "valid" || why);
+  const troubled = [...sites, ...ofOwnSites].filter(({ state, why, secret }) =>
+    state !== "valid" || why || secret
+  );
   const described = [...views.filter(({ site }) => !site), ...troubled.slice(0, siteNotesMax)];
   const lines = described.map((view) => {
     const { node, site = node, state, until, previous, why, next } = view;
@@ -122,8 +130,8 @@ export async function certificateNotes(
       : state === "waiting"
       ? "is not issued yet: clients will reject the temporary certificate"
       : `${state === "valid" ? "is valid until" : "expired at"} ${until}`;
-    return `Certificate "${site}" ${status}${
-      why ? `. ${why}. The order is retried at ${next}` : ""
+    return `Certificate "${site}" ${status}${why ? `. ${why}` : ""}${
+      why && next ? `. The order is retried at ${next}` : ""
     }`;
   });
   if (sites.length === 0) return lines;

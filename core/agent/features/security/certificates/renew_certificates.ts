@@ -6,7 +6,7 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
-import { requireService } from "../../../services/state/service_state.ts";
+import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
 import type { CertificateController } from "./certificate_controller.ts";
 import {
@@ -15,6 +15,9 @@ import {
   expandSites,
   viewEach,
 } from "./certificate_status.ts";
+import { frontCertificatesOf } from "./service_sites.ts";
+import { setCommand } from "../site_secrets/secret_value.ts";
+import { sitesIn } from "../../../../plan/mod.ts";
 
 const writesMax = 8;
 
@@ -29,11 +32,15 @@ export async function renewCertificates(
   name: string | undefined,
 ): Promise<CertificateView[]> {
   const state = await requireService(context.store, ref, context.membership);
-  const all = await expandSites(context, certificateNodes(state));
+  const all = [
+    ...await expandSites(context, certificateNodes(state)),
+    ...await frontCertificatesOf(context, state),
+  ];
   const chosen = all.filter(({ node, site }) =>
     name === undefined || name === node || name === site
   );
   if (chosen.length === 0) {
+    refuseOwnCertificate(state, name);
     const known = new Set(all.flatMap(({ node, site }) => site ? [node, site] : [node]));
     fail("TRUST_CERTIFICATE_UNKNOWN", {
       what: `Service "${formatServiceRef(ref)}" has no certificate${name ? ` "${name}"` : ""}`,
@@ -47,7 +54,23 @@ export async function renewCertificates(
     writesMax,
     (each) => controller.requestRenewal(each).catch((error) => void errors.push(error)),
   );
-  if (errors.length < chosen.length) await reconcileOnAllHosts(context, ref, "certificate");
+  for (
+    const owner of new Set(errors.length < chosen.length ? chosen.map((each) => each.ref) : [])
+  ) {
+    await reconcileOnAllHosts(context, owner, "certificate");
+  }
   if (errors.length > 0) throw errors[0];
-  return await viewEach(context, chosen);
+  return (await viewEach(context, chosen)).map((each) => ({ ...each, ref }));
+}
+
+function refuseOwnCertificate({ graph, ref }: ServiceState, name: string | undefined): void {
+  for (const site of sitesIn(graph?.spec.clout)) {
+    const secret = site.settings?.certificate;
+    if (secret === undefined || site.name !== (name ?? site.name)) continue;
+    fail("TRUST_CERTIFICATE_UNKNOWN", {
+      what: `Cannot renew the certificate of ${site.name}`,
+      why: `It comes from the secret "${secret}"`,
+      fix: `Replace it: ${setCommand({ namespace: ref.namespace, name: secret })}`,
+    });
+  }
 }

@@ -1,4 +1,10 @@
-import { sameJson, type ServiceRef, stableJson } from "../../../../base/mod.ts";
+import {
+  isWildcard,
+  sameJson,
+  type ServiceRef,
+  stableJson,
+  wildcardOf,
+} from "../../../../base/mod.ts";
 import type { CertificateSettings } from "../../../../plan/mod.ts";
 import { type KeySpec, sha256 } from "../../../../store/mod.ts";
 import { readCertificate } from "../../../../trust/mod.ts";
@@ -109,7 +115,10 @@ export function siteCertificate(
   { ref, node, wish }: CertificateNode,
   site: string,
 ): CertificateNode {
-  return { ref, node, site, wish: { ...wish, names: [site] } };
+  const { acme, ...local } = wish;
+  // An ACME server issues a wildcard certificate only after a DNS challenge.
+  const settings = isWildcard(site) && !acme?.dnsCommand ? local : wish;
+  return { ref, node, site, wish: { ...settings, names: [site] } };
 }
 
 interface PreviousCertificate {
@@ -161,6 +170,5 @@ function isUsable(stored: StoredCertificate, nowMs: number): boolean {
 
 /** Whether two names are equal, or one is the wildcard for the other. */
 function overlap(a: string, b: string): boolean {
-  const wildcard = (name: string) => name.replace(/^[^.]*/, "*");
-  return a === b || a === wildcard(b) || wildcard(a) === b;
+  return a === b || a === wildcardOf(b) || wildcardOf(a) === b;
 }

@@ -1,5 +1,5 @@
 /** The administrator's settings for the NFS guard of one host. */
-import { parseIp, toProblem } from "../../../../base/mod.ts";
+import { isSubnet, toProblem } from "../../../../base/mod.ts";
 import { parseData } from "../../../../yaml/mod.ts";
 
 export interface GuardSettings {
@@ -50,14 +50,6 @@ export function parseSettings(text: string): GuardSettings | string {
     allowedSources: allow_from,
     serverAddresses: server_addresses,
   };
-}
-
-/** Whether a value is an IP address with an optional prefix length. Only such text may appear in firewall rules. */
-export function isSubnet(value: unknown): value is string {
-  const [, address, prefix = "0"] =
-    (typeof value === "string" && /^([\da-f:.]+)(?:\/(0|[1-9]\d*))?$/i.exec(value)) || [];
-  if (address === undefined || Number(prefix) > (address.includes(":") ? 128 : 32)) return false;
-  return parseIp(address).length > 0;
 }
 
 function isUid(value: unknown): value is number {

@@ -8,7 +8,7 @@
  * 2. With each drift check, the agent reloads the rules if they are missing or outdated.
  * 3. A host whose state is not on NFS checks only at the start and when the membership changes.
  */
-import { toProblem } from "../../../../base/mod.ts";
+import { isSubnet, toProblem } from "../../../../base/mod.ts";
 import {
   nfsGuardPaths,
   nfsGuardSteps,
@@ -27,7 +27,7 @@ import {
   type LoadedRules,
   parseCheckOutput,
 } from "./guard_script.ts";
-import { defaultSettings, type GuardSettings, isSubnet, parseSettings } from "./guard_settings.ts";
+import { defaultSettings, type GuardSettings, parseSettings } from "./guard_settings.ts";
 import { findNfsServer, type NfsSearch, type NfsServer } from "./nfs_server.ts";
 
 export type NfsGuardParts =

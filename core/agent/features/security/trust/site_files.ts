@@ -1,6 +1,10 @@
 import type { Clock, Files } from "../../../../ports/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
-import { sitesFolder, type TrustedNeeds } from "../../../services/state/trusted_ends.ts";
+import {
+  loginsFolder,
+  sitesFolder,
+  type TrustedNeeds,
+} from "../../../services/state/trusted_ends.ts";
 import type { ReaderFiles } from "./reader_files.ts";
 import { type EndFolder, makeReadable } from "./trusted_folders.ts";
 
@@ -11,7 +15,15 @@ export const unusedFileMs = 10 * 60_000;
 const nameCharactersMax = 200;
 
 /** A site's certificate, issuer chain and private key, as PEM. */
-type SitePem = Readonly<Record<"certificate" | "issuers" | "key", string>>;
+export type SitePem = Readonly<Record<"certificate" | "issuers" | "key", string>>;
+
+/** The values of the secrets that sites name. */
+export interface FrontSecrets {
+  /** The users of each login, by file name. */
+  readonly logins: ReadonlyMap<string, string>;
+  /** The own certificates by host name. An unusable one is `undefined`. */
+  readonly certificates: ReadonlyMap<string, SitePem | undefined>;
+}
 
 export interface SiteFilesSummary {
   /** The host names that have a file. */
@@ -26,7 +38,7 @@ interface SiteFilesParts {
   readonly readers: ReaderFiles;
 }
 
-/** Maintains the folder in which a front has one file for each host name, with the certificate chain and the key. */
+/** Maintains a front's files: one for each host name, with the certificate chain and the key, and one for each login. */
 export class SiteFiles {
   readonly #parts: SiteFilesParts;
   /** When each file of a removed site was first found, by folder and file name. */
@@ -41,7 +53,9 @@ export class SiteFiles {
     { path, permissions }: EndFolder,
     names: readonly string[],
     certificates: ReadonlyMap<string, SitePem>,
+    logins: FrontSecrets["logins"] = new Map(),
   ): Promise<SiteFilesSummary> {
+    await this.#writeLogins({ path, permissions }, logins);
     const { files, readers } = this.#parts;
     const directory = `${path}/${sitesFolder}`;
     await makeReadable(files, directory);
@@ -69,17 +83,37 @@ export class SiteFiles {
     for (const name of written) {
       texts.push(known.get(name) ?? await files.readText(`${directory}/${fileNameOf(name)}`));
     }
+    const logins = `${path}/${loginsFolder}`;
+    for (const name of await files.stat(logins) ? (await files.list(logins)).toSorted() : []) {
+      texts.push(name, await files.readText(`${logins}/${name}`));
+    }
     return { names: new Set(written), digest: sha256(texts.join("")) };
   }
 
   /** Removes the files of a node that no longer has `for_sites`. */
   async remove(path: string): Promise<void> {
     const { files } = this.#parts;
-    const directory = `${path}/${sitesFolder}`;
-    if (await files.stat(directory) === undefined) return;
-    for (const name of await files.list(directory)) await files.remove(`${directory}/${name}`);
-    await files.removeDirectory(directory);
-    this.#unusedSinceMs.delete(directory);
+    for (const directory of [`${path}/${sitesFolder}`, `${path}/${loginsFolder}`]) {
+      if (await files.stat(directory) === undefined) continue;
+      for (const name of await files.list(directory)) await files.remove(`${directory}/${name}`);
+      await files.removeDirectory(directory);
+      this.#unusedSinceMs.delete(directory);
+    }
+  }
+
+  async #writeLogins(
+    { path, permissions }: EndFolder,
+    logins: FrontSecrets["logins"],
+  ): Promise<void> {
+    const { files, readers } = this.#parts;
+    const directory = `${path}/${loginsFolder}`;
+    await makeReadable(files, directory);
+    for (const [name, text] of logins) {
+      await readers.put(`${directory}/${name}`, new TextEncoder().encode(text), permissions, path);
+    }
+    for (const name of await files.list(directory)) {
+      if (!logins.has(name)) await files.remove(`${directory}/${name}`);
+    }
   }
 
   async #removeUnused(directory: string, used: ReadonlySet<string>): Promise<void> {
@@ -98,7 +132,7 @@ export class SiteFiles {
 }
 
 /**
- * Adds `directory` and `sites` to the paths that rendered files see for each node with `for_sites`. A name without a
+ * Adds `directory`, `logins` and `sites` to the paths that rendered files see for each node with `for_sites`. A name without a
  * file gets the path of the fallback certificate, so that a configuration never refers to a missing file.
  *
  * @param written The existing files, by Certificate node.
@@ -110,17 +144,19 @@ export function withSitePaths(
   const to = { ...needs.shown.to };
   for (const { node, sites } of needs.certificates) {
     if (sites === undefined) continue;
-    const { names, directory } = sites;
+    const { names, directory, logins } = sites;
     const pathOf = (name: string) =>
       written?.get(node)?.names.has(name)
         ? `${directory}/${fileNameOf(name)}`
         : to[node].certificate;
     const paths = Object.fromEntries(names.map((name) => [name, pathOf(name)]));
-    to[node] = { ...to[node], directory, sites: paths };
+    to[node] = { ...to[node], directory, logins, sites: paths };
   }
   return { ...needs, shown: { ...needs.shown, to } };
 }
 
 function fileNameOf(name: string): string {
-  return `${name.length > nameCharactersMax ? sha256(name).slice("sha256:".length) : name}.pem`;
+  return `${
+    name.length > nameCharactersMax ? sha256(name).slice("sha256:".length) : name.replace("*", "_")
+  }.pem`;
 }

@@ -40,6 +40,8 @@ import { type NewSecret, SecretHandler } from "./secret_handler.ts";
 import { TargetAuthorities } from "./target_authorities.ts";
 import { TokenHandler } from "./token_handler.ts";
 import type { AuthorityView, JoinAnswer, JoinRequest, SecretView } from "./views.ts";
+import { checkValue, siteUsesOf } from "../site_secrets/secret_checks.ts";
+import { readSiteHolders } from "../../../services/sites/site_claims.ts";
 
 /** The handlers that need the host's credentials. */
 interface Handlers {
@@ -202,8 +204,14 @@ export class TrustHandler {
   }
 
   async setSecret(ref: SecretRef, request: NewSecret, by: string): Promise<SecretView> {
+    const { clock, store } = this.#context;
+    const siteUses = await siteUsesOf(store, ref);
+    // A deploy has checked its values against its own sites.
+    for (const use of request.service === undefined ? siteUses : []) {
+      checkValue(use, Uint8Array.fromBase64(request.base64), clock.nowMs());
+    }
     const set = await this.require().secrets.set(ref, request, by);
-    await this.#notifyReaders(ref).catch((error) => {
+    await this.#notifyReaders(ref, siteUses.length > 0).catch((error) => {
       const { what, why } = toProblem(error, "notify hosts of a changed secret");
       this.#context.logger.log("warning", what, { why });
     });
@@ -211,9 +219,13 @@ export class TrustHandler {
   }
 
   /** Reconciles the services that read a secret, so that the new value is in place before their next start. */
-  async #notifyReaders(secret: SecretRef): Promise<void> {
-    for (const ref of await usersOfSecret(secret, this.#context.store)) {
-      await reconcileOnAllHosts(this.#context, ref, "secret");
+  async #notifyReaders(secret: SecretRef, isForFronts: boolean): Promise<void> {
+    const { store } = this.#context;
+    const fronts = isForFronts
+      ? (await readSiteHolders(store)).filter(({ isFront }) => isFront)
+      : [];
+    for (const { namespace, service } of [...fronts, ...await usersOfSecret(secret, store)]) {
+      await reconcileOnAllHosts(this.#context, { namespace, service }, "secret");
     }
   }
 

@@ -21,7 +21,13 @@ import {
   renewalTimeMs,
 } from "./end_certificate.ts";
 import type { ReaderFiles } from "./reader_files.ts";
-import { SiteFiles, type SiteFilesSummary, withSitePaths } from "./site_files.ts";
+import {
+  type FrontSecrets,
+  SiteFiles,
+  type SiteFilesSummary,
+  type SitePem,
+  withSitePaths,
+} from "./site_files.ts";
 import type { TargetAuthorities, TargetNode } from "./target_authorities.ts";
 import { type EndFolder, TrustedFolders } from "./trusted_folders.ts";
 
@@ -53,12 +59,16 @@ export interface TrustedFilesOptions {
   readonly systemd: "system" | "user" | "none";
   readonly authorities: () => TargetAuthorities;
   readonly certificateOf: (ref: ServiceRef, need: CertificateNeed) => Promise<NodeCertificate>;
-  /** Returns the certificates by host name. A name whose certificate is unavailable is left out. */
-  readonly siteCertificatesOf: (
+  readonly siteCredentialsOf: (
     ref: ServiceRef,
     need: CertificateNeed,
-    names: readonly string[],
-  ) => Promise<ReadonlyMap<string, NodeCertificate>>;
+    sites: NonNullable<CertificateNeed["sites"]>,
+  ) => Promise<SiteCredentials>;
+}
+
+interface SiteCredentials extends Pick<FrontSecrets, "logins">, Pick<NodeCertificate, "dueMs"> {
+  /** By host name. A name whose certificate is unavailable is left out. */
+  readonly certificates: ReadonlyMap<string, SitePem>;
 }
 
 /** One end of an instance's connections, with its folder. */
@@ -78,8 +88,8 @@ interface DesiredFiles {
 interface DesiredCertificate extends NodeCertificate {
   readonly need: CertificateNeed;
   readonly folder: EndFolder;
-  /** The certificates by host name, if the node has `for_sites`. */
-  readonly sites?: ReadonlyMap<string, NodeCertificate>;
+  /** Set if the node has `for_sites`. */
+  readonly sites?: SiteCredentials;
 }
 
 /** A summary of the files that were written for an instance. */
@@ -271,7 +281,7 @@ export class TrustedFiles {
   }
 
   async #inspect(item: Item, { ends, certificates, names }: TrustedNeeds): Promise<DesiredFiles> {
-    const { authorities, certificateOf, siteCertificatesOf, clock } = this.#options;
+    const { authorities, certificateOf, siteCredentialsOf, clock } = this.#options;
     const nowMs = clock.nowMs();
     const folders = await this.#folders.prepare(
       item,
@@ -285,7 +295,7 @@ export class TrustedFiles {
       const renewals = known
         ? known.renewals + Number(known.certificate.trim() !== wanted.certificate.trim())
         : wanted.renewals;
-      const sites = need.sites && await siteCertificatesOf(ref, need, need.sites.names);
+      const sites = need.sites && await siteCredentialsOf(ref, need, need.sites);
       return { ...wanted, need, renewals, sites, folder: folders[ends.length + index] };
     }));
     const all = ends.map((end, index) => ({ end, folder: folders[index] }));
@@ -342,8 +352,11 @@ export class TrustedFiles {
       if (!need.wish.forSites) await this.#siteFiles.remove(folder.path);
       if (need.sites === undefined || sites === undefined) continue;
       const { names } = need.sites;
-      siteFiles.set(need.node, await this.#siteFiles.write(folder, names, sites));
-      for (const name of names) dueMs = Math.min(dueMs, sites.get(name)?.dueMs ?? nowMs);
+      siteFiles.set(
+        need.node,
+        await this.#siteFiles.write(folder, names, sites.certificates, sites.logins),
+      );
+      dueMs = Math.min(dueMs, sites.dueMs);
     }
     for (const node of siteFiles.keys()) {
       if (!shown.some(({ need }) => need.node === node && need.wish.forSites)) {

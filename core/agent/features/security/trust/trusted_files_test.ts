@@ -82,7 +82,7 @@ class Hosts {
       new TrustedFiles({
         ...parts,
         certificateOf,
-        siteCertificatesOf: certificateOf,
+        siteCredentialsOf: certificateOf,
         authorities: () => authorities,
       });
     const trusted = start();

@@ -1,0 +1,63 @@
+/** The certificates of one service's sites. They belong to a front or come from secrets, but the service's team sees and renews them. */
+import { type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import { sitesIn } from "../../../../plan/mod.ts";
+import type { OwnCertificate } from "../../../../trust/mod.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
+import type { ServicesContext } from "../../../services/services_context.ts";
+import { listSites } from "../../../services/sites/cluster_sites.ts";
+import { readFronts } from "../../../services/sites/fronts.ts";
+import { isSameService } from "../../../services/sites/site_claims.ts";
+import { siteSecretUses } from "../../../services/sites/site_secret_uses.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import { type OpenSecret, parseSiteSecret } from "../site_secrets/secret_value.ts";
+import {
+  certificateNodes,
+  type CertificateView,
+  expandSites,
+  viewEach,
+} from "./certificate_status.ts";
+import type { CertificateNode } from "./renewal.ts";
+
+type IsListed = (front: ServiceRef) => boolean;
+
+/** Returns the certificates that other services' fronts have for a service's sites. Omits the fronts that are listed anyway. */
+export async function frontCertificatesOf(
+  context: ServicesContext,
+  { ref, graph }: ServiceState,
+  isListed: IsListed = () => false,
+): Promise<CertificateNode[]> {
+  if (sitesIn(graph?.spec.clout).length === 0) return [];
+  const { all } = await readFronts({ store: context.store, presence: context.membership });
+  const nodes = [...new Set(all.map(({ service }) => service))].flatMap(certificateNodes)
+    .filter((each) => each.wish.forSites && !isSameService(each.ref, ref) && !isListed(each.ref));
+  if (nodes.length === 0) return [];
+  const claimed = (await listSites(context)).filter((each) => isSameService(each, ref));
+  const names = new Set(claimed.map(({ name }) => name));
+  return (await expandSites(context, nodes)).filter(({ site }) => names.has(site!));
+}
+
+export async function viewServiceSites(
+  context: ServicesContext,
+  open: OpenSecret,
+  state: ServiceState,
+  isListed?: IsListed,
+): Promise<CertificateView[]> {
+  const { ref, graph } = state;
+  const issued = await viewEach(context, await frontCertificatesOf(context, state, isListed));
+  const views: CertificateView[] = issued.map((each) => ({ ...each, ref }));
+  for (const use of siteSecretUses(sitesIn(graph?.spec.clout))) {
+    const { kind, secret, site: { name, ports: [node] } } = use;
+    if (kind !== "certificate") continue;
+    const view = { ref, node, site: name, names: [name], secret };
+    try {
+      const value = await open({ namespace: ref.namespace, name: secret });
+      const { notAfterMs } = (parseSiteSecret(use, value) as OwnCertificate).facts;
+      const state = notAfterMs > context.clock.nowMs() ? "valid" : "expired";
+      views.push({ ...view, state, until: formatRfc3339(notAfterMs) });
+    } catch (error) {
+      const { what, why = what } = toProblem(error, `read the secret "${secret}"`);
+      views.push({ ...view, state: "waiting", why });
+    }
+  }
+  return views;
+}
