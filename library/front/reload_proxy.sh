@@ -2,7 +2,7 @@
 # Reloads HAProxy, and exits as soon as a new worker runs. systemd runs this script for every reload.
 set -u
 
-reload_seconds_max=20
+reload_seconds_max=80
 resend_seconds=2
 usr2_mask=0x800
 
@@ -22,7 +22,10 @@ handles_signal() {
 old_workers='' resend_at=0
 while ((SECONDS < reload_seconds_max)) && [ -e "/proc/$MAINPID" ]; do
   if ((SECONDS >= resend_at)) && handles_signal; then
-    ((resend_at > 0)) || old_workers=$(workers)
+    if ((resend_at == 0)); then
+      bash "$PREPARE_SCRIPT" || exit
+      old_workers=$(workers)
+    fi
     kill -USR2 "$MAINPID"
     resend_at=$((SECONDS + resend_seconds + 1))
   fi

@@ -58,10 +58,54 @@ service_template:
       type: integer
       default: 5
       validation: { $and: [{ $greater_or_equal: [$value, 1] }, { $less_or_equal: [$value, 20] }] }
+    trusted_proxies:
+      description: >-
+        The addresses or subnets of a CDN, tunnel or load balancer before the front. The front takes the client's address
+        and protocol from their X-Forwarded-For and X-Forwarded-Proto headers.
+      type: list
+      entry_schema:
+        type: string
+        validation: { $matches: [$value, '^([0-9]+(\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]+)(/[0-9]+)?$'] }
+      default: []
+    proxy_protocol:
+      description: Whether the trusted proxies send the client's address with the PROXY protocol, instead of in headers.
+      type: boolean
+      default: false
+    header_kilobytes:
+      description: The size limit for all headers of a request or response, from 16 to 256.
+      type: integer
+      default: 16
+      validation: { $and: [{ $greater_or_equal: [$value, 16] }, { $less_or_equal: [$value, 256] }] }
+    down_page:
+      description: The HTML page for a site that is stopped or down. It must be smaller than header_kilobytes.
+      type: string
+      default: <!DOCTYPE html><title>Service unavailable</title><h1>Service unavailable</h1><p>Please try again later.</p>
+      validation: { $matches: [$value, '^[^\x00]+$'] }
+    repeat_requests:
+      description: Whether a GET or HEAD is repeated once if its replica closes the connection without a response.
+      type: boolean
+      default: true
+    access_log:
+      description: Whether all requests are logged. If false, only failed requests are.
+      type: boolean
+      default: true
+    metrics:
+      description: >-
+        Whether the front offers the request counts, errors and latency of each site to Prometheus. All programs on the
+        cluster's hosts can then read these metrics.
+      type: boolean
+      default: false
 
   node_templates:
     http: { type: Port, properties: { port: 80, open_to: [all] } }
     https: { type: Port, properties: { port: 443, open_to: [all] } }
+    # The agent listens here during an ACME order. The reservation keeps other services away.
+    challenges: { type: Port, properties: { port: &challenge_port 8402 } }
+    metrics:
+      type: Port
+      # 1 for "true", and 0 for "false".
+      count: &with_metrics { $difference: [5, { $length: [{ $text: [{ $get_input: metrics }] }] }] }
+      properties: { metrics: /metrics, open_to: [cluster] }
 
     tls:
       type: Certificate
@@ -70,7 +114,7 @@ service_template:
         acme: { $get_input: acme }
         agree_to_terms: { $get_input: agree_to_terms }
         email: { $get_input: email }
-        challenge_port: 8402
+        challenge_port: *challenge_port
 
     haproxy:
       type: Package
@@ -79,12 +123,17 @@ service_template:
     proxy:
       type: Process
       properties:
-        command: [haproxy, -W, -f, { $get_artifact: [SELF, config] }, -p, /run/khutulun-front/pid]
+        command: [bash, { $get_artifact: [SELF, prepare] }, haproxy, -W, -f, /run/khutulun-front/haproxy.cfg, -p, /run/khutulun-front/pid]
         serves_sites: true
+        site_features: [access_log, allow, certificate, compress, hsts_seconds, http2, login, redirect, strip_prefix, wildcard]
         reload_signal: USR2
         restart: always
         stop_timeout: 60 s
         environment:
+          CONFIG: { $get_artifact: [SELF, config] }
+          ROUTES: /run/khutulun-front/routes.map
+          CERTIFICATES: /run/khutulun-front/certificates.list
+          PREPARE_SCRIPT: { $get_artifact: [SELF, prepare] }
           RELOAD_SCRIPT: { $get_artifact: [SELF, reload] }
           STOP_SCRIPT: { $get_artifact: [SELF, stop] }
         settings:
@@ -101,12 +150,15 @@ service_template:
         config:
           type: RenderedFile
           file: haproxy.cfg.j2
-          properties: { check: [haproxy, -c, -f, "%s"] }
+          properties: { check: [env, ROUTES=/dev/null, CERTIFICATES=/dev/null, haproxy, -c, -f, "%s"] }
+        prepare: { type: Script, file: prepare_proxy.sh }
         reload: { type: Script, file: reload_proxy.sh }
         stop: { type: Script, file: stop_proxy.sh }
       requirements:
         - port: http
         - port: https
+        - port: challenges
+        - port: { node: metrics, count: *with_metrics }
         - certificate: tls
         - package: haproxy
 

@@ -35,3 +35,12 @@ groups:
         for: 15m
         annotations:
           summary: "{{ $labels.mountpoint }} on host {{ $labels.host }} has less than 5% free space."
+  # library/front names the backend of example.org/api "site.example.org:api".
+  - name: sites
+    rules:
+      - record: site:requests:rate5m
+        expr: sum by (proxy) (rate(haproxy_backend_http_responses_total{proxy=~"site[.].*"}[5m]))
+      - record: site:errors:rate5m
+        expr: sum by (proxy) (rate(haproxy_backend_http_responses_total{proxy=~"site[.].*", code="5xx"}[5m]))
+      - record: site:response_seconds:max
+        expr: max by (proxy) (haproxy_backend_response_time_average_seconds{proxy=~"site[.].*"})

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../core/base/mod.ts";
 import { render } from "../../core/platform/jinja/render.ts";
+import { renderFront } from "../support/front/local_front.ts";
 
 const root = new URL("../../", import.meta.url);
 
@@ -11,7 +12,6 @@ const sites = [
   { name: "b.test", path: "/", backend: "shop", to },
 ];
 const values = {
-  inputs: { ipv6: true },
   self: { ports: { http: 80, https: 443 } },
   trusted: {
     tls: {
@@ -44,30 +44,16 @@ Deno.test("the manual's proxy template renders every site and replica", async ()
   ]);
 });
 
-Deno.test("the front's template renders one backend for each port, and 1,000 sites within the limits", async () => {
-  const text = await Deno.readTextFile(new URL("library/front/haproxy.cfg.j2", root));
-  assert.deepEqual(
-    renderedLines(text, values, /^(backend (site|acme)|server (replica|fallback))/),
-    [
-      "backend acme",
-      "backend site.api",
-      "backend site.shop",
-      "server replica-1 10.0.0.2:23790 check observe layer4",
-      "server fallback-1 10.0.0.2:23790 backup",
-      "server replica-2 10.0.0.3:23790 check observe layer4",
-      "server fallback-2 10.0.0.3:23790 backup",
-    ],
-  );
+Deno.test("the front's template renders thousands of the longest sites", () => {
+  const name = `${Array(4).fill("a".repeat(60)).join(".")}.test`;
   const many = Array.from(
-    { length: 1_000 },
-    (_, index) => ({ name: `${index}.test`, path: "/api", backend: `web-${index}`, to }),
+    { length: 2_000 },
+    (_, index) => ({
+      name,
+      path: `/${String(index).padStart(190, "0")}`,
+      to: [1],
+      settings: { login: "a" },
+    }),
   );
-  assert.equal(renderedLines(text, { ...values, sites: many }, /^backend site/).length, 1_000);
-});
-
-Deno.test("the front retries often enough to get past all replicas of one host", async () => {
-  const text = await Deno.readTextFile(new URL("library/front/haproxy.cfg.j2", root));
-  const crowded = [...to, { ...to[0], port: 1 }, { ...to[0], port: 2 }];
-  const sites = [{ name: "a.test", path: "/", backend: "shop", to: crowded }];
-  assert.equal(renderedLines(text, { ...values, sites }, /^retries/).at(-1), "retries 5");
+  assert.equal(renderFront(many).match(/^backend site/gm).length, 2_000);
 });

@@ -29,6 +29,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             lines = sorted(each for each in headers if "forwarded" in each or each.startswith("x-real"))
         body = "".join(f"{line}\n" for line in lines).encode()
         self.send_response(200)
+        self.send_header("Content-Type", "text/plain")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
