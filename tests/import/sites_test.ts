@@ -182,7 +182,7 @@ Deno.test("a restriction anywhere in the project prevents a site, and stops the 
       [
         host,
         "traefik.http.routers.a.middlewares=all",
-        "traefik.http.middlewares.all.chain.middlewares=all,office",
+        "traefik.http.middlewares.all.chain.middlewares=all,office,login@file",
       ],
       traefik("init: true"),
     ],
@@ -243,9 +243,9 @@ Deno.test("a service that Traefik does not expose gets no site", async () => {
 });
 
 Deno.test("an entry of x-sites with an unknown key is refused and not served, whatever other notes it has", async () => {
-  for (const setting of ["allow: [10.9.0.0/24]", "allow: []", "allow: null", "allow: {}"]) {
+  for (const setting of ["deny: [10.9.0.0/24]", "deny: []", "deny: null", "deny: {}"]) {
     const { keys, nodes } = await convert(`x-sites: [{ site: a.example.org, ${setting} }]`);
-    deepEqual([keys, nodes["web-site"]], [["lost x-sites.allow"], undefined], setting);
+    deepEqual([keys, nodes["web-site"]], [["lost x-sites.deny"], undefined], setting);
   }
 });
 

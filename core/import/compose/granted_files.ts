@@ -52,28 +52,44 @@ function grants(
   };
 }
 
-async function mountSecret(service: ServiceImport, grant: Grant): Promise<TemplatePath> {
-  const { item, name, target, definition } = grant;
-  const { secrets, files, inputs } = service.context;
+function mountSecret(service: ServiceImport, { item, name, target }: Grant): Promise<TemplatePath> {
+  return useSecret(
+    service,
+    { name, at: get(item, "source")! },
+    (secret) => mountSecretFile(service, target, secret),
+    () => mountInlineFile(service, target, ""),
+  );
+}
+
+/** Converts a top-level secret. `use` puts the name of the cluster's secret into the template. */
+export async function useSecret(
+  service: ServiceImport,
+  { name, at: reference }: { readonly name: string; readonly at: YamlNode },
+  use: (secret: string) => TemplatePath,
+  useEmpty?: () => TemplatePath,
+): Promise<TemplatePath> {
+  const { secrets, files, inputs, root } = service.context;
+  const definition = get(root, "secrets", name);
+  for (const key of ["name", "labels"]) ignore(get(definition, key));
   const [file, variable] = [get(definition, "file"), textOf(get(definition, "environment"))];
   const path = textOf(file);
   const isExternal = isTrue(get(definition, "external"));
   if (variable !== undefined) inputs.exclude(variable);
   ignore(get(definition, "content"));
   const given = secrets.useFor(name, ...variable ? [variable] : []);
-  if (given) return mountSecretFile(service, target, given.secret);
+  if (given) return use(given.secret);
   if (isExternal || (path ?? variable) === undefined) {
     const secret = secretLabel(peek(isExternal ? get(definition, "name") : undefined) ?? name);
-    const place = mountSecretFile(service, target, secret || "secret");
+    const place = use(secret || "secret");
     const more = { place, key: "secrets.external", fix: `khutulun secret set ${secret}` };
-    service.addNote("decide", get(item, "source")!, `secret "${secret}" must exist`, more);
+    service.addNote("decide", reference, `secret "${secret}" must exist`, more);
     return place;
   }
   const value = path !== undefined ? await files.read(path) : peek(get(definition, "content"));
   const at = file ?? get(definition, "environment")!;
-  if (value?.length === 0) return mountInlineFile(service, target, "");
+  if (value?.length === 0 && useEmpty) return useEmpty();
   const secret = secrets.store(name, ["secret", name], value);
-  const place = mountSecretFile(service, target, secret);
+  const place = use(secret);
   if (value === undefined) {
     const source = file ? `the file ${writtenPath(file)}` : `the variable ${variable}`;
     const what = `secret "${secret}" has no value, because ${source} is missing`;

@@ -10,27 +10,11 @@ import {
   isPublicEntryPoint,
   type Label,
   labelsOf,
-  middlewareSettings,
-  type ProxySetting,
   traefikOptionsOf,
 } from "./proxy_settings.ts";
-
-/** A site that a compose service asks for. */
-export interface SiteRequest {
-  readonly site: string;
-  /** The container's port, if the request names one. */
-  readonly port?: string;
-  readonly at: YamlNode;
-}
-
-export interface LabelSites {
-  readonly proxy: "Traefik" | "Caddy";
-  readonly requests: readonly SiteRequest[];
-  /** The labels that the proxy reads. */
-  readonly labels: readonly Label[];
-  /** The first setting that prevents the conversion. */
-  readonly unsupported?: ProxySetting;
-}
+import type { LabelSites } from "./site_request.ts";
+import { caddySites } from "./caddy_labels.ts";
+import { convertMiddlewares } from "./traefik_middlewares.ts";
 
 /** Returns `undefined` if no label routes requests to the service. Middlewares may be defined on any of `services`. */
 export function sitesOfLabels(
@@ -57,45 +41,64 @@ function traefikSites(
     /^traefik\.http\.routers\.[^.]+\.(\w+)$/i.exec(name)?.[1].toLowerCase();
   const rules = labels.filter((each) => routerKey(each) === "rule");
   if (rules.length === 0) return undefined;
-  const ports = labels.filter(({ name }) => /^traefik\.http\..+\.server\.port$/i.test(name));
-  const portOf = (rule: Label) => {
+  const serverSetting = (rule: Label, key: "port" | "scheme") => {
     const service = valueOf(rule.name.replace(/\w+$/, "service"))?.replace(/@(docker|swarm)$/, "");
-    if (service === undefined) return ports.length === 1 ? ports[0].value : undefined;
-    return valueOf(`traefik.http.services.${service}.loadbalancer.server.port`);
+    if (service !== undefined) {
+      return valueOf(`traefik.http.services.${service}.loadbalancer.server.${key}`);
+    }
+    const all = labels.filter(({ name }) =>
+      new RegExp(`^traefik\\.http\\..+\\.server\\.${key}$`, "i").test(name)
+    );
+    return all.length === 1 ? all[0].value : undefined;
+  };
+  const routesOf = (router: Label) => {
+    const [rule, list = ""] = ["rule", "middlewares"].map((key) =>
+      valueOf(router.name.replace(/\w+$/, key))
+    );
+    const all = services.flatMap(labelsOf);
+    return sitesOfRule(rule ?? "")?.map((site) => ({
+      site,
+      effect: convertMiddlewares(list, site, all),
+    }));
   };
   const isSupported = (label: Label): boolean => {
     const words = label.value.split(/\s*,\s*/);
     switch (routerKey(label)) {
       case "rule":
-        return sitesOfRule(label.value) !== undefined;
+        return !label.value.includes("*") && sitesOfRule(label.value) !== undefined;
       case "entrypoints":
         return words.every(isPublicEntryPoint);
       case "middlewares":
-        return words.every((word) => isMinorMiddleware(word, services.flatMap(labelsOf)));
+        return routesOf(label)?.every(({ effect }) => effect) ?? false;
       case "service":
         return !/@(?!(docker|swarm)$)/.test(label.value);
       default:
         return minorTraefikLabel.test(label.name) ||
-          (/\.server\.scheme$/i.test(label.name) && label.value === "http");
+          (/\.server\.scheme$/i.test(label.name) && /^(http|h2c)$/.test(label.value));
     }
   };
+  const routes = rules.flatMap((rule) => (routesOf(rule) ?? []).map((each) => ({ ...each, rule })));
+  // The front redirects to HTTPS by itself, so a router that does nothing else yields to the site's other router.
+  const isRedirect = ({ effect }: typeof routes[number]): boolean =>
+    Object.keys(effect ?? {}).join() === "toHttps";
+  const serving = routes.filter((route) =>
+    !isRedirect(route) || routes.every((other) => other.site !== route.site || isRedirect(other))
+  );
   return {
     proxy: "Traefik",
     labels,
+    applied: labels.filter((each) => routerKey(each) === "middlewares" && isSupported(each)),
     unsupported: labels.find((each) => !isSupported(each)) ??
       services.flatMap(traefikOptionsOf).find(({ name }) =>
         /^providers\.(docker|swarm)\.constraints$/.test(name)
       ),
-    requests: rules.flatMap((rule) =>
-      (sitesOfRule(rule.value) ?? []).map((site) => ({ site, port: portOf(rule), at: rule.at }))
-    ),
+    requests: serving.map(({ site, rule, effect: { toHttps: _, ...settings } = {} }) => ({
+      site,
+      port: serverSetting(rule, "port"),
+      settings: { ...settings, ...(serverSetting(rule, "scheme") === "h2c" && { http2: true }) },
+      at: rule.at,
+    })),
   };
-}
-
-/** Whether the project defines the middleware, and the middleware only redirects to HTTPS or compresses responses. */
-function isMinorMiddleware(name: string, labels: readonly Label[]): boolean {
-  const settings = middlewareSettings(name, labels).map((each) => each.name);
-  return settings.length > 0 && settings.every((each) => /^(redirectscheme|compress)\b/.test(each));
 }
 
 /** Converts a rule of `Host` matchers, each with at most one `PathPrefix`. Returns `undefined` for other rules. */
@@ -141,28 +144,4 @@ function splitOutsideParentheses(text: string, operator: string): readonly strin
     }
   }
   return [...parts, text.slice(start)].map((part) => part.trim());
-}
-
-/** A `reverse_proxy` directive to the container itself, with an optional path prefix and an optional port. */
-const caddyUpstream = /^(?:(\/\S*?)\*\s+)?\{\{\s*upstreams(?:\s+http)?(?:\s+(\d+))?\s*\}\}$/;
-
-function caddySites(labels: readonly Label[]): LabelSites | undefined {
-  const isProxy = ({ name }: Label) => /^caddy(_\d+)?\.(\d+_)?reverse_proxy(_\d+)?$/.test(name);
-  if (!labels.some(isProxy)) return undefined;
-  const hostsOf = ({ name }: Label) =>
-    (labels.find((each) => each.name === name.split(".")[0])?.value ?? "").split(/[\s,]+/)
-      .map((address) => address.replace(/^https?:\/\//, "").toLowerCase());
-  const isSupported = (label: Label): boolean =>
-    isProxy(label)
-      ? caddyUpstream.test(label.value) && hostsOf(label).every((host) => /^[\w.-]+$/.test(host))
-      : /^caddy(_\d+)?(\.(encode|log|tls))?$|^caddy_ingress_network$/.test(label.name);
-  return {
-    proxy: "Caddy",
-    labels,
-    unsupported: labels.find((each) => !isSupported(each)),
-    requests: labels.filter(isProxy).flatMap((label) => {
-      const [, path = "", port] = caddyUpstream.exec(label.value) ?? [];
-      return hostsOf(label).map((host) => ({ site: host + path, port, at: label.at }));
-    }),
-  };
 }

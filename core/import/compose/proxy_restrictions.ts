@@ -6,6 +6,7 @@ import {
   type Label,
   labelsOf,
   middlewareSettings,
+  namesIn,
   type ProxySetting,
   traefikOptionsOf,
 } from "./proxy_settings.ts";
@@ -18,35 +19,50 @@ interface Route {
   readonly restriction?: ProxySetting;
 }
 
+type IsApplied = (label: Label) => boolean;
+
 const openMiddleware =
   /^(addprefix|buffering|circuitbreaker|compress|contenttype|errors|grpcweb|headers|inflightreq|ratelimit|redirect\w+|replacepath\w*|retry|stripprefix\w*)\b/;
 const openDirective =
   /^(encode|header|log|request_body|request_header|reverse_proxy|tls(?!.*client_auth))(_\d+)?(\.|$)/;
 
-/** Returns a restriction that the front would bypass if it served the service as that site. */
+/** Returns a restriction that the front would bypass if it served the service as that site, and enforced the `applied` labels. */
 export function restrictionOf(
   site: string,
   service: YamlNode,
   services: readonly YamlNode[],
+  applied: readonly Label[] = [],
 ): ProxySetting | undefined {
-  const own = [...traefikRoutes(service, services), ...caddyRoutes(service, services)];
+  const isApplied: IsApplied = ({ name, value }) =>
+    applied.some((it) => it.name === name && it.value === value);
+  const own = [
+    ...traefikRoutes(service, services, isApplied),
+    ...caddyRoutes(service, services, isApplied),
+  ];
   const matches = ({ sites }: Route): boolean => sites.some((each) => overlap(each, site));
   // A site with a new name reaches the same application as all of its routes.
   const routes = own.some(matches) ? own.filter((it) => matches(it) || it.sites.length === 0) : own;
   // Caddy merges the blocks of all containers that have the same address.
   const names = [site, ...routes.flatMap(({ sites }) => sites)];
-  const merged = services.flatMap((each) => caddyRoutes(each, services))
+  const merged = services.flatMap((each) =>
+    caddyRoutes(each, services, (it) => each === service && isApplied(it))
+  )
     .filter(({ sites }) => sites.some((each) => names.some((name) => overlap(each, name))));
   return [...routes, ...merged].find(({ restriction }) => restriction)?.restriction;
 }
 
-function overlap(first: string, second: string): boolean {
+/** Whether one site starts with the other. The proxies compare prefixes as plain text. */
+export function overlap(first: string, second: string): boolean {
   const [a, b] = [first, second].map((site) => site.includes("/") ? site : `${site}/`);
   return a.startsWith(b) || b.startsWith(a);
 }
 
 /** Returns the routers that lead to a service, including those that another container defines. */
-function traefikRoutes(service: YamlNode, services: readonly YamlNode[]): Route[] {
+function traefikRoutes(
+  service: YamlNode,
+  services: readonly YamlNode[],
+  isApplied: IsApplied,
+): Route[] {
   const [own, all] = [labelsOf(service), services.flatMap(labelsOf)];
   const nameIn = (section: string, { name }: Label): string | undefined =>
     new RegExp(`^traefik\\.http\\.${section}\\.([^.]+)\\.`, "i").exec(name)?.[1];
@@ -63,7 +79,7 @@ function traefikRoutes(service: YamlNode, services: readonly YamlNode[]): Route[
     const entryPoints = namesIn(valueOf(/\.entrypoints$/i).toLowerCase());
     return {
       sites: sitesOfRule(rule) ?? sitesOfRule(hosts) ?? [],
-      restriction: labels.find((label) => isRestriction(label, all)) ??
+      restriction: labels.find((label) => !isApplied(label) && isRestriction(label, all)) ??
         services.map((proxy) => entryPointRestriction(proxy, entryPoints, all)).find(Boolean),
     };
   });
@@ -108,7 +124,11 @@ function areOpen(list: string, labels: readonly Label[], seen: Set<string>): boo
   });
 }
 
-function caddyRoutes(service: YamlNode, services: readonly YamlNode[]): Route[] {
+function caddyRoutes(
+  service: YamlNode,
+  services: readonly YamlNode[],
+  isApplied: IsApplied,
+): Route[] {
   const labels = labelsOf(service);
   return labels.filter(({ name }) => /^caddy(_\d+)?$/.test(name)).map((block) => {
     const directives = labels.filter(({ name }) => name.startsWith(`${block.name}.`));
@@ -122,7 +142,7 @@ function caddyRoutes(service: YamlNode, services: readonly YamlNode[]): Route[] 
     const proxies = services.filter((each) => imageOf(each).includes("caddy-docker-proxy"));
     return {
       sites: namesIn(block.value.toLowerCase()).map((it) => it.replace(/^https?:\/\/|:\d+$/g, "")),
-      restriction: directives.find((each) => !isOpen(each)) ??
+      restriction: directives.find((each) => !isApplied(each) && !isOpen(each)) ??
         proxies.map((proxy) => boundPort(proxy)).find(Boolean),
     };
   });
@@ -144,8 +164,4 @@ function isAnyAddress(address: string): boolean {
 
 function imageOf(service: YamlNode): string {
   return peek(get(service, "image")) ?? "";
-}
-
-function namesIn(list: string): string[] {
-  return list.split(/[\s,]+/).filter(Boolean);
 }

@@ -59,3 +59,7 @@ export function middlewareSettings(name: string, labels: readonly Label[]): read
 export function isPublicEntryPoint(name: string): boolean {
   return /^(https?|web(-?secure)?)$/i.test(name);
 }
+
+export function namesIn(list: string): string[] {
+  return list.split(/[\s,]+/).filter(Boolean);
+}

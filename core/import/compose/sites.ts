@@ -1,13 +1,24 @@
 /** Converts `x-sites`, or else the labels of a reverse proxy, to `Port` nodes with `sites`. */
-import { joinPath, normalPath, parseSite } from "../../base/mod.ts";
-import type { YamlNode } from "../../yaml/mod.ts";
+import { didYouMean, joinPath, normalPath, parseSite, siteSettingNames } from "../../base/mod.ts";
+import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, readText, type TemplatePath } from "../draft/mod.ts";
-import { type SiteRequest, sitesOfLabels } from "./proxy_labels.ts";
+import { sitesOfLabels } from "./proxy_labels.ts";
+import type { Label } from "./proxy_settings.ts";
+import type { SiteRequest } from "./site_request.ts";
 import { restrictionOf } from "./proxy_restrictions.ts";
 import type { ServiceImport } from "./service_import.ts";
 import { entriesOf, get, itemsOf, peek, textOf } from "./tree.ts";
+import {
+  checkRequest,
+  findMixedRestriction,
+  findRepeated,
+  readSettings,
+  writeSettings,
+} from "./site_settings.ts";
 
 const sitesKey = "x-sites";
+
+const entryKeys = ["site", "port", ...siteSettingNames];
 
 const defaultPort = "80";
 const portExample = `${sitesKey}: [{ site: shop.example.org, port: 8080 }]`;
@@ -19,15 +30,17 @@ export async function addSites(service: ServiceImport): Promise<boolean> {
     if (name === sitesKey || !/^x-sites?$/i.test(name)) continue;
     service.addNote("decide", at, `"${name}" is ignored`, { fix: `Did you mean "${sitesKey}"?` });
   }
-  const all = given
-    ? itemsOf(given).flatMap((item) => requestOf(service, item))
-    : labelRequests(service);
+  const all = given ? givenRequests(service, given) : labelRequests(service);
   if (all.length === 0) return false;
-  const needsPort = all.find(({ port }) => port === undefined);
-  const onlyPort = needsPort && await findOnlyPort(service, needsPort.at, given !== undefined);
-  if (needsPort && onlyPort === undefined) return false;
-  for (const [port, group] of Map.groupBy(all, ({ port }) => port ?? onlyPort!)) {
-    const place = addPort(service, Number(port), group);
+  // A redirect reaches no container, so any port will do.
+  const somePort = all.find(({ port }) => port)?.port;
+  const needsPort = all.find(({ port, settings }) => !port && !(settings?.redirect && somePort));
+  const onlyPort = needsPort
+    ? await findOnlyPort(service, needsPort.at, given !== undefined)
+    : somePort;
+  if (onlyPort === undefined) return false;
+  for (const [port, group] of Map.groupBy(all, ({ port }) => port ?? onlyPort)) {
+    const place = await addPort(service, Number(port), group);
     if (given) continue;
     for (const site of sitesOf(group)) {
       const what = "is converted from a proxy's label, and is served by the cluster's front";
@@ -41,6 +54,17 @@ export async function addSites(service: ServiceImport): Promise<boolean> {
     service.addNote("decide", all[0].at, what, { key: "site-health-check", fix });
   }
   return true;
+}
+
+/** One refused entry refuses all, because another entry could serve its paths without its restrictions. */
+function givenRequests(service: ServiceImport, given: YamlNode): readonly SiteRequest[] {
+  const requests = itemsOf(given).flatMap((item) => requestOf(service, item));
+  const repeated = findRepeated(requests);
+  if (repeated) {
+    const what = `"${repeated.site}" is listed twice, with different settings`;
+    service.addNote("lost", repeated.at, what, { key: sitesKey, fix: "Combine the entries" });
+  }
+  return repeated || requests.length < itemsOf(given).length ? [] : requests;
 }
 
 function requestOf(service: ServiceImport, item: YamlNode): readonly SiteRequest[] {
@@ -60,28 +84,43 @@ function requestOf(service: ServiceImport, item: YamlNode): readonly SiteRequest
   }
   if (port !== undefined && !isPort(port)) return refuse(`"${port}" is not a port number`);
   // An unknown key may be meant as a restriction.
-  const unknown = entriesOf(item).filter(({ name }) => !/^(site|port|x-.*)$/.test(name));
+  const unknown = entriesOf(item).filter(({ name }) =>
+    !entryKeys.includes(name) && !name.startsWith("x-")
+  );
   for (const { name, at } of unknown) {
     const what = `"${site}" is not served, because ${sitesKey} has no key "${name}"`;
-    service.addNote("lost", at, what, { fix: 'Use only the keys "site" and "port"' });
+    service.addNote("lost", at, what, {
+      fix: didYouMean(name, entryKeys) ?? `Use ${entryKeys.join(", ")}`,
+    });
   }
-  return unknown.length > 0 || reportRestriction(service, site, "lost")
-    ? []
-    : [{ site, port, at: item }];
+  const request = { site, port, settings: readSettings(item), at: item };
+  const invalid = checkRequest(service, request);
+  if (invalid) return refuse(`"${site}" is not served. ${invalid.why}`, invalid.fix);
+  return unknown.length > 0 || reportRestriction(service, site, "lost") ? [] : [request];
 }
 
 /** Adds a note if the site would bypass a restriction of the project's proxy, and returns whether it would. */
-function reportRestriction(service: ServiceImport, site: string, kind: "lost" | "decide"): boolean {
-  const found = restrictionOf(site, service.definition, [...service.context.services.values()]);
+function reportRestriction(
+  service: ServiceImport,
+  site: string,
+  kind: "lost" | "decide",
+  applied?: readonly Label[],
+): boolean {
+  const found = restrictionOf(
+    site,
+    service.definition,
+    [...service.context.services.values()],
+    applied,
+  );
   if (!found) return false;
   const setting = /\.(middlewares|entrypoints)$/i.test(found.name)
     ? `${found.name}=${found.value}`
     : found.name;
   const what =
-    `"${site}" is not served, because the front cannot apply "${setting}", which may protect all or part of it`;
+    `"${site}" is not served, because the front would bypass "${setting}", which may protect all or part of it`;
   const fix =
-    `To keep the protection, write "${sitesKey}: []", and run the proxy on a host or port that the front does not use. ` +
-    `Remove "${found.name}" only if anyone may reach every path of the site`;
+    `Protect the site with "allow" or "login" in ${sitesKey}, then remove "${found.name}". ` +
+    `Or write "${sitesKey}: []", and run the proxy on a host or port that the front does not use`;
   const key = kind === "lost" ? "proxy-restriction" : "proxy-labels";
   service.addNote(kind, found.at, what, { key, fix });
   return true;
@@ -90,23 +129,41 @@ function reportRestriction(service: ServiceImport, site: string, kind: "lost" | 
 function labelRequests(service: ServiceImport): readonly SiteRequest[] {
   const found = sitesOfLabels(service.definition, [...service.context.services.values()]);
   if (!found) return [];
-  const { proxy, requests, labels, unsupported } = found;
+  const { proxy, requests, labels, unsupported, applied } = found;
   // As an input, a variable would change the label but not the site.
   for (const name of labels.flatMap(({ variables }) => variables)) {
     service.context.inputs.exclude(name);
   }
-  if (requests.some(({ site }) => reportRestriction(service, site, "decide"))) return [];
-  const invalid = requests.find(({ site, port }) =>
-    "why" in parseSite(site) || !isPort(port ?? defaultPort)
-  );
-  if (!unsupported && !invalid) return requests;
-  const reason = unsupported
-    ? `the front cannot apply "${unsupported.name}"`
-    : `the name, path or port of "${invalid!.site}" is not valid for a site`;
-  const what = `the ${proxy} labels are not converted to sites, because ${reason}`;
-  const fix = `If the front may serve the application without that setting, add ${sitesKey}`;
-  service.addNote("decide", (unsupported ?? invalid!).at, what, { key: "proxy-labels", fix });
-  return [];
+  if (requests.some(({ site }) => reportRestriction(service, site, "decide", applied))) return [];
+  const refuse = (
+    at: YamlNode,
+    reason: string,
+    fix = `Describe the sites and their restrictions in ${sitesKey}`,
+  ) => {
+    const what = `the ${proxy} labels are not converted to sites, because ${reason}`;
+    service.addNote("decide", at, what, { key: "proxy-labels", fix });
+    return [];
+  };
+  if (unsupported) {
+    const fix = `If the front may serve the application without that setting, add ${sitesKey}`;
+    return refuse(unsupported.at, `the front cannot apply "${unsupported.name}"`, fix);
+  }
+  for (const request of requests) {
+    const { site, port = defaultPort, at } = request;
+    if (!isPort(port)) return refuse(at, `the port of "${site}" is not valid`);
+    const invalid = checkRequest(service, request);
+    if (invalid) {
+      return refuse(
+        at,
+        `the front cannot serve "${site}" with its settings. ${invalid.why}`,
+        invalid.fix,
+      );
+    }
+  }
+  const mixed = findRepeated(requests) ?? findMixedRestriction(requests);
+  return mixed
+    ? refuse(mixed.at, `the routes of "${mixed.site}" have different settings`)
+    : requests;
 }
 
 function isPort(text: string): boolean {
@@ -118,19 +175,28 @@ function sitesOf(requests: readonly SiteRequest[]): readonly string[] {
 }
 
 /** Adds a port that only the front's hosts can reach, so that no client bypasses HTTPS or forges a forwarding header. */
-function addPort(
+async function addPort(
   service: ServiceImport,
   inside: number,
   requests: readonly SiteRequest[],
-): TemplatePath {
+): Promise<TemplatePath> {
   const { context: { draft }, name, node } = service;
   const port = draft.node(draft.freeName(`${name}-site`, `${name}-site-${inside}`), "Port");
   const isOnHost = node.properties.get("host_network") === true;
   if (isOnHost) port.properties.set("port", inside);
-  port.properties.set("sites", sitesOf(requests).map(literal));
+  const { plain, configured = [] } = Object.groupBy(
+    requests,
+    ({ settings = {} }) => Object.keys(settings).length > 0 ? "configured" : "plain",
+  );
+  const place = port.at("properties", plain ? "sites" : "site_settings");
+  if (plain) port.properties.set("sites", sitesOf(plain).map(literal));
+  const settings = new Map<string, Writable>();
+  for (const each of configured) {
+    settings.set(sitesOf([each])[0], await writeSettings(service, each, place));
+  }
+  if (settings.size > 0) port.properties.set("site_settings", settings);
   if (!isOnHost) port.properties.set("open_to", ["connections"]);
   service.networkOwner.require("port", port.name, isOnHost ? {} : { inside });
-  const place = port.at("properties", "sites");
   for (const { at } of requests) draft.recordOrigin(at, place);
   return place;
 }
