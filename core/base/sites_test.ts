@@ -51,7 +51,7 @@ Deno.test("parseSite() suggests the correct spelling", () => {
   equal(fixOf("a.org:8443"), 'Write "a.org"');
   match(fixOf("Shop.org"), /"shop\.org"/);
   match(fixOf("bücher.example"), /"xn--bcher-kva\.example"/);
-  match(fixOf("*.a.org"), /each name/);
+  for (const text of ["*.org", "a*.b.org", "*.*.a.org"]) match(fixOf(text), /\*.example.org/);
 });
 
 Deno.test("compareSites() puts the longest path of a name first", () => {

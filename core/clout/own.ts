@@ -82,7 +82,7 @@ export const addedAfterSecondRelease: Readonly<Record<string, readonly string[]>
   Certificate: ["external_account_id", "external_account_key", "for_sites"],
   Package: ["start"],
   Placement: ["host_local"],
-  Port: ["sites"],
+  Port: ["site_settings", "sites"],
   Update: ["order"],
 };
 

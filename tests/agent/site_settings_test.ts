@@ -2,6 +2,7 @@
 import { deepEqual, match, rejects } from "node:assert/strict";
 import {
   deploySites,
+  parseRef,
   routedHosts,
   siteFrontTemplate,
   siteTemplate,
@@ -14,7 +15,7 @@ const newFront = oldFront.replace(
   "serves_sites: true",
   "$&, site_features: [ allow, login, wildcard ]",
 );
-const withSettings = (settings, sites = ["a.org", "b.org"]) =>
+const withSettings = (settings, sites = ["a.org", "b.org/x"]) =>
   siteTemplate(sites, {
     port: `open_to: [ connections ], site_settings: { a.org/admin: { ${settings} } }`,
   });
@@ -44,13 +45,13 @@ Deno.test("a front without a restriction refuses the site's deploy, and later ge
     deepEqual(routedHosts(web), {
       "a.org/admin": ["alpha"],
       "a.org": ["alpha"],
-      "b.org": ["alpha"],
+      "b.org/x": ["alpha"],
     });
     match(
       await problemsOf("front", oldFront),
       /^warning: This front will not serve all sites.*: allow$/,
     );
-    deepEqual(routedHosts(web), { "a.org/admin": [], "a.org": [], "b.org": ["alpha"] });
+    deepEqual(routedHosts(web), { "a.org/admin": [], "a.org": [], "b.org/x": ["alpha"] });
   }));
 
 Deno.test("invalid settings, a missing secret and an older agent refuse the deploy", () =>
@@ -87,11 +88,24 @@ Deno.test("a wildcard and a name that it matches belong to one namespace, which 
     await rejects(web.run(logs), /has no site "x.a.org"/);
   }));
 
-Deno.test("a restricted site whose port is open to everyone gets a warning", () =>
-  withFront(newFront, async (_, problemsOf) => {
+Deno.test("a deploy warns of each way around a restriction, and a rollback of its removal", () =>
+  withFront(newFront.replace("allow,", "allow, strip_prefix,"), async (web, problemsOf) => {
+    const safe = withSettings("allow: [ 10.9.0.0/24 ]", ["a.org"]);
     match(
-      await problemsOf("shop", restricted.replace("open_to: [ connections ],", "")),
-      /^warning: Clients can bypass/,
+      await problemsOf("shop", safe.replace("open_to: [ connections ],", "")),
+      /^warning: .*direct connections/,
     );
-    deepEqual(await problemsOf("shop", restricted), "");
+    match(
+      await problemsOf("shop", safe.replace('"a.org"', '"b.org"')),
+      /^warning: .* b.org\/admin is public/,
+    );
+    const stripped = safe.replace("site_settings: {", "$& a.org/api: { strip_prefix: true },");
+    match(await problemsOf("shop", stripped), /^warning: .* a.org\/api\/admin is public/);
+    match(
+      await problemsOf("shop", siteTemplate(["a.org"])),
+      /^warning: The site "a.org\/admin" becomes public/,
+    );
+    deepEqual(await problemsOf("shop", safe), "");
+    const { problems } = await web.run(web.handlers.services.rollback(parseRef("shop"), {}));
+    match(problems[0].what, /becomes public/);
   }));

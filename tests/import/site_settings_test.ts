@@ -68,11 +68,11 @@ Deno.test("an invalid or empty restriction stops the deploy, and no other site o
   ];
   for (const setting of cases) {
     const { sites, keys } = await settingsOf(`x-sites: [a.org, { site: a.org/x, ${setting} }]`);
-    deepEqual([sites, keys], [{}, ["lost x-sites"]], setting);
+    deepEqual([sites, keys], [{}, ["lost x-sites", "lost x-sites"]], setting);
   }
   const { sites, notes } = await settingsOf("x-sites: [a.org/, { site: a.org, login: staff }]");
   deepEqual(sites, {});
-  match(notes[0].what, /listed twice/);
+  match(notes.map(({ what }) => what).join(), /listed twice/);
 });
 
 Deno.test("middlewares and directives become settings", async () => {

@@ -79,6 +79,15 @@ export async function writeSettings(
     });
   }
   if (users !== undefined) {
+    service.addNote(
+      "decide",
+      at,
+      "the password hashes of the login's label are also stored in clear text",
+      {
+        key: "password-in-file",
+        fix: 'Move them to a secret, and replace the labels with "login" in x-sites',
+      },
+    );
     settings.login = service.context.secrets.store(
       `login-${site.replace(/\W+/g, "-").replace(/-$/, "")}`,
       ["login", site],

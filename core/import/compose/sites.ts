@@ -64,7 +64,15 @@ function givenRequests(service: ServiceImport, given: YamlNode): readonly SiteRe
     const what = `"${repeated.site}" is listed twice, with different settings`;
     service.addNote("lost", repeated.at, what, { key: sitesKey, fix: "Combine the entries" });
   }
-  return repeated || requests.length < itemsOf(given).length ? [] : requests;
+  if (!repeated && requests.length === itemsOf(given).length) return requests;
+  if (requests.length > 0) {
+    const what = `the other sites are not served either: ${sitesOf(requests).join(", ")}`;
+    service.addNote("lost", given, what, {
+      key: sitesKey,
+      fix: "Correct or remove the refused entry",
+    });
+  }
+  return [];
 }
 
 function requestOf(service: ServiceImport, item: YamlNode): readonly SiteRequest[] {

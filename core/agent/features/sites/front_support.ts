@@ -108,23 +108,6 @@ function wildcardWarnings(sites: readonly ServiceSite[], front: Clout): Problem[
   })];
 }
 
-/** Warns if the port of a restricted site also accepts connections that do not come from a front. */
-export function bypassWarnings(clout: Clout): Problem[] {
-  const restricted = sitesIn(clout).filter(({ settings }) => settings?.allow || settings?.login);
-  return [...new Map(restricted.map((each) => [each.ports[0], each]))].flatMap(
-    ([subject, site]) => {
-      const clients = clout.vertexes.get(subject)!.properties.get("open_to");
-      return Array.isArray(clients) && !clients.includes("all") ? [] : problem("PLAN_SITE", {
-        severity: "warning",
-        what: `Clients can bypass the restrictions of "${formatSite(site)}"`,
-        where: { subject },
-        why: "Its port accepts direct connections, unless the host's own firewall blocks them",
-        fix: "Give the port the setting open_to: [connections]",
-      });
-    },
-  );
-}
-
 /** Warns if a planned front gets no replicas for existing sites. */
 export async function withheldSiteWarnings(
   context: ServicesContext,

@@ -12,12 +12,12 @@ import {
 } from "../../services/sites/site_claims.ts";
 import { SiteMonitor } from "./site_monitor.ts";
 import {
-  bypassWarnings,
   routeCount,
   routeProblems,
   unsupportedSites,
   withheldSiteWarnings,
 } from "./front_support.ts";
+import { bypassWarnings, removedRestrictions } from "./restriction_warnings.ts";
 
 export function sitesFeature(kernel: Kernel) {
   const { membership, store } = kernel;
@@ -44,9 +44,11 @@ export function sitesFeature(kernel: Kernel) {
           routeCount(clout, instances),
         );
         if (tooMany.length > 0) return tooMany;
+        const removed = removedRestrictions(state.graph?.spec.clout, clout);
         // A failover or a restart must not depend on the claims.
-        if (!isRequested && !await hasOtherSiteClaims(store, state, clout)) return [];
+        if (!isRequested && !await hasOtherSiteClaims(store, state, clout)) return removed;
         return [
+          ...removed,
           ...await siteConflicts(store, state, clout),
           ...isRequested ? await unsupportedSites(kernel, state.ref, clout) : [],
           ...isRequested ? await withheldSiteWarnings(kernel, clout) : [],

@@ -14,6 +14,7 @@ import {
   type ServiceRef,
   stableJson,
   toProblem,
+  wildcardOf,
 } from "../../../base/mod.ts";
 import { FlapDamper, type ServedSite } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
@@ -80,9 +81,14 @@ export class SiteCache {
       this.#hasFailed = true;
       const holders = (await this.#readHolders()).filter(({ sites }) => sites !== undefined);
       await this.#refresh(holders);
-      const parts = holders.map((each) => this.#claimedPartOf(each));
+      const claimed = new Set(holders.flatMap(({ sites }) => sites!));
+      const parts = holders.map((each) => this.#claimedPartOf(each, claimed));
+      // A proxy may refuse a file that lists a site twice.
+      const unique = new Map(
+        parts.flatMap(({ sites }) => sites).map((each) => [formatSite(each), each]),
+      );
       const result = {
-        sites: parts.flatMap(({ sites }) => sites).sort(compareSites),
+        sites: [...unique.values()].sort(compareSites),
         draining: parts.flatMap(({ draining }) => draining).sort(),
         closed: parts.find(({ closed }) => closed)?.closed,
       };
@@ -204,20 +210,21 @@ export class SiteCache {
   }
 
   /** Returns the sites that a service has claimed. If the service has never been readable, its sites have no replicas. */
-  #claimedPartOf(holder: SiteHolderSpec): ClusterSites {
+  #claimedPartOf(holder: SiteHolderSpec, allClaimed: ReadonlySet<string>): ClusterSites {
     const { ref, found } = this.#services.get(formatServiceRef(holder))!;
     const claimed = new Set(holder.sites);
     if (found) {
-      // Without a restricted site, a shorter path would serve its requests.
-      const unsafe = new Set(
-        found.sites.filter((each) => each.settings && !claimed.has(formatSite(each))).map((
-          { name },
-        ) => name),
+      // The claims and the graph are read at different times. Without a restricted site, a shorter path would serve its requests.
+      const names = new Set(
+        found.sites.filter((each) => claimed.has(formatSite(each))).map(({ name }) => name),
       );
-      const sites = found.sites.filter((each) =>
-        claimed.has(formatSite(each)) && !unsafe.has(each.name)
-      );
-      return { ...found, sites };
+      const isNeeded = (site: ServedSite): boolean =>
+        site.settings !== undefined && !allClaimed.has(formatSite(site)) &&
+        (names.has(site.name) || names.has(wildcardOf(site.name)));
+      return {
+        ...found,
+        sites: found.sites.filter((each) => claimed.has(formatSite(each)) || isNeeded(each)),
+      };
     }
     const sites = [...claimed].map(parseSite).flatMap((site): ServedSite[] =>
       "why" in site ? [] : [{ ...site, ...ref, backend: backendName(ref, ""), to: [] }]

@@ -6,17 +6,12 @@ import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
 import { listSites } from "../../../services/sites/cluster_sites.ts";
 import { readFronts } from "../../../services/sites/fronts.ts";
-import { isSameService } from "../../../services/sites/site_claims.ts";
+import { isSameService, readSiteHolders } from "../../../services/sites/site_claims.ts";
 import { siteSecretUses } from "../../../services/sites/site_secret_uses.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { type OpenSecret, parseSiteSecret } from "../site_secrets/secret_value.ts";
-import {
-  certificateNodes,
-  type CertificateView,
-  expandSites,
-  viewEach,
-} from "./certificate_status.ts";
-import type { CertificateNode } from "./renewal.ts";
+import { certificateNodes, type CertificateView, viewEach } from "./certificate_status.ts";
+import { type CertificateNode, siteCertificate } from "./renewal.ts";
 
 type IsListed = (front: ServiceRef) => boolean;
 
@@ -31,9 +26,20 @@ export async function frontCertificatesOf(
   const nodes = [...new Set(all.map(({ service }) => service))].flatMap(certificateNodes)
     .filter((each) => each.wish.forSites && !isSameService(each.ref, ref) && !isListed(each.ref));
   if (nodes.length === 0) return [];
-  const claimed = (await listSites(context)).filter((each) => isSameService(each, ref));
-  const names = new Set(claimed.map(({ name }) => name));
-  return (await expandSites(context, nodes)).filter(({ site }) => names.has(site!));
+  const holders = await readSiteHolders(context.store);
+  const namesOf = (isOwn: boolean): Set<string> =>
+    new Set(
+      holders.filter((each) => isSameService(each, ref) === isOwn).flatMap(({ sites = [] }) =>
+        sites.map((it) => it.split("/")[0])
+      ),
+    );
+  const names = namesOf(true);
+  // Other services are read only if they can have an own certificate for one of these names.
+  const related = names.isDisjointFrom(namesOf(false))
+    ? sitesIn(graph?.spec.clout)
+    : await listSites(context);
+  for (const { name, settings } of related) if (settings?.certificate) names.delete(name);
+  return nodes.flatMap((node) => [...names].map((name) => siteCertificate(node, name)));
 }
 
 export async function viewServiceSites(

@@ -1,0 +1,75 @@
+/** Warns if a deploy or rollback lets clients get past an allow list or a login. */
+import { formatSite, type Problem, problem, type Site, wildcardOf } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { type ServiceSite, sitesIn } from "../../../plan/mod.ts";
+
+/** A service can have a thousand sites with the same mistake. */
+const warningsMax = 5;
+
+/** Reports the restricted sites of the current graph whose requests the planned graph serves without a restriction. */
+export function removedRestrictions(before: Clout | undefined, after: Clout): Problem[] {
+  const restricted = sitesIn(before).filter(isRestricted);
+  const byName = Map.groupBy(restricted.length > 0 ? sitesIn(after) : [], ({ name }) => name);
+  return restricted.flatMap((site) => {
+    const next = (byName.get(site.name) ?? byName.get(wildcardOf(site.name)))?.find((it) =>
+      coversPath(it, site)
+    );
+    if (!next || !isPublic(next)) return [];
+    return problem("PLAN_SITE", {
+      severity: "warning",
+      what: `The site "${formatSite(site)}" becomes public`,
+      why: 'This version has neither "allow" nor "login" for it',
+      fix: "If it must stay private, deploy a version with the restriction",
+    });
+  }).slice(0, warningsMax);
+}
+
+/** Reports the restricted sites whose program can also be reached directly, or through a public site. */
+export function bypassWarnings(clout: Clout): Problem[] {
+  const sites = sitesIn(clout);
+  const restricted = sites.filter(isRestricted);
+  const texts = new Set(restricted.map(formatSite));
+  return restricted.flatMap((site) => {
+    const [subject] = site.ports;
+    const warn = (why: string, fix: string): Problem =>
+      problem("PLAN_SITE", {
+        severity: "warning",
+        what: `Clients can bypass the restrictions of "${formatSite(site)}"`,
+        ...{ where: { subject }, why, fix },
+      });
+    const clients = clout.vertexes.get(subject)!.properties.get("open_to");
+    if (!Array.isArray(clients) || clients.includes("all")) {
+      return warn(
+        "Its port accepts direct connections, unless the host's own firewall blocks them",
+        "Give the port the setting open_to: [connections]",
+      );
+    }
+    const alias = sites.filter((it) => it.ports[0] === subject && isPublic(it))
+      .map((it) => aliasOf(site, it)).find((it) => it && !texts.has(it));
+    return alias
+      ? warn(
+        `${alias} is public, and reaches the same path of the same program`,
+        `Restrict "${alias}" too, unless the program tells the two apart`,
+      )
+      : [];
+  }).slice(0, warningsMax);
+}
+
+/** Returns the address below `other` at which the program receives the same path as for `site`. */
+function aliasOf(site: ServiceSite, other: ServiceSite): string | undefined {
+  const received = { name: other.name, path: site.settings?.strip_prefix ? "/" : site.path };
+  if (other.settings?.strip_prefix) return formatSite({ ...received, name: formatSite(other) });
+  return coversPath(other, received) ? formatSite(received) : undefined;
+}
+
+function coversPath(outer: Site, { path }: Site): boolean {
+  return outer.path === "/" || `${path}/`.startsWith(`${outer.path}/`);
+}
+
+function isRestricted({ settings }: ServiceSite): boolean {
+  return settings?.allow !== undefined || settings?.login !== undefined;
+}
+
+function isPublic(site: ServiceSite): boolean {
+  return !isRestricted(site) && site.settings?.redirect === undefined;
+}
