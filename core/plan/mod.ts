@@ -36,6 +36,7 @@ export {
   type EachHostCandidate,
   failoverCandidates,
   hostLocalNodes,
+  isImmovable,
   needsEachHostReplan,
   nodesOnEachHost,
 } from "./instances/each_host.ts";

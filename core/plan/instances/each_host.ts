@@ -147,6 +147,24 @@ export function needsEachHostReplan(
   });
 }
 
+/** Whether a failover from these hosts can start no program, because each program runs on each host or only on these hosts. */
+export function isImmovable(
+  clout: Clout,
+  instances: readonly Instance[],
+  downHosts: ReadonlySet<string>,
+): boolean {
+  if (clout.service.policies.length === 0) return false;
+  const { eachHost, placement } = readPolicies(new CloutIndex(clout));
+  return instances.flatMap(({ vertex }) => clout.vertexes.get(vertex) ?? []).filter(isProgram)
+    .every((vertex) => {
+      const { name } = outermost(clout, vertex);
+      return eachHost.has(name) ||
+        selectorsOf(name, placement).some(({ hosts }) =>
+          hosts.length > 0 && hosts.every((each) => downHosts.has(each))
+        );
+    });
+}
+
 /**
  * Returns the instances that may need a failover. A host is skipped if all its instances are already stranded and all
  * its programs belong to `each_host` nodes.

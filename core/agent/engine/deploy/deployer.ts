@@ -200,6 +200,17 @@ export class Deployer {
     });
   }
 
+  /** Plans the failover from hosts that are not dead yet, and discards the plan. Changes nothing. */
+  async prepareFailover(ref: ServiceRef, hosts: ReadonlySet<string>): Promise<void> {
+    const state = await readServiceState(this.#context.store, ref, this.#context.membership);
+    if (!state.graph || !state.asked || state.asked.spec.deleting) return;
+    await this.#drafter.draftChange(state, {
+      isFailover: true,
+      suppose: (all) =>
+        all.map((each) => hosts.has(each.id) ? { ...each, liveness: "dead" } : each),
+    });
+  }
+
   /** Returns the reasons why instances cannot be placed on other hosts. Changes nothing. */
   async placementFailures(ref: ServiceRef): Promise<readonly Problem[]> {
     const state = await readServiceState(this.#context.store, ref, this.#context.membership);

@@ -22,6 +22,7 @@ import { hostHandlers } from "./operations.ts";
 import { RebootHandler } from "./reboots/reboot_handler.ts";
 import { RebootController } from "./reboots/reboot_controller.ts";
 import { SystemdControl } from "./reboots/systemd_control.ts";
+import { failoverPreparation } from "./admin/failover_preparation.ts";
 
 interface HostsParts {
   readonly data: DataFeature;
@@ -45,6 +46,7 @@ export async function hostsFeature(
   return {
     controllers: [
       failoverController(kernel, kernel.deployer),
+      failoverPreparation(kernel, kernel.deployer),
       absenceController(kernel, heartbeatBefore),
       desiredStateController(kernel),
       rebootController.controller(),

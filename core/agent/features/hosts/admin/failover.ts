@@ -5,7 +5,12 @@ import {
   type ServiceRef,
   toProblem,
 } from "../../../../base/mod.ts";
-import { failoverCandidates, failoverDuty, isPlacementFailure } from "../../../../plan/mod.ts";
+import {
+  failoverCandidates,
+  failoverDuty,
+  isImmovable,
+  isPlacementFailure,
+} from "../../../../plan/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { because } from "../../../runtime/context/event_text.ts";
@@ -25,7 +30,12 @@ const retryDelayMs = 30_000;
 /** While hosts are dead, poll for services that were placed on them in the meantime. */
 const pollIntervalMs = 10_000;
 
+/** While replacements start, the failovers that start nothing wait this long, because each new generation occupies all of its hosts. */
+const immovableDelayMs = 20_000;
+
 interface FailoverState {
+  /** The monotonic time until which the failovers that start nothing wait. */
+  busyUntilMs: number;
   readonly context: EngineContext;
   readonly deployer: Pick<Deployer, "failOver" | "isUnderway">;
   /** By host: the monotonic time at which this host first saw it dead or gone. */
@@ -39,7 +49,13 @@ export function failoverController(
   context: EngineContext,
   deployer: Pick<Deployer, "failOver" | "isUnderway">,
 ): Controller {
-  const failover: FailoverState = { context, deployer, goneSince: new Map(), stranded: new Map() };
+  const failover: FailoverState = {
+    busyUntilMs: -Infinity,
+    context,
+    deployer,
+    goneSince: new Map(),
+    stranded: new Map(),
+  };
   let hasMembershipChanged = false;
   const onChange: ControllerTrigger = (enqueue) =>
     context.membership.onChange(() => {
@@ -75,11 +91,14 @@ async function failOverAll(
   const refs = await affected(failover);
   const names = new Set(refs.map(formatServiceRef));
   for (const name of failover.stranded.keys()) if (!names.has(name)) failover.stranded.delete(name);
-  for (const ref of refs) {
+  // The loop also visits the services that it appends.
+  const queue = refs.map((ref) => ({ ref, isPostponed: false }));
+  for (const { ref, isPostponed } of queue) {
     if (signal.aborted) break;
     try {
-      const leftMs = await failOverService(failover, ref, members);
-      if (leftMs !== undefined) waitMs = Math.min(waitMs, leftMs);
+      const leftMs = await failOverService(failover, ref, members, isPostponed);
+      if (leftMs === "postpone") queue.push({ ref, isPostponed: true });
+      else if (leftMs !== undefined) waitMs = Math.min(waitMs, leftMs);
     } catch (error) {
       // A service that cannot be read or placed must not block the failover of other services.
       const found = toProblem(error, `place service "${formatServiceRef(ref)}" again`);
@@ -93,7 +112,7 @@ async function failOverAll(
 
 /**
  * Returns the services with instances on dead hosts. Services with fewer surviving hosts come first, because they are more
- * likely to be down. Among equals, those that run on each host come last, because they get no replacement.
+ * likely to be down.
  * Falls back to all services if a summary cannot be read.
  */
 async function affected({ context, goneSince }: FailoverState): Promise<ServiceRef[]> {
@@ -101,10 +120,7 @@ async function affected({ context, goneSince }: FailoverState): Promise<ServiceR
     const all = await context.summaries.all();
     return all.filter(({ hosts }) => hosts.some(({ host }) => goneSince.has(host)))
       .map(({ hosts, view }) => ({ view, live: hosts.filter(({ host }) => !goneSince.has(host)) }))
-      .sort((a, b) =>
-        a.live.length - b.live.length ||
-        (a.view.eachHost?.length ?? 0) - (b.view.eachHost?.length ?? 0)
-      )
+      .sort((a, b) => a.live.length - b.live.length)
       .map(({ view }) => view.ref);
   } catch {
     return await context.store.services();
@@ -116,22 +132,32 @@ async function failOverService(
   failover: FailoverState,
   ref: ServiceRef,
   members: readonly MemberFacts[],
-): Promise<number | undefined> {
+  isPostponed: boolean,
+): Promise<number | "postpone" | undefined> {
   const { context, deployer } = failover;
   const graph = await context.store.graph(ref).listed();
   const nowMs = context.clock.monotonicMs();
+  // The hosts take their turns from the end of the delay.
+  const startMs = isPostponed ? failover.busyUntilMs : -Infinity;
   const duty = failoverDuty({
     ref,
     instances: graph ? failoverCandidates(graph.spec.clout, instancesOf(graph)) : [],
     hosts: members,
     self: context.host,
-    goneMs: new Map([...failover.goneSince].map(([id, sinceMs]) => [id, nowMs - sinceMs])),
+    goneMs: new Map(
+      [...failover.goneSince].map(([id, sinceMs]) => [id, nowMs - Math.max(sinceMs, startMs)]),
+    ),
   });
   if (duty === undefined || deployer.isUnderway(ref)) return undefined;
   const heldMs = (failover.stranded.get(formatServiceRef(ref))?.untilMs ?? nowMs) - nowMs;
+  const hosts = [...new Set(duty.lost.map((each) => each.host))];
+  if (!isPostponed) {
+    if (isImmovable(graph!.spec.clout, instancesOf(graph), new Set(hosts))) return "postpone";
+    const ends = hosts.map((host) => (failover.goneSince.get(host) ?? nowMs) + immovableDelayMs);
+    failover.busyUntilMs = Math.max(failover.busyUntilMs, ...ends);
+  }
   const leftMs = Math.max(duty.waitMs, heldMs);
   if (leftMs > 0) return leftMs;
-  const hosts = [...new Set(duty.lost.map((each) => each.host))];
   try {
     const { changed, problems } = await deployer.failOver(ref, hosts);
     const found = problems.find(isPlacementFailure) ??
