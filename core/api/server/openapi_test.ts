@@ -47,6 +47,7 @@ Deno.test("openApi() names path and query parameters and whether they are requir
       ["since", "query", false],
       ["follow", "query", false],
       ["run", "query", false],
+      ["site", "query", false],
       ["own", "query", false],
       ["here", "query", false],
       ["after", "query", false],
