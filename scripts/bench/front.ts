@@ -2,7 +2,7 @@ import { type FrontSite, LocalFront, run } from "../../tests/support/front/local
 import { type Benchmark, type PreparedBench, timeMs } from "./runner/benchmark.ts";
 import { delayingRelay } from "./support/delaying_relay.ts";
 
-const requests = 10_000;
+const requests = 50_000;
 
 /** Benchmarks the template of `library/front` on loopback. */
 export const rows: readonly Benchmark[] = [
@@ -15,20 +15,15 @@ export const rows: readonly Benchmark[] = [
     skipReason,
     prepare: prepareUpload,
   },
-  ...[["minimal HAProxy", ""], [
-    "minimal HAProxy without connection reuse",
-    "option http-server-close",
-  ]].map((
-    [floor, option],
-  ): Benchmark => ({
-    name: `front: 10,000 requests with 1,000 sites, against ${floor}`,
+  {
+    name: "front: 50,000 requests with 1,000 sites",
     unit: "ms",
-    rounds: 5,
-    floor,
+    rounds: 9,
+    floor: "minimal HAProxy",
     target: { ratioAtMost: 1 / 0.8 },
     skipReason,
-    prepare: () => prepareRequests(option),
-  })),
+    prepare: prepareRequests,
+  },
   {
     name: "front: render and load 10,000 sites",
     unit: "ms",
@@ -89,7 +84,7 @@ async function prepareUpload(): Promise<PreparedBench> {
   };
 }
 
-async function prepareRequests(option: string): Promise<PreparedBench> {
+async function prepareRequests(): Promise<PreparedBench> {
   await using stack = new AsyncDisposableStack();
   const { port } = stack.use(replica()).addr;
   const front = stack.use(await LocalFront.start(manySites(1_000, port)));
@@ -102,7 +97,6 @@ listen site
   bind 127.0.0.1:${minimal.ports.https} ssl crt tls.pem alpn h2,http/1.1
   log stdout format raw daemon
   option httplog
-  ${option}
   server replica 127.0.0.1:${port}
 `
     ),

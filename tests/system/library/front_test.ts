@@ -1,7 +1,14 @@
 /** The template of `library/front`, judged by HAProxy and curl. */
-import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
+import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
-import { freePort, LocalFront, run, selfSigned } from "../../support/front/local_front.ts";
+import {
+  freePort,
+  LocalFront,
+  renderFront,
+  run,
+  selfSigned,
+} from "../../support/front/local_front.ts";
 
 /** Replicas that answer with the request's head. `/drop` gets no response, and `/crash` also ends the replica. */
 async function replicas(count = 1) {
@@ -55,6 +62,44 @@ Deno.test("no request is repeated with repeat_requests off, and an only replica 
       equal(web.received.splice(0).length, count);
     }
   }
+});
+
+Deno.test("a busy site reuses connections, but only for requests that may be repeated", async () => {
+  const received = [];
+  await using web = createHttpServer({ keepAliveTimeout: 0 }, ({ socket, url }, response) => {
+    received.push({ url, socket, isReused: received.some((it) => it.socket === socket) });
+    if (url === "/drop") socket.destroy();
+    else response.end();
+  });
+  await new Promise((resolve) => web.listen(0, "127.0.0.1", resolve));
+  const front = new LocalFront();
+  // Every site counts as busy, so that the machine's speed does not matter.
+  await using _ = await front.load(() =>
+    renderFront([{ name: "a.test", to: [web.address().port] }], front).replace(
+      /(be_sess_rate ge) \d+/,
+      "$1 0",
+    )
+  );
+  const get = () => front.curl("a.test/get", ...Array(30).fill("a.test/get"));
+  const of = (path) => received.filter(({ url }) => url === path);
+  await Promise.all([
+    get(),
+    front.curl("a.test/post", "-d", "order", ...Array(10).fill("a.test/post")),
+  ]);
+  ok(of("/get").some(({ isReused }) => isReused));
+  deepEqual(of("/post").map(({ isReused }) => isReused), Array(11).fill(false));
+  equal(
+    await front.curl("a.test/drop", "-o", "/dev/null", "-o", "/dev/null", "a.test/get"),
+    "200 502",
+  );
+  equal(of("/drop").length, 2);
+  // Draining waits for all connections.
+  await get();
+  const isOpen = () => received.some(({ socket }) => !socket.destroyed);
+  for (let attempt = 0; attempt < 600 && isOpen(); attempt++) {
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+  equal(isOpen(), false);
 });
 
 Deno.test("a request gets past several replicas that refuse connections", async () => {
