@@ -7,6 +7,9 @@ import type { TemplateFault } from "./template_fault.ts";
 
 const fileBytesMax = 256 * 1_024;
 
+/** The timeout applies to each started block of the values as JSON, because a front's values grow with the cluster's sites. */
+const deadlineCharacters = 512 * 1_024;
+
 export interface JinjaRendererOptions {
   /**
    * The timeout for rendering one file; 10 s by default. The fuel and memory limits stop most runaway templates within
@@ -66,9 +69,11 @@ export class JinjaRenderer implements Renderer {
   async #ask(request: RenderRequest): Promise<Rendered | string> {
     const { promise, resolve } = Promise.withResolvers<Rendered | string>();
     this.#answer = resolve;
+    const deadlineMs = this.#deadlineMs *
+      Math.ceil(JSON.stringify(request.values).length / deadlineCharacters);
     const deadline = setTimeout(
-      () => resolve(`It was stopped after its time limit of ${this.#deadlineMs} ms`),
-      this.#deadlineMs,
+      () => resolve(`It was stopped after its time limit of ${deadlineMs} ms`),
+      deadlineMs,
     );
     this.#worker ??= this.#start();
     this.#worker.postMessage(request);

@@ -156,7 +156,8 @@ export class RenderedFiles {
     const name = path.slice(path.lastIndexOf("/") + 1);
     const text = unstored?.get(path) ?? await this.#ports.stateFiles.readText(path);
     const rendered = await this.#ports.renderer.render({ name, text }, values);
-    this.#cache.set(key, rendered, rendered.length);
+    // The file of a front with thousands of sites exceeds the limit, but takes seconds to render. One such file is cached.
+    this.#cache.set(key, rendered, Math.min(rendered.length, cacheLimits.weightMax * 0.75));
     return rendered;
   }
 }

@@ -1,3 +1,4 @@
+import { mapConcurrently } from "../../../../base/mod.ts";
 import type { Clock, Files } from "../../../../ports/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
 import {
@@ -13,6 +14,8 @@ export const unusedFileMs = 10 * 60_000;
 
 /** A longer host name is replaced by its digest, because a file name has at most 255 bytes. */
 const nameCharactersMax = 200;
+
+const writesMax = 16;
 
 /** A site's certificate, issuer chain and private key, as PEM. */
 export type SitePem = Readonly<Record<"certificate" | "issuers" | "key", string>>;
@@ -60,11 +63,15 @@ export class SiteFiles {
     const directory = `${path}/${sitesFolder}`;
     await makeReadable(files, directory);
     const texts = new Map<string, string>();
-    for (const [name, { certificate, issuers, key }] of certificates) {
-      texts.set(name, certificate + issuers + key);
-      const bytes = new TextEncoder().encode(texts.get(name));
-      await readers.put(`${directory}/${fileNameOf(name)}`, bytes, permissions, path);
-    }
+    await mapConcurrently(
+      [...certificates],
+      writesMax,
+      async ([name, { certificate, issuers, key }]) => {
+        texts.set(name, certificate + issuers + key);
+        const bytes = new TextEncoder().encode(texts.get(name));
+        await readers.put(`${directory}/${fileNameOf(name)}`, bytes, permissions, path);
+      },
+    );
     await this.#removeUnused(directory, new Set(names.map(fileNameOf)));
     return await this.summarize(path, names, texts);
   }
