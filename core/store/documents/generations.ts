@@ -59,6 +59,11 @@ export interface LinkedGenerationsOptions<Spec = never> {
   readonly historyMs?: number;
   /** Selects old generations to protect from pruning. Only the newest ten matches are protected. */
   readonly isKept?: (spec: Spec) => boolean;
+  /**
+   * The highest generation in the caller's recent listing, or 0. A directory with thousands of documents then needs no
+   * listing for each of them. Use `newest()`, which probes for later generations.
+   */
+  readonly listed?: number;
 }
 
 /**
@@ -73,6 +78,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   readonly #cache: DocumentCache | undefined;
   readonly #historyMs: number;
   readonly #isKept: ((spec: Spec) => boolean) | undefined;
+  #givenListing: number | undefined;
 
   constructor(
     context: StoreContext,
@@ -89,6 +95,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     this.#cache = options.cache;
     this.#historyMs = options.historyMs ?? historyMsDefault;
     this.#isKept = options.isKept;
+    this.#givenListing = options.listed;
   }
 
   listed(): Promise<StateDocument<Spec> | undefined> {
@@ -112,6 +119,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
         this.#seen.set(this.#base, { generation, epoch: document.epoch });
         return document;
       }
+      this.#givenListing = undefined;
       this.#seen.delete(this.#base); // The generation was pruned or its service was removed, so rely on the next listing.
     }
     fail("STATE_CONFLICT", {
@@ -185,7 +193,9 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
       await removeIfThere(this.#context, temporary).catch(() => {});
     }
     await files.syncDirectory(this.#directory);
-    const names = await files.list(this.#directory);
+    // A history that was short a moment ago has not been pruned, and needs no pruning.
+    const isShort = this.#givenListing === base && base < historyMin;
+    const names = isShort ? [] : await files.list(this.#directory);
     await this.#checkContiguous(base + 1, names);
     // The write is complete. If the cleanup fails, the next write repeats it.
     const cleanup = this.#cleanUp(text, base + 1, names).catch(() => {});
@@ -283,7 +293,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
 
   /** Returns the highest generation, or 0 if the document does not exist. */
   async #highest(): Promise<number> {
-    const listed = (await this.#list()).at(-1) ?? 0;
+    const listed = this.#givenListing ?? (await this.#list()).at(-1) ?? 0;
     const seen = this.#seen.get(this.#base)?.generation ?? 0;
     if (seen <= listed) return listed;
     return await this.#context.files.stat(this.#path(seen)) ? seen : listed;

@@ -90,8 +90,14 @@ export class MaintenanceFiles {
     );
   }
 
-  key(name: string): Generations<KeySpec> {
-    return this.#generations(this.#layout.upkeep("keys"), name, "key");
+  /** @param listing A recent result of `keyGenerations()`, for a caller that uses many keys. */
+  key(name: string, listing?: ReadonlyMap<string, number>): Generations<KeySpec> {
+    return this.#generations(
+      this.#layout.upkeep("keys"),
+      name,
+      "key",
+      listing && (listing.get(name) ?? 0),
+    );
   }
 
   /** A missing key is not an error. */
@@ -141,9 +147,17 @@ export class MaintenanceFiles {
     };
   }
 
-  #generations<Spec>(directory: string, name: string, kind = name): Generations<Spec> {
+  #generations<Spec>(
+    directory: string,
+    name: string,
+    kind = name,
+    listed?: number,
+  ): Generations<Spec> {
     const codec = codecOf<Spec>(kind);
-    return new LinkedGenerations(this.#context, directory, encodeName(name), codec, this.#known);
+    return new LinkedGenerations(this.#context, directory, encodeName(name), codec, {
+      ...this.#known,
+      listed,
+    });
   }
 
   #namesIn(directory: string): Promise<string[]> {

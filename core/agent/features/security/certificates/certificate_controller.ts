@@ -79,8 +79,9 @@ export class CertificateController {
     const nowMs = this.#context.clock.nowMs();
     const known = await this.#parts.keys.ensure(
       subject.name,
-      (before) => this.#issueWithClusterCa(subject, before),
+      (before) => this.#issueWithClusterCa(subject, before, listing),
       (spec) => wish.acme === undefined && renewalMs(spec, nowMs) <= nowMs,
+      await listing.generations(),
     );
     const renewMs = renewalMs(known, nowMs);
     const isDue = renewMs <= nowMs;
@@ -148,9 +149,16 @@ export class CertificateController {
     };
   }
 
-  async #issueWithClusterCa({ ref, node, wish }: Subject, before: KeySpec | undefined) {
+  async #issueWithClusterCa(
+    { ref, node, wish }: Subject,
+    before: KeySpec | undefined,
+    listing: KeyListing,
+  ) {
     const { clock } = this.#context;
-    const [authority, pair] = [await this.#parts.keys.authority(), await createKeyPair()];
+    const [authority, pair] = [
+      await (listing.authority ??= this.#parts.keys.authority()),
+      await createKeyPair(),
+    ];
     const certificate = await issueForEdge(authority, pair.publicKey, {
       ...{ name: wish.names[0], service: ref.service, names: wish.names, side: "target" },
       serial: `1${this.#context.random.bytes(16).toHex().slice(1)}`,

@@ -1,6 +1,6 @@
 import { mapConcurrently } from "../../../../base/mod.ts";
 import type { KeySpec, ServedSpec, Store } from "../../../../store/mod.ts";
-import { readCertificate } from "../../../../trust/mod.ts";
+import { type Authority, readCertificate } from "../../../../trust/mod.ts";
 
 const readsMax = 16;
 
@@ -18,6 +18,8 @@ interface IssuedCertificate {
  * for each of a front's certificates would take quadratic time.
  */
 export class KeyListing {
+  /** The decrypted CA, once a certificate has needed it. */
+  authority?: Promise<Authority>;
   readonly #maintenance: Store["maintenance"];
   #generations: Promise<ReadonlyMap<string, number>> | undefined;
   #issued: Promise<readonly IssuedCertificate[]> | undefined;

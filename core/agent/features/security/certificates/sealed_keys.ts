@@ -22,9 +22,10 @@ export class SealedKeys {
     name: string,
     create: (before: KeySpec | undefined) => Promise<OpenKey>,
     isStale: (spec: KeySpec) => boolean = () => false,
+    listing?: ReadonlyMap<string, number>,
   ): Promise<OpenKey> {
     const written = await changeDocument(
-      this.#context.store.maintenance.key(name),
+      this.#context.store.maintenance.key(name, listing),
       async (before) => {
         const isUsable = before && !isStale(before) && !await this.#isLost(name, before);
         return isUsable ? undefined : await this.seal(name, await create(before));
@@ -73,13 +74,13 @@ export class SealedKeys {
       const listed = await maintenance.key(name).at(generation);
       if (listed && !isObsolete(listed.spec) && reachOf(listed.spec, hosts) === "all") continue;
       // The listing is old by now if earlier keys had to be written.
-      const found = await maintenance.key(name).listed();
+      const found = await maintenance.key(name, generations).newest();
       if (found === undefined) continue;
       if (isObsolete(found.spec)) await maintenance.removeKey(name);
       else if (reachOf(found.spec, hosts) !== "all") {
         const key = await this.#open(name, found.spec);
         if (key === undefined) continue;
-        await maintenance.key(name).write(
+        await maintenance.key(name, generations).write(
           await this.seal(name, { ...found.spec, key }),
           found.generation,
         )
