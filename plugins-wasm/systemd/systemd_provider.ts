@@ -46,6 +46,9 @@ import { anyNeedsWrite, readVariableFiles, VariableFile } from "./variable_files
 import { managerVersion } from "./version";
 import { ExecRequest } from "./exec_request";
 
+/** A little more than systemd's default timeout for `ExecReload`. */
+const reloadTimeoutMs: i32 = 100_000;
+
 const reload = "daemon-reload";
 /** Resource prefix for an invocation that was running when its unit changed, and therefore needs a restart. */
 const outdated = "other:outdated:";
@@ -584,7 +587,7 @@ export class SystemdProvider extends Provider {
     if (definition.settings.has("ExecReload")) {
       if (loaded.isReloaded(definition.reloadFiles, state)) return;
       this.step(item, `reload ${unit}`, `reload ${item.id}`).needingAll(needs)
-        .owning(loaded.beforeCommand(definition.reloadFiles, state))
+        .owning(loaded.beforeCommand(definition.reloadFiles, state)).within(reloadTimeoutMs)
         .exec(this.systemctl(["reload", unit]));
       return;
     }

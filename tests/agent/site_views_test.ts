@@ -188,3 +188,22 @@ Deno.test("a new front starts once a replica's firewall admits it, or after a mi
     await web.cluster.close();
   }
 });
+
+Deno.test("a front that returns at once does not trust its earlier admission", async () => {
+  const web = await WebCluster.started(3);
+  await deploySites(
+    web,
+    "shop",
+    siteTemplate(["a.org"], { ...onBravo, port: "open_to: [ connections ]" }),
+  );
+  await deploySites(web, "edge/front", siteFrontTemplate("alpha", "charlie"));
+  // The status of bravo keeps listing alpha, as if bravo were slow to report that it has closed its firewall.
+  await web.cluster.stopAgent("bravo", { isRestart: true });
+  await deploySites(web, "edge/front", siteFrontTemplate("charlie"));
+  await deploySites(web, "edge/front", siteFrontTemplate("alpha", "charlie"));
+  equal(routesOn(web), undefined);
+  await web.cluster.startAgent("bravo");
+  await web.cluster.clock.advance(35_000);
+  deepEqual(routedHosts(web), { "a.org": ["bravo"] });
+  await web.cluster.close();
+});

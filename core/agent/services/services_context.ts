@@ -44,6 +44,7 @@ export function createServicesContext(context: AgentContext, language: Language)
     confinements,
     {
       read: () => sites.read(),
+      hasFrontJustLeft: () => siteWatcher.hasFrontJustLeft(),
       isNewFront: (ref) => siteWatcher.isNewFront(ref),
       frontHostsFor: (clout) => siteWatcher.frontHostsFor(clout),
     },

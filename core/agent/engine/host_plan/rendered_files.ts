@@ -110,9 +110,9 @@ export class RenderedFiles {
         ...heldBack(`its files cannot be rendered without the sites: ${lowerFirst(what)}`),
       };
     }
-    const closed = snapshot.front?.found?.closed;
+    const closed = awaitedSite(snapshot);
     // The front would be ready, but answer the site's requests with errors.
-    if (isFront && closed && snapshot.isFrontNew && item.owned.length === 0) {
+    if (isFront && closed && item.owned.length === 0) {
       return {
         ...built,
         ...heldBack(`no replica of ${closed} admits this host through its firewall yet`),
@@ -160,6 +160,16 @@ export class RenderedFiles {
     this.#cache.set(key, rendered, Math.min(rendered.length, cacheLimits.weightMax * 0.75));
     return rendered;
   }
+}
+
+/** Returns a site whose firewalls a new front must wait for. */
+export function awaitedSite(
+  { front, hasFrontJustLeft, isFrontNew }: Pick<
+    ServiceSnapshot,
+    "front" | "hasFrontJustLeft" | "isFrontNew"
+  >,
+): string | undefined {
+  return isFrontNew ? front?.found?.[hasFrontJustLeft ? "firewalled" : "closed"] : undefined;
 }
 
 /** Returns a target of an instance whose service cannot be read. Rendering it as an empty list would cut off its running replicas. */

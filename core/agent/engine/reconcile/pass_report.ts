@@ -17,6 +17,7 @@ import { rememberPass } from "./remember_pass.ts";
 import { rollBackIfFailed } from "./rolling_update/rollback_trigger.ts";
 import { finishTombstones } from "./tombstones.ts";
 import { offeredSites } from "../../../mesh/mod.ts";
+import { awaitedSite } from "../host_plan/rendered_files.ts";
 
 /** The delay before files are rendered again after a phase change. More changes usually follow in this time. */
 const rerenderDelayMs = 1_000;
@@ -110,10 +111,10 @@ async function finishIfComplete(
 function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {
   const {
     context: { host, siteWatcher },
-    subject: { snapshot: { clout, front, instances, isFrontNew, ref } },
+    subject: { snapshot: { clout, front, instances, ref } },
   } = pass;
   if (front?.found === undefined) return;
-  if (isFrontNew && front.found.closed) pass.requeueAfter(closedSitePollMs);
+  if (awaitedSite(pass.subject.snapshot)) pass.requeueAfter(closedSitePollMs);
   const fronts = instances.filter((each) =>
     each.host === host && each.want === "running" && servesSites(clout.vertexes.get(each.vertex))
   );

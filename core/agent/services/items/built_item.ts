@@ -84,6 +84,8 @@ export interface ServiceSnapshot {
   readonly frontHosts?: FrontHosts;
   /** Whether the service's front was placed on this host only recently. */
   readonly isFrontNew?: boolean;
+  /** Whether other hosts may still be closing their firewalls for an earlier front of this host. */
+  readonly hasFrontJustLeft?: boolean;
   /** Set if the service has a front: the cluster's sites, or the reason why they cannot be read. */
   readonly front?: { readonly found?: ClusterSites; readonly problem?: Problem };
   /** See `ExternalNodes.openedBy`. */
@@ -117,6 +119,8 @@ export interface ClusterSites {
   readonly sites: readonly ServedSite[];
   /** A site whose replicas' firewalls do not admit this host yet. */
   readonly closed?: string;
+  /** A site whose replicas admit only the hosts of fronts. */
+  readonly firewalled?: string;
   /** The drain acknowledgements that a front owes once it has loaded `sites`, which omits the draining replicas. */
   readonly draining: readonly string[];
 }

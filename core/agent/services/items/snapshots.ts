@@ -43,7 +43,7 @@ export class SnapshotBuilder {
     private readonly confinements: Pick<ConfinementCache, "of">,
     private readonly sites:
       & Pick<SiteCache, "read">
-      & Pick<SiteWatcher, "frontHostsFor" | "isNewFront">,
+      & Pick<SiteWatcher, "frontHostsFor" | "hasFrontJustLeft" | "isNewFront">,
     private readonly userIds?: UserIds,
   ) {
     this.#zone = new Zone(cluster);
@@ -75,6 +75,7 @@ export class SnapshotBuilder {
       frontHosts: await this.sites.frontHostsFor(parts.clout),
       front: hasFronts(parts.clout) ? await this.#readSites() : undefined,
       isFrontNew: this.sites.isNewFront(parts.ref),
+      hasFrontJustLeft: this.sites.hasFrontJustLeft(),
       openedBy,
       callers: await findCallers(parts.ref, parts.clout, this.#sources),
       artifact: (file) => artifacts.get(file) ?? artifacts.get(fetchedPath(file)),

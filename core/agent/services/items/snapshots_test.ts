@@ -20,6 +20,7 @@ Deno.test("make() caches a host's address until the host's endpoint changes", as
   const confinements = { of: () => Promise.resolve(undefined) };
   const sites = {
     read: () => Promise.resolve({ sites: [], draining: [] }),
+    hasFrontJustLeft: () => false,
     isNewFront: () => false,
     frontHostsFor: () => Promise.resolve(undefined),
   };

@@ -11,6 +11,8 @@ import {
 } from "../state/service_state.ts";
 import { isSameService, readSiteHolders } from "./site_claims.ts";
 
+const sitesPerSecond = 50;
+
 /** An instance of a node with `serves_sites`. */
 export interface Front {
   readonly instance: Instance;
@@ -28,6 +30,8 @@ export interface DrainingFronts {
   readonly fronts: readonly Front[];
   /** The vertexes that had sites in the previous graph, and have none now. */
   readonly former: ReadonlySet<string>;
+  /** See `reloadAllowanceMs`. */
+  readonly reloadMs?: number;
 }
 
 interface Sources {
@@ -90,7 +94,16 @@ export async function readDrainingFronts(
   const fronts = all.filter(({ instance, service }) =>
     instance.want === "running" && !service.away.has(instance.host)
   );
-  return { fronts, former };
+  return { fronts, former, reloadMs: reloadAllowanceMs(holders) };
+}
+
+/** Returns the time that is added to each wait for the fronts, because a reload loads the certificates of all sites. */
+export function reloadAllowanceMs(
+  holders: readonly { readonly sites?: readonly string[] }[] = [],
+): number {
+  return Math.floor(
+    holders.reduce((sum, { sites = [] }) => sum + sites.length, 0) / sitesPerSecond,
+  ) * 1_000;
 }
 
 /**

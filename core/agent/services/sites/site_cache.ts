@@ -17,7 +17,7 @@ import {
   wildcardOf,
 } from "../../../base/mod.ts";
 import { FlapDamper, type ServedSite } from "../../../mesh/mod.ts";
-import type { Instance } from "../../../plan/mod.ts";
+import { type Instance, sitesIn } from "../../../plan/mod.ts";
 import { isDamaged, sha256, type SiteHolderSpec } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
@@ -28,6 +28,7 @@ import { isDraining, readServiceState, servingPhaseOf } from "../state/service_s
 import { frontAcknowledgement } from "./fronts.ts";
 import { backendName, closedSite, servedSitesOf } from "./served_sites.ts";
 import { liveGraphOf, readSiteHolders } from "./site_claims.ts";
+import { isOpenToConnections } from "../state/open_ports.ts";
 
 const readsMax = 16;
 
@@ -91,6 +92,7 @@ export class SiteCache {
         sites: [...unique.values()].sort(compareSites),
         draining: parts.flatMap(({ draining }) => draining).sort(),
         closed: parts.find(({ closed }) => closed)?.closed,
+        firewalled: parts.find(({ firewalled }) => firewalled)?.firewalled,
       };
       const [before, digest] = [this.#digest, sha256(stableJson(result))];
       this.#digest = digest;
@@ -202,6 +204,9 @@ export class SiteCache {
     cached.found = {
       sites,
       closed: service && closedSite(state, service, sites),
+      firewalled: sitesIn(clout).find(({ ports }) =>
+        isOpenToConnections(clout!.vertexes.get(ports[0]))
+      )?.name,
       draining: [...observed.values()].flatMap(({ ending = [] }) =>
         ending.map((entry) => frontAcknowledgement(ref, entry))
       ),

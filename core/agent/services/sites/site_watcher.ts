@@ -24,6 +24,8 @@ import { hasUnsettledSites, trySettleSites } from "./site_claims.ts";
 const beatsPerPoll = 15;
 /** One host that does not open its firewall must not keep a front from serving the other sites. */
 const newFrontMs = 60_000;
+/** After a front has left a host, other hosts may report for this long that they admit the host, while they close their firewalls. */
+const closingMs = 30_000;
 
 export class SiteWatcher {
   /** The services that run a front on this host, by name. */
@@ -34,6 +36,8 @@ export class SiteWatcher {
   readonly #loaded = new Map<string, readonly ServedSite[]>();
   /** The monotonic time of each local front service's first pass. */
   readonly #placedMs = new Map<string, number>();
+  /** When a front last left this host while its other replicas kept running, as in a drain. */
+  #leftMs = -Infinity;
   /** The result of the last `frontHosts`. */
   #known: { readonly hosts: string; readonly services: ReadonlySet<string> } | undefined;
 
@@ -47,6 +51,10 @@ export class SiteWatcher {
       .map(({ vertex }) => clout?.vertexes.get(vertex));
     const record = (services: Map<string, ServiceRef>, isMember: boolean) =>
       isMember ? services.set(formatServiceRef(ref), ref) : services.delete(formatServiceRef(ref));
+    const hasLeft = this.#fronts.has(formatServiceRef(ref)) && !here.some(servesSites);
+    if (hasLeft && instances.some(({ want }) => want === "running")) {
+      this.#leftMs = clock.monotonicMs();
+    }
     record(this.#fronts, here.some(servesSites));
     if (here.some(servesSites)) {
       this.#placedMs.getOrInsert(formatServiceRef(ref), clock.monotonicMs());
@@ -56,6 +64,10 @@ export class SiteWatcher {
     if (!await trySettleSites(this.context, ref)) return;
     bus.publish({ kind: "observed", ref, host: "" });
     membership.hint({ ref, generation: graph!.generation });
+  }
+
+  hasFrontJustLeft(): boolean {
+    return this.context.clock.monotonicMs() - this.#leftMs < closingMs;
   }
 
   isNewFront(ref: ServiceRef): boolean {

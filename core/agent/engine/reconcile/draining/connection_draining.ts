@@ -306,7 +306,8 @@ export class ConnectionDrainer {
 
   #drainMs({ vertex }: Instance): number {
     const node = this.#state.graph!.spec.clout.vertexes.get(vertex);
-    return durationMs(node?.properties.get("drain_timeout")) ?? defaultDrainTimeoutMs;
+    const drainMs = durationMs(node?.properties.get("drain_timeout")) ?? defaultDrainTimeoutMs;
+    return drainMs > 0 ? drainMs + (this.#fronts.reloadMs ?? 0) : 0;
   }
 
   #localInstance(id: string): Instance | undefined {

@@ -8,6 +8,9 @@ import {
   readServiceState,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import { reloadAllowanceMs } from "../../../services/sites/fronts.ts";
+import { readSiteHolders } from "../../../services/sites/site_claims.ts";
+import { skipDamaged } from "../../../../store/mod.ts";
 
 /** The same time that a health check allows for a start by default. */
 const waitMsMax = 60_000;
@@ -27,6 +30,7 @@ export async function* awaitSites(
   const { clock, membership, store } = context;
   if (sitesIn(state.graph?.spec.clout).length === 0 || await isStop(context, state)) return settled;
   const startMs = clock.monotonicMs();
+  const limitMs = waitMsMax + reloadAllowanceMs(await readSiteHolders(store).catch(skipDamaged));
   const confirmed = new Set<string>();
   for (let shown: string | undefined;;) {
     const { failure, unknown } = await checkSites(context, state, confirmed);
@@ -38,7 +42,7 @@ export async function* awaitSites(
       }
       return settled;
     }
-    if (waitedMs >= waitMsMax || signal.aborted) {
+    if (waitedMs >= limitMs || signal.aborted) {
       return {
         ...settled,
         kind: "failed",
