@@ -188,6 +188,13 @@ export const operations = {
     isReading: true,
     summary: "Find out which chunks of a folder must be uploaded",
   },
+  checkBuilds: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/build/{namespace}/check",
+    isReading: true,
+    summary: "Check whether the hosts can run the builds of an upload",
+  },
   sendChunks: {
     kind: "answer",
     method: "PUT",

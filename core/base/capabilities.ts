@@ -31,6 +31,7 @@ interface Row {
 
 /** The capabilities that each agent lists in its host document. */
 const published = {
+  "builds": { without: "supports neither build secrets nor links that leave a build context" },
   "confinement": { without: "ignores confinements", legacy: (host) => host.confines !== undefined },
   "data-retention": {
     without: "would delete the directories of the instances that move",

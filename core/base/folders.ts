@@ -6,11 +6,20 @@
  * root chunk lists the list chunks, and its digest is the folder's digest.
  */
 
-/** A directory comes before its entries. */
+/** A directory comes before its entries. Only a build context has modes, and only those that differ from `defaultModeOf`. */
 export type FolderEntry =
-  | readonly [kind: "directory", path: string]
-  | readonly [kind: "file" | "executable", path: string, sizeBytes: number]
+  | readonly [kind: "directory", path: string, unused?: null, mode?: number]
+  | readonly [kind: "file" | "executable", path: string, sizeBytes: number, mode?: number]
   | readonly [kind: "link", path: string, target: string];
+
+export function defaultModeOf(kind: FolderEntry[0]): number {
+  return kind === "file" ? 0o644 : 0o755;
+}
+
+/** Returns an entry's mode in a build context. The owner keeps the rights that the build and the clean-up need. */
+export function contextModeOf([kind, , , mode]: FolderEntry): number {
+  return (mode ?? defaultModeOf(kind)) & 0o777 | (kind === "directory" ? 0o700 : 0o400);
+}
 
 export const folderType = "org.khutulun:1.0::Folder";
 

@@ -24,6 +24,8 @@ export { type ProblemCode, problemCodes } from "./codes/mod.ts";
 export { formatDurationMs, parseDurationMs } from "./duration.ts";
 export { formatEndpoint, parseEndpoint } from "./endpoint_text.ts";
 export {
+  contextModeOf,
+  defaultModeOf,
   findEscapingLink,
   type FolderEntry,
   type FolderIndex,

@@ -46,6 +46,8 @@ export interface DirectoryEntry extends Pick<SourceInfo, "sizeBytes" | "executab
   readonly name: string;
   readonly kind: "file" | "directory" | "link" | "other";
   readonly target?: string;
+  /** The permission bits. */
+  readonly mode?: number;
   /** Changes whenever the file changes. Absent if the file is so new that a further change could have the same stamp. */
   readonly stamp?: string;
 }
@@ -96,6 +98,7 @@ export interface Scratch {
   /** The absolute path. */
   readonly path: string;
   makeDirectory(path: string): void;
+  setMode(path: string, mode: number): void;
   append(path: string, bytes: Uint8Array, mode: number): void;
   link(path: string, target: string): void;
   /** Moves a directory out of the temporary directory, and replaces an existing `to`. */

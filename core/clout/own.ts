@@ -80,9 +80,10 @@ export function separateFirstReleaseValues(clout: Clout): Clout {
 export const addedAfterSecondRelease: Readonly<Record<string, readonly string[]>> = {
   Backup: ["keep_daily", "keep_monthly", "pause", "keep_weekly"],
   Certificate: ["external_account_id", "external_account_key", "for_sites"],
+  Network: ["isolated"],
   Package: ["start"],
   Placement: ["host_local"],
-  Port: ["site_settings", "sites"],
+  Port: ["forward_to_container", "site_settings", "sites"],
   Update: ["order"],
 };
 

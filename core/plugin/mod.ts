@@ -42,6 +42,7 @@ export type { CommandKind, CommandRule, HostRequirement, Manifest } from "./mani
 export {
   bridgePrefixes,
   hasTrait,
+  imageBuilder,
   imageTraitOf,
   localPlugins,
   pluginSecretOf,

@@ -17,6 +17,8 @@ type Trait =
   | "offersSecretFiles"
   /** The agent's own user opens or mounts the instance's files. */
   | "isolated"
+  /** The node has the property `isolated`, which is true by default in a confined namespace. */
+  | "offersIsolation"
   /** The instance only groups other workloads, and has no program of its own. */
   | "groupsWorkloads"
   /** The plugin needs the artifacts' content to show a plan, before the artifacts are stored. */
@@ -57,6 +59,9 @@ const byType = new Map<string, NodeTraits>(Object.entries(declared.nodeTypes));
 
 /** Command prefixes that run `rm` with access to files that a workload wrote in a user namespace. */
 export const removalWrappers: readonly (readonly string[])[] = declared.removalWrappers;
+
+/** The program that builds images. Its version determines the syntax that a build file may use. */
+export const imageBuilder: string = declared.imageBuilder;
 
 /** The plugins that look up remote replicas only for nodes that span hosts. Any other plugin may do so for every node. */
 export const localPlugins: ReadonlySet<string> = new Set(declared.localPlugins);

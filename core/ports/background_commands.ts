@@ -7,6 +7,8 @@ export interface BackgroundCommandSpec extends Omit<Command, "outputBytesMax"> {
   readonly note: string;
   /** The time between SIGTERM and SIGKILL when the command is stopped. */
   readonly graceMs: number;
+  /** A build yields CPU and memory to the workloads, leaves no process behind, and keeps more of its output. */
+  readonly isBuild?: boolean;
 }
 
 export interface BackgroundWaitOptions {

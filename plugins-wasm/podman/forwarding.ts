@@ -114,5 +114,6 @@ function matchesOf(item: Item): string[] {
 
 /** A user's own type may use `open_to` for another purpose, and then has no table that restricts the clients. */
 function isOpened(port: Relation): bool {
-  return hasClientList(port.other.at("properties"));
+  const properties = port.other.at("properties");
+  return hasClientList(properties) || properties.booleanOr("forward_to_container", false);
 }

@@ -1,15 +1,9 @@
 import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { BuildCache, buildCacheOf } from "./build_cache";
-import { ContainerFile } from "./container_file";
+import { ContainerFile, podmanRelease } from "./container_file";
+import { addBuild } from "./image_build";
 import { ImageCache, ImageFacts } from "./image_facts";
-import {
-  buildDigest,
-  buildOptions,
-  isFolder,
-  isReference,
-  localName,
-  nodeName,
-} from "./image_names";
+import { buildDigest, isFolder, isReference, localName, nodeName } from "./image_names";
 import { loadCommand, StoredImage, storedImageOf, storeStepKey } from "./image_store";
 import { ArchiveNames, restoreName, withImageLock } from "./archive_names";
 import { imagePrefix, PulledImages } from "./pulled_images";
@@ -34,7 +28,6 @@ export class Image {
   /** The archive or folder that holds the image. */
   private readonly shipped: Json | null;
   private readonly context: Json | null;
-  private readonly containerfile: Json | null;
   /** The stored image that the container gets. */
   private stored: StoredImage | null = null;
   private cache: BuildCache | null = null;
@@ -48,7 +41,6 @@ export class Image {
     this.given = given;
     this.shipped = shipped;
     this.context = context;
-    this.containerfile = containerfile;
     this.isBuilt = isBuilt;
     this.isNamed = shipped === null && !isBuilt;
     this.name = shipped !== null
@@ -110,6 +102,7 @@ export class Image {
    * old image. Otherwise returns an empty string.
    */
   observeName(names: ArchiveNames, last: ImageFacts | null): string {
+    if (this.isBuilt && this.stored === null) podmanRelease();
     if (this.isBuilt && this.context !== null && this.stored === null) {
       this.cache = buildCacheOf(nodeName(this.item));
     }
@@ -143,7 +136,7 @@ export class Image {
     if (this.shipped !== null) {
       return this.load(this.shipped!.at("path").asText(), before, pulled);
     }
-    if (this.isBuilt) return this.build();
+    if (this.isBuilt) return [addBuild(this.item, host, this.name, this.cache)];
     const login = this.item.properties.textOr("registry_login", "");
     const argv = ["podman", "pull"];
     if (login.length > 0) {
@@ -227,35 +220,6 @@ export class Image {
       .fix(`Wait: the agent ${this.isBuilt ? "builds" : "pulls"} the image instead`);
     if (before.length > 0) step.needing(this.tagPrevious(before, pulled.lock));
     step.exec(loadCommand(stored.format, stored.path, this.name));
-    return [key];
-  }
-
-  private build(): string[] {
-    const item = this.item;
-    const sharedKey = storeStepKey(item, "buildStep");
-    const key = sharedKey.length > 0 ? sharedKey : `build ${this.name}`;
-    const isShared = item.properties.objectOr("image_store").booleanOr("hasPeers", false);
-    const scope = isShared ? " for all hosts" : "";
-    const step = new Step(key, item.id, `build the image of ${item.id}${scope}`)
-      .owning(imagePrefix + this.name).lasting()
-      .fix("Fix the Containerfile and deploy again, or make its base image available on this host");
-    const cache = this.cache;
-    // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
-    let argv = ["podman", "build", `--layers=${cache !== null}`, "--tag", this.name];
-    if (cache === null) step.whole();
-    else {
-      // A failed build also leaves cached layers.
-      step.owning(cache.resource).needingAll(cache.trim(item));
-      argv = argv.concat(cache.options);
-    }
-    const file = this.containerfile;
-    const path = file === null ? "" : file.at("path").asText();
-    if (file !== null) argv = argv.concat(["--file", path]).concat(buildOptions(file));
-    const context = this.context;
-    argv.push(
-      context !== null ? context.at("path").asText() : path.substring(0, path.lastIndexOf("/")),
-    );
-    step.exec(argv);
     return [key];
   }
 }

@@ -1,6 +1,6 @@
 /** The names of images, and the build inputs from which the names are derived. */
 import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
-import { fnvHash } from "../_shared/inline_files";
+import { containerMap, fnvHash } from "../_shared/inline_files";
 import { podmanName } from "./names";
 
 const folderType = "org.khutulun:1.0::Folder";
@@ -24,7 +24,20 @@ export function buildOptions(file: Json): string[] {
   for (let i = 0; i < names.length; i++) {
     options.push(`--build-arg=${names[i]}=${values.at(names[i]).asText()}`);
   }
+  if (!file.at("types").asTexts().includes("org.khutulun:1.0::Dockerfile")) return options;
+  const platform = properties.textOr("platform", "");
+  if (platform.length > 0) options.push(`--platform=${platform}`);
+  if (properties.booleanOr("pull", false)) options.push("--pull=always");
+  if (properties.booleanOr("no_cache", false)) options.push("--no-cache");
   return options;
+}
+
+/** Returns the number of the service's last deploy with `--rebuild`, or 0. */
+export function rebuildOf(item: Item): i64 {
+  const input = item.artifacts.at(
+    item.artifacts.has("containerfile") ? "containerfile" : "context",
+  );
+  return input.objectOr("properties").integerOr("khutulun.rebuild", 0);
 }
 
 /** Returns a content-based local image name, such as `localhost/khutulun.shop.db:0f3a51c09d2e`. */
@@ -35,7 +48,11 @@ export function localName(item: Item, digest: string): string {
 
 /** Returns the name that a node's items have in common, such as `khutulun.shop.db`. */
 export function nodeName(item: Item): string {
-  const name = podmanName(item.name);
+  return nodeNameOf(item.name);
+}
+
+export function nodeNameOf(itemName: string): string {
+  const name = podmanName(itemName);
   return name.substring(0, name.lastIndexOf("-")).toLowerCase();
 }
 
@@ -52,7 +69,9 @@ export function buildDigest(item: Item, hasContext: bool): string {
     const options = buildOptions(artifact).join(" ");
     text += `${artifact.at("fileName").asText()} ${artifact.at("digest").asText()} ${options}`;
   }
-  return fnvHash(text);
+  if (rebuildOf(item) > 0) text += ` rebuild ${rebuildOf(item)}`;
+  const secrets = containerMap(item, "build_secrets");
+  return fnvHash(secrets.keys().length > 0 ? text + secrets.toString() : text);
 }
 
 /** Whether an image name starts with a letter or digit, and has only letters, digits and `._/:@-`. */

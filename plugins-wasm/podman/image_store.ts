@@ -20,6 +20,9 @@ const loading =
  */
 const exportingOci =
   'cd "$1"; exec podman save --quiet --format=oci-dir --uncompressed --output=. "$2"';
+/** The push finds the saved layers, and adds only the original manifest and configuration. A build thus exports only its new layers. */
+const exportingBuild =
+  'cd "$1"; podman save --quiet --format=oci-dir --uncompressed --output=. "$2"; rm index.json; exec podman push --quiet --remove-signatures --format=v2s2 "$2" oci:.';
 const exportingDocker = 'cd "$1"; exec podman push --quiet --remove-signatures "$2" dir:.';
 
 /** An image that the agent offers from the store. */
@@ -56,13 +59,19 @@ export function loadCommand(format: string, directory: string, name: string): st
 }
 
 /** Describes a local image, and the command that exports it to `directory`. The answer is empty if the image is missing. */
-export function describeExport(item: Item, image: string, directory: string): Answer {
+export function describeExport(
+  item: Item,
+  image: string,
+  directory: string,
+  isBuilt: bool = false,
+): Answer {
   const answer = new Answer(item.id);
   const format = "{{.Id}} {{.ManifestType}} {{.Size}} {{json .RootFS.Layers}}";
   const result = probe(["podman", "image", "inspect", "--format", format, image], noSuchImage);
   const words = result.stdout.trim().split(" ");
   if (!result.isOk || words.length != 4) return answer;
-  const isOci = words[1].includes(".oci.");
+  const hasOciManifest = words[1].includes(".oci.");
+  const isOci = hasOciManifest || isBuilt;
   const blobs = isOci ? "blobs/sha256/" : "";
   const listed = parseJson(words[3]);
   const digests: string[] = listed.isNull ? [] : listed.asTexts();
@@ -71,7 +80,7 @@ export function describeExport(item: Item, image: string, directory: string): An
   const data = Json.object().setText("id", words[0]).setText("format", isOci ? "oci" : "dir")
     .set("sizeBytes", Json.number(parseFloat(words[2]))).set("layers", Json.texts(layers))
     .setText("config", blobs + words[0]).set("skipsLayers", Json.boolean(isOci));
-  const script = isOci ? exportingOci : exportingDocker;
+  const script = hasOciManifest ? exportingOci : isBuilt ? exportingBuild : exportingDocker;
   return answer.data(data)
     .command(["sh", "-ec", script, "export", directory, words[0]], Json.object(), "");
 }

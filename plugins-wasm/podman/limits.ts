@@ -1,5 +1,6 @@
-import { Answer, Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
+import { Answer, Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
 import { ContainerFile } from "./container_file";
+import { Options } from "./options";
 import { isPod } from "./pod_members";
 
 /**
@@ -21,4 +22,12 @@ export function reportIneffectiveLimits(
     idle.setText(names[i], "podman before 4.6 runs the containers of users outside of their units");
   }
   if (idle.keys().length > 0) answer.attribute("idle_limits", idle);
+}
+
+/** Without the pids controller there is no limit to lift, and runc would fail. */
+export function dropNeedlessLimit(options: Options): void {
+  const unlimited = "--pids-limit=-1";
+  if (!options.has(unlimited)) return;
+  const controllers = readFile("/sys/fs/cgroup/cgroup.controllers");
+  if (controllers !== null && !controllers.text.includes("pids")) options.remove(unlimited);
 }

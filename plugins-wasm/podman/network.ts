@@ -140,7 +140,7 @@ function macOf(address: string): string {
   return `02:6b:${octets.join(":")}`;
 }
 
-function networksOf(relations: Relation[]): Relation[] {
+export function networksOf(relations: Relation[]): Relation[] {
   const networks: Relation[] = [];
   for (let i = 0; i < relations.length; i++) {
     const isNetwork = relations[i].side == "source" &&

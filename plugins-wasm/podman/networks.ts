@@ -52,6 +52,7 @@ export class WithNetworks extends Plugin {
 
   override observe(request: Request): Answer[] {
     const networks = takeNetworks(request);
+    for (let i = 0; i < networks.length; i++) networks[i].isolation.observe();
     const answers = request.items.length > 0 ? this.inner.observe(request) : [];
     return answers.concat(report("observe", networks));
   }

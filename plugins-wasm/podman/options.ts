@@ -29,6 +29,17 @@ export class Options {
     }
   }
 
+  has(word: string): bool {
+    return this.options.includes(word);
+  }
+
+  remove(word: string): void {
+    const at = this.options.indexOf(word);
+    this.keys.splice(at, 1);
+    this.forms.splice(at, 1);
+    this.options.splice(at, 1);
+  }
+
   /** Formats the options as lines of a quadlet's `[Container]` section. */
   lines(): string[] {
     const lines: string[] = [];

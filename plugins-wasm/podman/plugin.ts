@@ -23,8 +23,9 @@ import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
 import { ImageCache } from "./image_facts";
 import { describeExport } from "./image_store";
+import { isolationLines } from "./isolation";
 import { isJob, mayExit } from "./job";
-import { reportIneffectiveLimits } from "./limits";
+import { dropNeedlessLimit, reportIneffectiveLimits } from "./limits";
 import { ArchiveNames, borrowedBy, restoreName } from "./archive_names";
 import { podmanName, runningMarker } from "./names";
 import { placeOnNetworks } from "./network";
@@ -34,6 +35,7 @@ import { addOwnAddress } from "./own_address";
 import { placePod, podPrefix, podText } from "./pod";
 import { isPod } from "./pod_members";
 import { rejectUnusablePorts } from "./port_checks";
+import { allowPrivateLowPorts } from "./privileges";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
 import { findReplaced, Replaced, replacedName } from "./replaced";
 import { imageOf, inheritedResources, isPodmanResource, removeAll, volume } from "./resources";
@@ -124,6 +126,8 @@ class Podman extends Plugin {
       } else if (item.want == "running") {
         const container = new Container(item, request.host, label, keepsUserLine(item, files[i]));
         addOwnAddress(container.options, item, request.host, files[i].text);
+        dropNeedlessLimit(container.options);
+        allowPrivateLowPorts(container.options, item, files[i]);
         addHostNames(container.options, item, request.host, files[i]);
         const replaced = findReplaced(item, request.host, files[i].text);
         const desired = observeContainer(item, files[i], container, found, replaced);
@@ -138,7 +142,7 @@ class Podman extends Plugin {
       const item = request.items[i];
       const unit = files[i].unit();
       units.set(item.id, unit);
-      const rules = forwarding.apply(item, files[i].text);
+      const rules = forwarding.apply(item, files[i].text) + isolationLines(item, request.host);
       if (wanted.has(item.id)) planUnit(unit, item, request, files[i], wanted.get(item.id), pulled);
       else if (pods.has(item.id)) {
         unit.setText("text", pods.get(item.id))
@@ -414,7 +418,7 @@ function removeUnused(
 function exportOf(item: Item, form: ContainerFile, directory: string): Answer {
   const image = new Image(item);
   const name = image.nameIn(form);
-  if (image.isBuilt) return describeExport(item, name, directory);
+  if (image.isBuilt) return describeExport(item, name, directory, true);
   if (!form.runs(name) || !form.hasRevision(item.revision)) return new Answer(item.id);
   // The tag may have moved since a long-running container started.
   const running = isJob(item) || mayExit(item) ? name : item.attributes.textOr("image_id", name);

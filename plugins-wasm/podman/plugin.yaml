@@ -23,7 +23,17 @@ commands:
     ]
   - change: [flock, "/\\/.+\\.images\\.lock/", podman, tag, "/[^-].*/", "/[^-].*/"]
   - change: [flock, "/\\/.+\\.images\\.lock/", podman, image, rm, "/[^-].*/"]
-  - change: [podman, build, "/--layers=(true|false)/", --tag, "/[^-].*/", "**"]
+  - change: [
+      sh,
+      -ec,
+      'exec >&2; lock=$1 others=$2 file=$3 tag=$4; shift 4; mkdir -p "${lock%/*}"; exec 9> "$lock"; flock 9; conf=$(mktemp); trap "rm -f \"\$lock\" $conf" EXIT; trap "exit 143" TERM; for other in $others; do if podman tag "$other" "$tag" 2> /dev/null; then echo "The build of $other has the same inputs"; exit; fi; done; for own in ~/.config/containers/registries.conf /etc/containers/registries.conf /dev/null; do [ ! -r "$own" ] || break; done; sed "/^unqualified-search-registries *= *\[ *]/d" "$own" > "$conf"; echo >> "$conf"; if ! grep -Eq "^ *(unqualified-search-|.registries[.])" "$conf"; then sed -i "1i unqualified-search-registries = [\"docker.io\"]" "$conf"; export CONTAINERS_REGISTRIES_CONF="$conf"; fi; if [ "$file" ] && grep -Eshoe "--mount=[^ ]*|<<" "$file" "$file/Containerfile" "$file/Dockerfile" | grep -Eqv "type=(cache|secret|ssh|tmpfs)"; then set -- --no-cache "$@"; fi; stop() { for _ in $(seq 40); do kill -0 $! || break; for pid in $(find "$at" -name cgroup.procs -exec cat {} +); do if grep -q "^NSpid:.*[0-9][^0-9][0-9]" /proc/$pid/status; then kill -9 $pid || :; fi; done; sleep 0.5; done; exit 143; }; detach=; if group=$(grep -o "^0::/.*/khutulun-step-.*" /proc/self/cgroup) && at=/sys/fs/cgroup${group#0::} && mkdir "$at/main" 2> /dev/null; then for pid in $(cat "$at/cgroup.procs"); do echo $pid 2> /dev/null > "$at/main/cgroup.procs" || :; done; set -- --cgroup-manager=cgroupfs "--cgroup-parent=${group#0::}/run" "$@"; detach=setsid; trap stop TERM; fi; set -- $detach podman build --format=docker --tag "$tag" "$@"; case "$* " in *" --pull=missing "*) "$@" --pull=always 9>&- & if wait $!; then exit; fi; echo "Retrying with the base images of this host"; esac; "$@" 9>&- & wait $!',
+      build,
+      "/\\/.+\\/build-\\w+\\.lock/",
+      "*",
+      "*",
+      "/[^-].*/",
+      "**",
+    ]
   - observe: [
       podman,
       images,
@@ -58,12 +68,35 @@ commands:
       "/\\/.*/",
       "/[0-9a-f]+/",
     ]
+  - attach: [
+      sh,
+      -ec,
+      'cd "$1"; podman save --quiet --format=oci-dir --uncompressed --output=. "$2"; rm index.json; exec podman push --quiet --remove-signatures --format=v2s2 "$2" oci:.',
+      export,
+      "/\\/.*/",
+      "/[0-9a-f]+/",
+    ]
   - change: [podman, image, rm, "/[^-].*/"]
   - change: [podman, volume, rm, "/[^-].*/"]
   - change: [podman, pod, rm, "/[^-].*/"]
   - observe: [podman, network, exists, "/[^-].*/"]
   - change: [podman, network, create, "/[^-].*/"]
-  - change: [podman, network, create, "/--(internal|subnet=.+)/", "/[^-].*/"]
+  - change: [podman, network, create, "/--(internal|subnet=.+|opt=isolate=true)/", "/[^-].*/"]
+  - change: [podman, network, create, --opt=isolate=true, "/--(internal|subnet=.+)/", "/[^-].*/"]
+  - change: [podman, network, create, --opt=isolate=true, --internal, "/--subnet=.+/", "/[^-].*/"]
+  - observe: [nft, list, table, inet, "*"]
+  - change: [
+      sh,
+      -ec,
+      'command -v nft > /dev/null || exit 0; bridge=$(podman network inspect --format "{{.NetworkInterface}}" "$1"); nft "add table inet $2; delete table inet $2; table inet $2 { chain forward { type filter hook forward priority -10; ct state established,related accept; ct status dnat accept; oifname $bridge iifname != $bridge drop; }; }"',
+      isolate,
+      "/[^-].*/",
+      '/khutulun\.isolated\.\w+/',
+    ]
+  - change: [
+      nft,
+      '/add table inet khutulun\.isolated\.\w+; delete table inet khutulun\.isolated\.\w+/',
+    ]
   - change: [podman, network, create, --internal, "/--subnet=.+/", "/[^-].*/"]
   - change: [
       podman,
@@ -178,6 +211,7 @@ reads:
   - /proc/sys/net/ipv4/ip_unprivileged_port_start
   - /etc/firewalld/firewalld.conf
   - /etc/ufw/ufw.conf
+  - /sys/fs/cgroup/cgroup.controllers
   - /sys/fs/selinux/enforce
 writes:
   - "{quadlets}/{name}.container"

@@ -6,7 +6,7 @@ import { podmanName } from "./names";
 import { addNetworks, networkType, placeOnNetworks } from "./network";
 import { Options, quoteAll } from "./options";
 import { addOwnAddress } from "./own_address";
-import { addPodPrivileges } from "./privileges";
+import { addPodPrivileges, allowPrivateLowPorts } from "./privileges";
 import { published, reserves } from "./published_ports";
 import { serviceSection, unitSection } from "./unit_texts";
 
@@ -50,6 +50,7 @@ export function podText(item: Item, host: Host, isInUnit: bool, written: Contain
   if (isInUnit) start.push(`--infra-conmon-pidfile=${pidFile}`);
   const options = podOptions(item);
   addOwnAddress(options, item, host, written.text);
+  allowPrivateLowPorts(options, item, written);
   addHostNames(options, item, host, written);
   return unitSection(item, host).concat(serviceSection(host)).concat([
     "Type=forking",

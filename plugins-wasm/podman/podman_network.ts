@@ -1,6 +1,7 @@
 import { Answer, Host, Item, Json, readFile, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { probe, probeExists } from "../_shared/probe";
 import { ElasticSegment, elasticSuffix, subnetClaim } from "./elastic_segment";
+import { Isolation } from "./isolation";
 import { podmanName, runningMarker } from "./names";
 import { overlayUnit } from "./network";
 import { isSpanning, VxlanSegment } from "./vxlan";
@@ -13,6 +14,7 @@ const optionsPrefix = "other:network made:";
 
 /** The podman network of a Network instance. */
 export class Network {
+  readonly isolation: Isolation;
   private readonly name: string;
   private readonly unit: string;
   private readonly isElastic: bool;
@@ -30,6 +32,7 @@ export class Network {
     const name = podmanName(item.name) + (isElastic ? elasticSuffix : "");
     this.isElastic = isElastic;
     this.name = name;
+    this.isolation = new Isolation(item, host, name);
     this.unit = `${item.name}.service`;
     let span: VxlanSegment | null = null;
     if (item.want != "absent" && isElastic) span = new ElasticSegment(item, host);
@@ -61,6 +64,7 @@ export class Network {
    * not running.
    */
   observe(others: Item[]): void {
+    this.isolation.observe();
     let isKnown = !this.isMissing;
     for (let i = 0; i < others.length; i++) {
       if (others[i].want != "running" || others[i].owns(runningMarker)) continue;
@@ -88,13 +92,17 @@ export class Network {
     if (this.isMissing) {
       const before: string[] = span === null ? [] : span.freeSubnet();
       const options = this.options();
-      new Step(this.key, this.item.id, `create the network "${this.name}"`).owning(
+      const step = new Step(this.key, this.item.id, `create the network "${this.name}"`).owning(
         networkPrefix + this.name,
       )
         .owning(optionsPrefix + options.join(" ")).needingAll(before)
-        .fix("If podman reports that the subnet is in use, choose another subnet in the template")
-        .exec(["podman", "network", "create"].concat(options).concat([this.name]));
+        .fix("If podman reports that the subnet is in use, choose another subnet in the template");
+      step.exec(
+        ["podman", "network", "create"].concat(this.isolation.optionsFor(step)).concat(options)
+          .concat([this.name]),
+      );
     } else if (span !== null && !this.hasOtherOptions) span.update();
+    this.isolation.change(this.isMissing ? [this.key] : []);
     if (this.isFormerUnused) this.removeNetwork(this.formerName);
   }
 
@@ -122,9 +130,10 @@ export class Network {
         .fix("Rename its node in the template: a new network then replaces this network");
     }
     const options = optionsPrefix + this.options().join(" ");
-    const owned = this.item.owns(networkPrefix + this.name)
+    const created: string[] = this.item.owns(networkPrefix + this.name)
       ? [networkPrefix + this.name, options]
       : [];
+    const owned = created.concat(this.isolation.report(answer));
     if (this.hasFormer) owned.push(networkPrefix + this.formerName);
     if (this.hasObsoleteUnit) {
       owned.push(`unit:${this.unit}`);
@@ -158,6 +167,7 @@ export class Network {
     }
     this.removeNetwork(this.formerName);
     this.removeNetwork(this.name, before);
+    this.isolation.remove();
     return new Answer(this.item.id).phase("absent").owned([]);
   }
 

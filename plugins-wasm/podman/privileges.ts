@@ -1,13 +1,16 @@
 /** The options with which containers and pods of the profile 1.1 lose privileges. */
 import { Item, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
 import { runAsOf } from "../_shared/run_as";
+import { ContainerFile } from "./container_file";
 import { Options } from "./options";
+import { podOf } from "./pod_members";
 
 const containerType = "org.khutulun:1.1::Container";
 const podType = "org.khutulun:1.1::Pod";
 const reserves = "org.khutulun:1.0::Reserves";
 const optOut = "allow_new_privileges";
 
+const lowPorts = "net.ipv4.ip_unprivileged_port_start";
 const lowPortsEnd: i64 = 1024;
 
 export function hasServiceUser(item: Item): bool {
@@ -48,7 +51,20 @@ function forbidsNewPrivileges(pod: Relation): bool {
 
 /** Lets programs without capabilities listen on low ports. The setting affects only their own network namespace. */
 function allowLowPorts(options: Options, item: Item): void {
-  if (hasLowPort(item, true)) options.add("", "--sysctl", "net.ipv4.ip_unprivileged_port_start=0");
+  if (hasLowPort(item, true)) options.add("", "--sysctl", `${lowPorts}=0`);
+}
+
+/** Does the same for ports that are not published. A unit of version 0.1.0 keeps its options until its next revision. */
+export function allowPrivateLowPorts(options: Options, item: Item, form: ContainerFile): void {
+  const needsSetting = item.types.includes(podType) ||
+    item.types.includes(containerType) && hasServiceUser(item) && podOf(item) === null;
+  const words = item.properties.textsOr("podman_arguments", []).join(" ");
+  // Podman refuses the setting for a namespace that the container only joins.
+  const mayJoin = item.properties.booleanOr("host_network", false) || words.includes("--net");
+  if (!needsSetting || mayJoin || words.includes(lowPorts) || hasLowPort(item, true)) return;
+  if (!form.hasRevision(item.revision) || form.text.includes(lowPorts)) {
+    options.add("", "--sysctl", `${lowPorts}=0`);
+  }
 }
 
 function hasLowPort(item: Item, isInside: bool): bool {

@@ -76,10 +76,9 @@ export function serviceText(item: Item, container: Container, image: string, hos
     lines = lines.concat(isUsers ? ["Type=oneshot"] : ["Type=oneshot", "Delegate=yes"]);
   } else if (isUsers) lines.push("Type=exec");
   else lines = lines.concat(["Type=notify", "NotifyAccess=all", "Delegate=yes", "KillMode=mixed"]);
-  // Older podman versions have no `volume create --ignore`.
-  let unlessThere = 'podman volume exists "$0" || exec "$@"';
-  // The volume's name would look like output of the job.
-  if (isJob(item)) unlessThere += " >/dev/null";
+  // Older podman versions have no `volume create --ignore`, and another container may create the volume at the same time.
+  // The volume's name would look like output of a job.
+  const unlessThere = 'podman volume exists "$0" || "$@" >/dev/null || podman volume exists "$0"';
   for (let i = 0; i < container.volumes.length; i++) {
     const shell = quoteAll(["/bin/sh", "-c", unlessThere, container.volumes[i].name]);
     lines.push(`ExecStartPre=${shell} ${createVolumeCommand(container.volumes[i], [])}`);

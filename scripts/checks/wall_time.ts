@@ -64,6 +64,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     why:
       "Timestamps of requests, actions and observations are only displayed and used to sort lists",
     files: [
+      "core/agent/engine/execute/build_output.ts",
       "core/agent/features/state_move/move_coordinator.ts",
       "core/agent/features/status/alerts/alert_dispatcher.ts",
       "core/agent/features/data/backups/read_backup.ts",

@@ -242,3 +242,13 @@ Deno.test("a file's stamp changes even if its size and modification time are res
     ok(await stamp() !== before);
   });
 });
+
+Deno.test("copies of env files are uploaded with a warning, until the ignore file names them", async () => {
+  await inDirectory(
+    "touch .envrc .env~ .env-old .env-example .env_kept; echo '!.env_kept' > .dockerignore",
+    async (root) => {
+      const { stderr } = await list(root);
+      match(stderr.replaceAll(`${root}/`, ""), /clear text: .env-old, .envrc, .env~\n/);
+    },
+  );
+});

@@ -11,7 +11,7 @@ Deno.test("replicas, placement and updates become policies on an elastic network
       max_replicas_per_node: 1 },
     update_config: { parallelism: 2, delay: 10s, monitor: 1m, failure_action: rollback, order: stop-first } }`);
   deepEqual(keys, []);
-  deepEqual(nodes.net.properties, { elastic: true });
+  deepEqual(nodes.net.properties, { elastic: true, isolated: true });
   deepEqual(nodes.web.requirements, [{ network: "net" }]);
   const policy = (type: string, properties: unknown) => ({ type, targets: ["web"], properties });
   deepEqual(policies, {
@@ -69,8 +69,8 @@ Deno.test("a network with a fixed address stays on one host", async () => {
     "networks: { back: { ipam: { config: [{ subnet: 10.5.0.0/16, gateway: 10.5.0.1 }] } } }",
   );
   deepEqual(keys, []);
-  deepEqual(nodes.back.properties, { subnet: "10.5.0.0/16" });
-  deepEqual(nodes.web.properties.aliases, ["shop"]);
+  deepEqual(nodes.back.properties, { subnet: "10.5.0.0/16", isolated: true });
+  deepEqual(nodes.web.properties.aliases, ["shop", "shop-web-1"]);
 });
 
 Deno.test("a GPU request selects the requested devices", async () => {

@@ -68,3 +68,6 @@ export function evaluate({ inputDefinitions }: Converted, value: unknown): unkno
   };
   return visit(value);
 }
+
+/** The options that give a container the defaults of Docker. */
+export const dockerDefaults = [lowPorts, "--pids-limit=-1"];

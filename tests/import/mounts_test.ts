@@ -1,6 +1,6 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import type { ImportOptions } from "../../core/import/mod.ts";
-import { convert, lowPorts } from "./convert.ts";
+import { convert, dockerDefaults } from "./convert.ts";
 
 function mounted(
   volumes: string,
@@ -23,7 +23,11 @@ Deno.test("import: a small read-only folder is shipped, and hides the image's fi
     files,
   );
   const { properties, artifacts } = node.web;
-  deepEqual(properties.podman_arguments, ["--tmpfs", "/etc/app:ro,notmpcopyup,mode=755", lowPorts]);
+  deepEqual(properties.podman_arguments, [
+    "--tmpfs",
+    "/etc/app:ro,notmpcopyup,mode=755",
+    ...dockerDefaults,
+  ]);
   deepEqual(properties.files, { "/etc/app/a.conf": "a", "/etc/app/b.conf": "b" });
   deepEqual(properties.inline_files, { "/etc/app/sub/a.conf": "two" });
   deepEqual(artifacts, {
@@ -81,7 +85,11 @@ Deno.test("import: an absolute path stays, also inside the project folder, and a
     "/mnt/films",
     [],
   ]);
-  deepEqual(node.web.properties.podman_arguments, ["--volume", "/opt/app.db:/app.db", lowPorts]);
+  deepEqual(node.web.properties.podman_arguments, [
+    "--volume",
+    "/opt/app.db:/app.db",
+    ...dockerDefaults,
+  ]);
 });
 
 Deno.test("import: mount options reach podman", async () => {
@@ -97,7 +105,7 @@ Deno.test("import: mount options reach podman", async () => {
     "/mnt:/mnt:ro,rslave",
     "--tmpfs",
     "/d:size=1024,mode=700",
-    lowPorts,
+    ...dockerDefaults,
   ]);
   deepEqual(noteKeys, ["differs volumes.options", "differs volumes.volume.subpath"]);
 });

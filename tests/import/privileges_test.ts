@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import { parse } from "yaml";
 import { importFiles } from "../../core/import/mod.ts";
-import { lowPorts } from "./convert.ts";
+import { dockerDefaults, lowPorts } from "./convert.ts";
 import { defaultOptions, imported, memoryImport, problemsOf } from "./samples.ts";
 
 const names = ["user", "sandbox", "allow_new_privileges", "podman_arguments"];
@@ -27,11 +27,11 @@ Deno.test("import: a container may gain privileges unless its file forbids that"
   deepEqual(await compose(""), [{
     type,
     allow_new_privileges: true,
-    podman_arguments: [lowPorts],
+    podman_arguments: dockerDefaults,
   }]);
-  deepEqual(await compose("no-new-privileges"), [{ type, podman_arguments: [lowPorts] }]);
+  deepEqual(await compose("no-new-privileges"), [{ type, podman_arguments: dockerDefaults }]);
   deepEqual(await compose('"label=disable", "no-new-privileges:true"'), [
-    { type, podman_arguments: ["--security-opt", "label=disable", lowPorts] },
+    { type, podman_arguments: ["--security-opt", "label=disable", ...dockerDefaults] },
   ]);
   deepEqual(
     await privilegesOf("web.container", "[Container]\nImage=a/b\nNoNewPrivileges=true\n"),
@@ -45,7 +45,8 @@ Deno.test("import: a pod allows new privileges if one of its containers does", a
   helper: { image: a/c, network_mode: "service:web" }`;
   deepEqual(await privilegesOf("compose.yaml", text), [
     { type: "Pod", allow_new_privileges: true, podman_arguments: [lowPorts] },
-    { type: "Container", allow_new_privileges: true },
+    { type: "Container", podman_arguments: ["--pids-limit=-1"] },
+    { type: "Container", allow_new_privileges: true, podman_arguments: ["--pids-limit=-1"] },
   ]);
 });
 

@@ -1,6 +1,6 @@
 /** Compose projects from bug reports. The first line of each `compose.yaml` states the expected result. */
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { convert, type Converted, evaluate, lowPorts } from "./convert.ts";
+import { convert, type Converted, dockerDefaults, evaluate } from "./convert.ts";
 import { samplesIn } from "./samples.ts";
 
 type Check = (result: Converted, property: (node: string, name: string) => unknown) => void;
@@ -89,14 +89,14 @@ const checks: Readonly<Record<string, Check>> = {
   },
   "variable-in-network": ({ noteKeys }, property) => {
     deepEqual([property("web", "aliases"), property("back", "subnet")], [
-      ["shop.test"],
+      ["shop.test", "home-web-1"],
       "172.29.1.0/24",
     ]);
-    deepEqual(property("web", "podman_arguments"), ["--ip", "172.29.1.10", lowPorts]);
+    deepEqual(property("web", "podman_arguments"), ["--ip", "172.29.1.10", ...dockerDefaults]);
     deepEqual(noteKeys.filter((key) => key.startsWith("lost")), []);
   },
   "variable-in-option": ({ node }, property) => {
-    deepEqual(property("app", "podman_arguments"), ["--read-only", lowPorts]);
+    deepEqual(property("app", "podman_arguments"), ["--read-only", ...dockerDefaults]);
     deepEqual(node.app.requirements!.filter((each) => each.directory), [
       directory("pages", { inside: "/pages", read_only: true }),
       directory("data", { inside: "/data" }),

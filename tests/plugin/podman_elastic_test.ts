@@ -128,3 +128,60 @@ Deno.test("a container that is leaving the host resolves remote names until it h
     assert.doesNotMatch(disk.texts()[namesFile], /db-0/);
   });
 });
+
+Deno.test("an existing network is isolated in place, again after a flush, and no longer once the property is gone", async () => {
+  const tables = new Set();
+  const commands = {
+    sh: (argv) => (tables.add(argv.at(-1)), {}),
+    nft([, verb, , , table]) {
+      if (verb !== "list") tables.clear();
+      return verb !== "list" || tables.has(table)
+        ? {}
+        : { exit: 1, stderr: "No such file or directory" };
+    },
+  };
+  await withPodman({ commands }, async (host) => {
+    const apply = async (isolated) => {
+      const { steps } = await host.apply("podman", "reconcile", [{
+        ...back(),
+        properties: { ...back().properties, isolated },
+      }]);
+      return steps.map(({ key }) => key.split(" ")[0]).join();
+    };
+    assert.deepEqual([await apply(false), await apply(true), await apply(true)], [
+      "make",
+      "isolate",
+      "",
+    ]);
+    tables.clear();
+    assert.deepEqual([await apply(true), await apply(false), await apply(false)], [
+      "isolate",
+      "remove",
+      "",
+    ]);
+  });
+});
+
+Deno.test("a host without nftables reports that a network is not isolated", async () => {
+  await withPodman({}, async (host) => {
+    const network = { ...back(), properties: { isolated: true } };
+    await host.apply("podman", "reconcile", [network]);
+    assert.match(
+      (await host.apply("podman", "observe", [network])).items[0].attributes.notices[0],
+      /not isolated/,
+    );
+  });
+});
+
+Deno.test("a container without capabilities may listen on a low port that is not published", async () => {
+  await withPodman({}, async (host) => {
+    const { properties, types, ...rest } = await db(host, back());
+    const container = {
+      ...rest,
+      types: ["org.khutulun:1.1::Container", ...types],
+      properties: { ...properties, run_as: "service", user_id: 70000 },
+    };
+    const { steps } = await host.apply("podman", "reconcile", [back(), container]);
+    assert.match(JSON.stringify(steps), /ip_unprivileged_port_start=0/);
+  });
+});

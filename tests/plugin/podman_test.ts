@@ -287,27 +287,39 @@ Deno.test("an image from the template is loaded or built under a content-based n
       db({ image: null }, { artifacts }),
     ]);
     const [build] = built.steps.flatMap((step) => "exec" in step.do ? [step.do.exec.argv] : []);
-    assert.deepEqual(build.slice(0, 4), ["podman", "build", "--layers=false", "--tag"]);
-    assert.deepEqual(build.slice(5), ["--file", "/state/app/Containerfile", "/state/app"]);
+    assert.deepEqual(build.slice(8), [
+      "--layers=false",
+      "--file",
+      "/state/app/Containerfile",
+      "/state/app",
+    ]);
   });
 });
 
 Deno.test("a Containerfile's properties become build options, and different options give a different image", async () => {
   const options = async (properties: Item["properties"]) => {
     const file = artifact("/state/app/Containerfile", "sha256:aa");
-    const containerfile = { ...file, types: [type("Containerfile"), type("File")], properties };
+    const containerfile = {
+      ...file,
+      types: ["Dockerfile", "Containerfile", "File"].map(type),
+      properties,
+    };
     let argv: readonly string[] = [];
     await withPodman({}, async (host) => {
       const web = db({ image: null }, { artifacts: { containerfile } });
       const { steps } = await host.apply("podman", "reconcile", [web]);
       argv = steps.flatMap((step) => "exec" in step.do ? [step.do.exec.argv] : [])[0];
     });
-    return [argv[4], ...argv.slice(7, -1)];
+    return [argv[7], ...argv.slice(11, -1)];
   };
   const [plain, ...none] = await options({ arguments: {} });
   const [tag, ...found] = await options({ target: "server", arguments: { VERSION: "1 beta" } });
   assert.deepEqual([none, found], [[], ["--target=server", "--build-arg=VERSION=1 beta"]]);
   assert.notEqual(tag, plain);
+  assert.deepEqual(
+    (await options({ platform: "linux/arm64", pull: true, no_cache: true })).slice(1),
+    ["--platform=linux/arm64", "--pull=always", "--no-cache"],
+  );
 });
 
 Deno.test("archives that contain the same image name are loaded one at a time", async () => {

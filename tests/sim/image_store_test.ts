@@ -142,3 +142,23 @@ Deno.test("after a failed load, why reports the host's own build, and the next s
     assert.doesNotMatch(await hosts.why(), /own build/);
   });
 });
+
+Deno.test("a rebuild pulls its base, survives the next deploy, and can be rolled back", async () => {
+  await ContainerCluster.with(pair, async (hosts) => {
+    await hosts.deploy({ replicas: 2, source: "one" });
+    const first = distinct(hosts);
+    await hosts.settle(
+      (await hosts.call(({ services }) => services.deploy({ ref, rebuild: true }, {}))).generation,
+    );
+    const second = distinct(hosts);
+    assert.notDeepEqual(second, first);
+    await hosts.deploy({ replicas: 2, source: "one" });
+    assert.deepEqual([distinct(hosts), hosts.count(builds), hosts.count(/--pull=always/)], [
+      second,
+      2,
+      1,
+    ]);
+    await hosts.settle((await hosts.call(({ services }) => services.rollback(ref, {}))).generation);
+    assert.deepEqual([distinct(hosts), hosts.count(builds)], [first, 2]);
+  });
+});

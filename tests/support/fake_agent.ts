@@ -444,6 +444,7 @@ export function fakeAgent(
       takePart: ({ offset, bytes }) => Promise.resolve(offset + bytes.length),
       checkSent: () => Promise.resolve(),
       missingChunks: (_namespace, digests) => Promise.resolve([...digests]),
+      checkBuilds: () => Promise.resolve([]),
       putChunks: () => Promise.resolve(),
       register: (kind, _upload, where) =>
         Promise.resolve({

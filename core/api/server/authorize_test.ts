@@ -55,7 +55,7 @@ const table: readonly Expectation[] = [
     limited: "own",
     operations:
       `deploy delete rollback exec restoreData exportData purgeData tryBackup restoreBackup run changeRun
-      missingChunks sendChunks continueUpdate
+      checkBuilds missingChunks sendChunks continueUpdate
       changeFolder register removePackage secrets setSecret revealSecret removeSecret`,
   },
   { allowed: "outsider deployer admin host", limited: "always", operations: "sendFile" },
@@ -100,6 +100,7 @@ function validParts(namespace: string): Partial<Record<OperationName, Parts>> {
     register: { body: { upload: { files: {} } } },
     setSecret: { body: { base64: "" } },
     missingChunks: { body: { digests: [] } },
+    checkBuilds: { body: { syntax: [] } },
     sendChunks: { body: { base64: [] } },
     sendFile: { body: { ...part, attempt: "0b8c9a52-4d0e-4c0a-9d0e-0b8c9a524d0e" } },
   };

@@ -48,6 +48,7 @@ Deno.test("openApi() names path and query parameters and whether they are requir
       ["follow", "query", false],
       ["run", "query", false],
       ["site", "query", false],
+      ["build", "query", false],
       ["own", "query", false],
       ["here", "query", false],
       ["after", "query", false],

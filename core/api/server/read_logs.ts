@@ -62,7 +62,7 @@ export async function* readLogs(
 function findCommands(
   agent: ApiHandlers,
   ref: ServiceRef,
-  { instance, lines, since, follow = false, run, own, site, here }: Query,
+  { instance, lines, since, follow = false, run, own, site, build, here }: Query,
   after: LogPositions | undefined,
 ): Promise<AttachCommand[]> {
   return agent.services.logs(ref, instance, {
@@ -71,6 +71,7 @@ function findCommands(
     follow,
     ...(run !== undefined && { run }),
     ...(own && { own }),
+    ...(build && { build }),
     ...(site !== undefined && { site }),
     ...(after && { after }),
     here,

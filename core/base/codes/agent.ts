@@ -36,6 +36,8 @@ export const agentCodes = {
   AGENT_INSTANCE_FAILED: "An instance failed on its host",
   AGENT_STOPPED: "The instances to restart are stopped",
   AGENT_IMAGE_UNPUBLISHED: "The cluster does not store an image that a host may need",
+  AGENT_BUILD_LOG: "The log of a build cannot be shown",
+  AGENT_BUILD_SYNTAX: "A host's podman does not support the syntax of a Dockerfile",
   AGENT_LOG_REFUSED: "The agent may not read a log",
   AGENT_REHEARSAL_LONG: "A rehearsal exceeded its time limit",
   AGENT_RESTART_LIMIT: "An instance reached the number of restarts that its policy allows",

@@ -35,14 +35,15 @@ export async function buildRequest(
   template: string | undefined,
   flags: AgentFlags & InputFlags & ComposeFlags & ImageFlags,
 ): Promise<SourcedRequest> {
-  const { withImages, platform } = flags;
+  const { withImages, platform, rebuild } = flags;
   if (platform !== undefined && !withImages) {
     fail("CLI_USAGE", {
       what: "Cannot use --platform without --with-images",
       fix: "Add --with-images",
     });
   }
-  const built = await requestWithoutImages(env, ref, template, flags);
+  const plain = await requestWithoutImages(env, ref, template, flags);
+  const built = rebuild && !withImages ? { ...plain, body: { ...plain.body, rebuild } } : plain;
   const request = built.source ? { ...built, git: await gitStateOf(env, template!) } : built;
   // An unsupported compose setting ends the command, so nothing is built for it.
   if (!withImages || hasErrors(request.compose?.problems ?? [])) return request;
@@ -54,8 +55,14 @@ export async function buildRequest(
     });
   }
   const { addImages } = await import("../images/add_images.ts");
-  const { inputs = {} } = request.body;
-  const source = await addImages(env, request.source, { service: ref.service, inputs, platform });
+  const { inputs = {}, secrets } = request.body;
+  const source = await addImages(env, request.source, {
+    service: ref.service,
+    inputs,
+    platform,
+    rebuild,
+    secrets,
+  });
   return { ...request, source, body: { ...request.body, template: { upload: source.upload } } };
 }
 

@@ -44,9 +44,13 @@ export function explainRejectedSecrets(
 export async function sendPreUploads(
   env: CliEnvironment,
   client: Client,
-  { ahead, folders = [] }: SourceUpload,
+  source: SourceUpload,
   namespace: string,
 ): Promise<void> {
+  const { ahead, buildFiles, folders = [] } = source;
+  if (buildFiles) {
+    await (await import("../images/check_builds.ts")).checkBuilds(env, client, source, namespace);
+  }
   for (const folder of folders) {
     const { sendFolder } = await import("../folders/send_folders.ts");
     await sendFolder(env, client, namespace, folder);

@@ -12,6 +12,8 @@ export interface SourceUpload {
   readonly ahead: readonly PreUpload[];
   /** The folders whose chunks must be sent before the request. */
   readonly folders?: readonly ChunkedFolder[];
+  /** The possible local paths of each build file that the hosts will use. */
+  readonly buildFiles?: readonly string[][];
   /** The secrets of a packed compose project: name to value in base64. */
   readonly secrets?: Record<string, string>;
   /** Maps a problem's positions from paths inside the package to the user's local paths. */

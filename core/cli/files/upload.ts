@@ -300,7 +300,7 @@ async function packFolder(
   fetched: ReadonlyMap<string, Content> = new Map(),
   inputFiles: readonly string[] = [],
 ): Promise<SourceUpload> {
-  const folders = await foldersOf(env, found, inputFiles);
+  const { buildFiles, folders } = await foldersOf(env, found, inputFiles);
   const root = folder ??
     commonFolder([...found.keys(), ...folders.map(({ path }) => joinPath(path, "file"))]);
   // The common folder of absolute paths is "" if they share only the root directory.
@@ -331,22 +331,26 @@ async function packFolder(
     upload: { files, ...(entry !== undefined && { entry: inside(entry) }) },
     ahead,
     ...(folders.length > 0 && { folders: folders.map(({ content }) => content) }),
+    ...(buildFiles.length > 0 && { buildFiles }),
     toLocalPaths: prefixPositions(files, prefix),
   };
 }
 
-/** Reads the Folder artifacts that the YAML files among `found` define. */
+/** Reads the Folder artifacts, and finds the build files, that the YAML files among `found` define. */
 async function foldersOf(
   env: CliEnvironment,
   found: ReadonlyMap<string, Content>,
   inputFiles: readonly string[],
-): Promise<readonly LocalFolder[]> {
+): Promise<{ readonly buildFiles: string[][]; readonly folders: readonly LocalFolder[] }> {
   const documents = [...found].flatMap(([path, content]) =>
     /\.ya?ml$/.test(path) && content instanceof Uint8Array ? [[path, content] as const] : []
   );
-  if (!documents.some(([, bytes]) => new TextDecoder().decode(bytes).includes("Folder"))) return [];
-  const { readFolders } = await import("../folders/find_folders.ts");
-  return await readFolders(env, new Map(documents), inputFiles);
+  if (
+    !documents.some(([, bytes]) => /Folder|containerfile/.test(new TextDecoder().decode(bytes)))
+  ) return { buildFiles: [], folders: [] };
+  const { buildFilesIn, readFolders } = await import("../folders/find_folders.ts");
+  const byPath = new Map(documents);
+  return { buildFiles: buildFilesIn(byPath), folders: await readFolders(env, byPath, inputFiles) };
 }
 
 /** Returns the deepest folder that contains all paths, without a trailing slash. The working directory is `""`. */

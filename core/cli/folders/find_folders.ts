@@ -4,8 +4,9 @@ import { parseYaml, stringOf, type YamlNode } from "../../yaml/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { displayPath } from "../files/import_access.ts";
 import { awaitRead } from "../files/user_files.ts";
+import { withFinalIgnoreFile } from "./build_context.ts";
 import { ChunkCache } from "./chunk_cache.ts";
-import { type ChunkedFolder, chunkFolder } from "./chunk_folder.ts";
+import { type ChunkedFolder, chunkFolder, type ReadPart } from "./chunk_folder.ts";
 import { listFolder } from "./list_folder.ts";
 
 export interface LocalFolder {
@@ -53,18 +54,48 @@ export async function readFolders(
       );
       const folder = path === env.directory() ? "." : displayPath(env, path) || ".";
       const cache = await ChunkCache.open(env, prefix + patterns.join());
-      const entries = await listFolder(env, folder, { patterns, omitted, stamps: cache.stamps });
-      const content = await chunkFolder(folder, entries, (inside, offset, length) => {
+      const ignoredBuildFiles = name === "context" ? [] : undefined;
+      const entries = await listFolder(env, folder, {
+        patterns,
+        omitted,
+        stamps: cache.stamps,
+        ignoredBuildFiles,
+      });
+      const readPart: ReadPart = (inside, offset, length) => {
         const local = joinPath(folder, inside);
         return awaitRead(local, env.files.readPart(local, offset, length), {
           fix: "Make the file readable, or add it to .dockerignore",
         });
-      }, cache);
+      };
+      const final = ignoredBuildFiles
+        ? withFinalIgnoreFile({ entries, readPart }, ignoredBuildFiles)
+        : { entries, readPart };
+      const content = await chunkFolder(folder, final.entries, final.readPart, cache);
       await cache.save();
       found.set(key, { path, patterns, content });
     }
   }
   return [...found.values()];
+}
+
+/** Returns the possible local paths of each build file, in order of preference. */
+export function buildFilesIn(documents: ReadonlyMap<string, Uint8Array>): string[][] {
+  const search = (file: string, node: YamlNode | undefined): string[][] =>
+    entriesOf(node).flatMap(([key, value]) => {
+      if (key !== "artifacts") return search(file, value);
+      const [recipe, context] = ["containerfile", "context"].map((name) =>
+        textOf(at(at(value, name), "file"))
+      );
+      const paths = recipe
+        ? [recipe]
+        : context
+        ? [`${context}/Containerfile`, `${context}/Dockerfile`]
+        : [];
+      return [paths.map((path) => normalPath(joinPath(parentOf(file), path)))];
+    });
+  return [...documents].flatMap(([file, bytes]) =>
+    search(file, parseYaml(new TextDecoder().decode(bytes), file).value)
+  );
 }
 
 /** A template's own type named `Folder` takes precedence over the built-in type. */

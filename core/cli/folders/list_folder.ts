@@ -1,9 +1,11 @@
 /** Selects the entries of a Folder artifact. No file is read except the ignore file, so that a limit is reported quickly. */
 import {
+  defaultModeOf,
   fail,
   findEscapingLink,
   type FolderEntry,
   folderLimits,
+  folderPatterns,
   formatBytes,
   isEnvFile,
   joinPath,
@@ -21,6 +23,9 @@ import {
 /** In order of preference. */
 const ignoreNames = [".containerignore", ".dockerignore"];
 const namesShownMax = 5;
+/** Copies of env files, and the file of direnv. */
+const envLikeName =
+  /^#?\.env(rc|[-_~# ](?!example|sample|dist|template))|\.env(~|\.(bak|old|orig|save|swp))$/;
 
 export interface Selection {
   /** Patterns that follow those of the ignore file. */
@@ -29,23 +34,30 @@ export interface Selection {
   readonly omitted?: ReadonlySet<string>;
   /** Receives the stamps of the selected files, by path. */
   readonly stamps?: Map<string, string>;
+  /** Set for a build context, which keeps its modes and all links. Receives the build files that are selected although ignored. */
+  readonly ignoredBuildFiles?: string[];
 }
 
 /** Returns a folder's entries in a fixed order, and reports the env files that are left out. */
 export async function listFolder(
   env: CliEnvironment,
   folder: string,
-  { patterns = [], omitted, stamps }: Selection = {},
+  { patterns = [], omitted, stamps, ignoredBuildFiles }: Selection = {},
 ): Promise<FolderEntry[]> {
   const { ignoreFile, lines } = await readIgnoreFile(env, folder);
+  const fileRules = parseIgnoreRules(lines, `"${ignoreFile}"`);
   const rules = [
-    ...parseIgnoreRules(lines, `"${ignoreFile}"`),
+    ...fileRules,
     ...parseIgnoreRules(patterns, `the property "exclude" of the folder "${folder}"`),
   ];
+  const isContext = ignoredBuildFiles !== undefined;
+  const buildRules = isContext
+    ? rules.slice(fileRules.length, fileRules.length + folderPatterns("context", []).length)
+    : [];
   const refuse = (why: string, fix: string): never =>
     fail("CLI_FILE", { what: `Cannot upload the folder "${folder}"`, why, fix });
   const entries: FolderEntry[] = [];
-  const [special, withheld]: string[][] = [[], []];
+  const [special, withheld, suspect]: string[][] = [[], [], []];
   let totalBytes = 0;
 
   const visit = async (directory: string): Promise<void> => {
@@ -53,14 +65,20 @@ export async function listFolder(
     const found = await awaitRead(local, env.files.entries(local), {
       fix: `Make the directory readable, or add it to "${ignoreFile}"`,
     });
-    for (const { name, kind, sizeBytes, executable, target, stamp } of found) {
+    for (const { name, kind, sizeBytes, executable, mode, target, stamp } of found) {
       const path = directory === "" ? name : `${directory}/${name}`;
       const rule = decidingRule(rules, path);
       const isIgnored = rule?.isException === false;
       if (omitted?.has(path)) continue;
+      if (
+        rule && buildRules.includes(rule) && directory === "" &&
+        decidingRule(fileRules, path)?.isException === false
+      ) ignoredBuildFiles!.push(path);
+      const hasOwnMode = (kind: FolderEntry[0]): boolean =>
+        isContext && mode !== undefined && mode !== defaultModeOf(kind);
       if (kind === "directory") {
         if (isIgnored && !hasExceptionBelow(rules, path)) continue;
-        const count = entries.push(["directory", path]);
+        const count = entries.push(hasOwnMode(kind) ? [kind, path, null, mode] : [kind, path]);
         await visit(path);
         if (isIgnored && entries.length === count) entries.pop();
       } else if (isIgnored) continue;
@@ -68,7 +86,9 @@ export async function listFolder(
       else if (kind === "link") entries.push(["link", path, target!]);
       else if (isEnvFile(path) && !namesEnvFile(rule)) withheld.push(path);
       else {
-        entries.push([executable ? "executable" : "file", path, sizeBytes]);
+        const entry = [executable ? "executable" : "file", path, sizeBytes] as const;
+        entries.push(hasOwnMode(entry[0]) ? [...entry, mode] : entry);
+        if (envLikeName.test(name) && !namesEnvFile(rule)) suspect.push(path);
         totalBytes += sizeBytes;
         if (stamp !== undefined) stamps?.set(path, stamp);
       }
@@ -84,11 +104,10 @@ export async function listFolder(
       `Remove them, or add them to "${ignoreFile}"`,
     );
   }
-  const links = new Map(entries.flatMap((it) => it[0] === "link" ? [[it[1], it[2]]] : []));
-  const escaping = findEscapingLink(links);
+  const escaping = isContext ? undefined : escapingLinkIn(entries);
   if (escaping !== undefined) {
     refuse(
-      `The link "${escaping}" to "${links.get(escaping)}" does not stay inside the folder`,
+      `The link "${escaping.path}" to "${escaping.target}" does not stay inside the folder`,
       `Replace the link with a copy or a relative link, or add it to "${ignoreFile}"`,
     );
   }
@@ -100,7 +119,25 @@ export async function listFolder(
         `To hide this warning, add "${withheld[0]}".\n`,
     );
   }
+  if (suspect.length > 0) {
+    env.stderr.write(
+      `warning: these files may contain passwords, and are uploaded in clear text: ${
+        listed(suspect.map((path) => joinPath(folder, path)))
+      }\n` +
+        `  To leave one out, add "${suspect[0]}" to "${ignoreFile}". To hide this warning, add "!${
+          suspect[0]
+        }".\n`,
+    );
+  }
   return entries;
+}
+
+export function escapingLinkIn(
+  entries: readonly FolderEntry[],
+): Record<"path" | "target", string> | undefined {
+  const links = new Map(entries.flatMap((it) => it[0] === "link" ? [[it[1], it[2]]] : []));
+  const path = findEscapingLink(links);
+  return path === undefined ? undefined : { path, target: links.get(path)! };
 }
 
 /** An exception for a whole directory is no decision about the env files in the directory. */

@@ -1,6 +1,7 @@
 /** Adds the image of each container to an upload, for `--with-images` and `template pack`. The template's text is not changed. */
 import { ProblemsError } from "../../api/mod.ts";
 import {
+  contextModeOf,
   fail,
   type FolderIndex,
   folderIndexName,
@@ -18,6 +19,7 @@ import { builtInProfiles, withProfiles } from "../commands/tosca/registered_prof
 import type { CliEnvironment, Scratch } from "../environment.ts";
 import type { SourceUpload } from "../files/upload.ts";
 import { uploadedFile, writeFile } from "../files/uploaded_content.ts";
+import { finalIgnoreFile } from "../folders/build_context.ts";
 import { type ChunkedFolder, digestOf } from "../folders/chunk_folder.ts";
 import { type LocalBuild, LocalEngines } from "./local_engines.ts";
 import { type ImageLayout, layoutOf } from "./oci_layout.ts";
@@ -27,6 +29,9 @@ export interface ImageOptions {
   readonly service: string;
   readonly inputs: JsonObject;
   readonly platform?: string;
+  readonly rebuild?: boolean;
+  /** The secrets that come with the request: name to value in base64. */
+  readonly secrets?: Readonly<Record<string, string>>;
 }
 
 const containerType = "org.khutulun:1.0::Container";
@@ -35,8 +40,9 @@ const buildFileNames = ["Containerfile", "Dockerfile"];
 export async function addImages(
   env: CliEnvironment,
   source: SourceUpload,
-  { service, inputs, platform }: ImageOptions,
+  options: ImageOptions,
 ): Promise<SourceUpload> {
+  const { inputs, platform, rebuild } = options;
   const listed = source.upload.files[folderIndexName];
   const index: FolderIndex = listed && "base64" in listed
     ? JSON.parse(new TextDecoder().decode(Uint8Array.fromBase64(listed.base64)))
@@ -51,11 +57,11 @@ export async function addImages(
     const known: readonly PackedImage[] = images.get(name) ?? [];
     if (artifacts.has("image") || known.some(({ source }) => source === hash)) continue;
     engines ??= await LocalEngines.find(env, platform);
-    const build = buildOf(source, index, vertex, service);
+    const build = buildOf(source, index, vertex, options);
     const key = build?.inputs ?? literal(vertex, "image", properties.get("image"));
     if (!layouts.has(key)) {
       const archive = build
-        ? await engines.exportBuilt(name, build)
+        ? await engines.exportBuilt(name, build, rebuild)
         : await engines.exportNamed(key, properties.get("pull") !== "never");
       layouts.set(key, await layoutOf(`the image of ${name}`, archive));
     }
@@ -71,6 +77,7 @@ export async function addImages(
   const file = { base64: new TextEncoder().encode(text).toBase64(), executable: false };
   return {
     ...source,
+    buildFiles: undefined,
     upload: { ...source.upload, files: { ...source.upload.files, [folderIndexName]: file } },
     folders: [...source.folders ?? [], ...layouts.values().map(({ folder }) => folder)],
   };
@@ -108,16 +115,22 @@ function buildOf(
   source: SourceUpload,
   index: FolderIndex,
   vertex: Vertex,
-  service: string,
+  { platform: chosen, secrets = {}, service }: ImageOptions,
 ): LocalBuild | undefined {
   const containerfile = vertex.artifacts.get("containerfile");
   const context = contextOf(source, index, vertex);
   if (containerfile === undefined && context === undefined) return undefined;
   const [target, values] = ["target", "arguments"].map((it) => containerfile?.properties.get(it));
+  const more = containerfile && hasType(containerfile, "org.khutulun:1.0::Dockerfile")
+    ? containerfile.properties
+    : undefined;
+  const [platform, pull, noCache] = ["platform", "pull", "no_cache"].map((it) => more?.get(it));
   const options = [
     ...target ? [`--target=${literal(vertex, "target", target)}`] : [],
     ...[...values instanceof Map ? values : []]
       .map(([name, value]) => `--build-arg=${name}=${literal(vertex, "arguments", value)}`),
+    ...platform && !chosen ? [`--platform=${literal(vertex, "platform", platform)}`] : [],
+    ...noCache === true ? ["--no-cache"] : [],
   ];
   // Without a context, a build can copy the node's artifacts that are beside the Containerfile.
   const start = containerfile && !context ? parentOf(containerfile.file).replace(/.$/, "$&/") : "";
@@ -131,6 +144,8 @@ function buildOf(
     tag: `localhost/khutulun-build/${name}:latest`,
     inputs: digestOfText(JSON.stringify([context?.digest, digests, options])),
     options,
+    pulls: pull === true,
+    secrets: buildSecretsOf(vertex, secrets),
     async prepare(scratch): Promise<string> {
       scratch.makeDirectory("context");
       if (context) await writeFolder(scratch, context);
@@ -140,11 +155,38 @@ function buildOf(
         const content = uploadedFile(source, file);
         await writeFile(scratch, placeOf(file), content, content.executable ? 0o755 : 0o644);
       }
-      if (containerfile) return placeOf(containerfile.file);
-      const paths = new Set(context!.local!.entries.map(([, path]) => path));
-      return `context/${buildFileNames.find((each) => paths.has(each)) ?? buildFileNames[0]}`;
+      const paths = new Set(context?.local?.entries.map(([, path]) => path));
+      const file = containerfile
+        ? placeOf(containerfile.file)
+        : `context/${buildFileNames.find((each) => paths.has(each)) ?? buildFileNames[0]}`;
+      // Docker does not read the final ignore file under its own name.
+      if (paths.has(finalIgnoreFile) && containerfile) {
+        scratch.append(
+          `${file}.dockerignore`,
+          await context!.local!.readPart(finalIgnoreFile, 0, Infinity),
+          0o644,
+        );
+      }
+      return file;
     },
   };
+}
+
+function buildSecretsOf(
+  vertex: Vertex,
+  values: Readonly<Record<string, string>>,
+): LocalBuild["secrets"] {
+  const names = vertex.properties.get("build_secrets");
+  return [...names instanceof Map ? names : []].map(([id, name]) => {
+    const secret = literal(vertex, "build_secrets", name);
+    if (Object.hasOwn(values, secret)) return [id, Uint8Array.fromBase64(values[secret])];
+    return fail("CLI_IMAGE", {
+      what: `Cannot build the image of "${vertex.name}" on this machine`,
+      why: `The build needs the secret "${secret}", whose value only the cluster has`,
+      fix:
+        "Let the cluster build the image, or take the secret from a file or variable of a compose project",
+    });
+  });
 }
 
 function contextOf(
@@ -172,9 +214,9 @@ async function writeFolder(scratch: Scratch, { local }: ChunkedFolder): Promise<
     else {
       const readPart = (offset: number, length: number) =>
         local!.readPart(entry[1], offset, length);
-      const mode = entry[0] === "executable" ? 0o755 : 0o644;
-      await writeFile(scratch, path, { sizeBytes: entry[2], readPart }, mode);
+      await writeFile(scratch, path, { sizeBytes: entry[2], readPart }, 0o600);
     }
+    if (entry[0] !== "link") scratch.setMode(path, contextModeOf(entry));
   }
 }
 

@@ -8,6 +8,9 @@ export interface LocalBuild {
   /** A digest of all build inputs. */
   readonly inputs: string;
   readonly options: readonly string[];
+  /** Whether the build uses a newer base image if there is one. */
+  readonly pulls: boolean;
+  readonly secrets: readonly (readonly [id: string, value: Uint8Array])[];
   /** Writes the directory `context`, and returns the path of the build file in the scratch directory. */
   readonly prepare: (scratch: Scratch) => Promise<string>;
 }
@@ -67,17 +70,27 @@ export class LocalEngines {
   }
 
   /** Builds are not reproducible, so an image with the same inputs is reused. Otherwise each deploy could restart its containers. */
-  async exportBuilt(node: string, build: LocalBuild): Promise<LargeContent> {
+  async exportBuilt(node: string, build: LocalBuild, isForced = false): Promise<LargeContent> {
     const { env, engines: [engine] } = this;
     const { tag, options, prepare } = build;
     const inputs = `${build.inputs}${this.platform ? `-${this.platform}` : ""}`;
-    if (await this.#inspect(engine, tag, `{{index .Config.Labels "${inputsLabel}"}}`) !== inputs) {
+    if (
+      isForced ||
+      await this.#inspect(engine, tag, `{{index .Config.Labels "${inputsLabel}"}}`) !== inputs
+    ) {
       env.stderr.write(`build the image of ${node}\n`);
       await env.withScratch(undefined, async (scratch) => {
         const file = await prepare(scratch);
+        const secrets = build.secrets.map(([id, value], index) => {
+          scratch.append(`secret-${index}`, value, 0o600);
+          return `--secret=id=${id},src=${scratch.path}/secret-${index}`;
+        });
+        const isPodman = /podman[^/]*$/.test(engine);
         await this.#require([
           ...[engine, "build", `--tag=${tag}`, `--label=${inputsLabel}=${inputs}`],
-          ...[...this.#platform, ...options],
+          ...[...this.#platform, ...options, ...secrets],
+          ...isPodman ? ["--format=docker"] : [],
+          ...isForced || build.pulls ? [isPodman ? "--pull=always" : "--pull"] : [],
           ...[`--file=${scratch.path}/${file}`, `${scratch.path}/context`],
         ], `build the image of "${node}"`);
       });

@@ -163,6 +163,7 @@ export function argument(placeholder: string, brief: string) {
 
 export interface ImageFlags {
   readonly withImages?: boolean;
+  readonly rebuild?: boolean;
   readonly platform?: string;
 }
 
@@ -183,6 +184,7 @@ export const platformFlag = {
 export const imageFlags = {
   withImages: switchFlag("Send each container's image from the local podman or Docker"),
   platform: platformFlag,
+  rebuild: switchFlag("Build the images again, on newer base images if there are any"),
 } as const;
 
 export const verboseFlag = switchFlag(

@@ -7,15 +7,26 @@ import {
   shellQuote,
 } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import { readText, secretLabel, type TemplatePath } from "../draft/mod.ts";
+import { literal, readText, secretLabel, type TemplatePath } from "../draft/mod.ts";
+import { useSecret } from "./granted_files.ts";
 import { usesOf } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
-import { entriesOf, get, ignore, isNull, type Pair, peek, textOf } from "./tree.ts";
+import {
+  entriesOf,
+  get,
+  ignore,
+  isNull,
+  isTrue,
+  itemsOf,
+  type Pair,
+  peek,
+  textOf,
+} from "./tree.ts";
 import { isMissing } from "./variable_uses.ts";
 
 /** Build options that affect only the speed of a build or the metadata of its image. */
 const minorBuildOptions =
-  /^(cache_from|cache_to|no_cache|no_cache_filter|pull|tags|labels|provenance|sbom|platforms|isolation)$/;
+  /^(cache_from|cache_to|no_cache_filter|tags|labels|provenance|sbom|platforms|isolation)$/;
 
 export const imageKeys: KeyImports = {
   async image(service, value) {
@@ -85,7 +96,8 @@ async function build(service: ServiceImport, value: YamlNode): Promise<TemplateP
   const folder = textOf(get(value, "context")) ?? service.context.folder;
   const file = await containerfileOf(service, value, folder);
   const unsupported = entriesOf(value).map(({ name }) => name).find((name) =>
-    !/^(context|dockerfile|target|args|x-.*)$/.test(name) && !minorBuildOptions.test(name)
+    !/^(context|dockerfile|target|args|secrets|pull|no_cache|x-.*)$/.test(name) &&
+    !minorBuildOptions.test(name)
   );
   const obstacle = unsupported !== undefined
     ? `"${unsupported}" is not supported`
@@ -101,14 +113,19 @@ async function build(service: ServiceImport, value: YamlNode): Promise<TemplateP
   const args = new Map(
     argumentsOf(service, value).map(({ name, value }) => [name, service.text(value)]),
   );
+  const platform = get(service.definition, "platform");
+  const flags = ["pull", "no_cache"].filter((name) => isTrue(get(value, name)));
   const properties = {
     ...(target && { target: service.text(target) }),
     ...(args.size > 0 && { arguments: args }),
+    ...(platform && { platform: service.text(platform) }),
+    ...Object.fromEntries(flags.map((name) => [name, true])),
   };
+  await addBuildSecrets(service, value);
   const hasOptions = Object.keys(properties).length > 0;
   service.addArtifact(
     file,
-    hasOptions ? "Containerfile" : "File",
+    platform || flags.length > 0 ? "Dockerfile" : hasOptions ? "Containerfile" : "File",
     hasOptions ? properties : undefined,
     "containerfile",
   );
@@ -124,7 +141,30 @@ async function build(service: ServiceImport, value: YamlNode): Promise<TemplateP
   for (const { name, at } of entriesOf(value).filter(({ name }) => minorBuildOptions.test(name))) {
     service.addNote("differs", at, "is not applied to the build", { place, item: name });
   }
+  for (const item of flags) {
+    const fix = "To build although no file has changed, deploy with --rebuild";
+    service.addNote(
+      "differs",
+      get(value, item)!,
+      "applies only if the build's inputs have changed",
+      { place, item, fix },
+    );
+  }
   return place;
+}
+
+async function addBuildSecrets(service: ServiceImport, build: YamlNode): Promise<void> {
+  for (const item of itemsOf(get(build, "secrets"))) {
+    const at = get(item, "source") ?? item;
+    const name = textOf(at)!;
+    const id = literal(textOf(get(item, "target")) || name);
+    // Docker ignores these keys in a build too.
+    for (const key of ["uid", "gid", "mode"]) ignore(get(item, key));
+    await useSecret(service, { name, at }, (secret) => {
+      service.node.map("build_secrets").set(id, secret);
+      return service.node.at("properties", "build_secrets", id);
+    }, () => service.node.at());
+  }
 }
 
 /** Returns the path of the build file. As with podman-compose, a `Containerfile` stands in for a missing `Dockerfile`. */
@@ -150,8 +190,9 @@ async function excludedFrom(
   containerfile: string,
 ): Promise<string[]> {
   const ignoreFile = `${containerfile}.dockerignore`;
+  // The first pattern cancels the context's general ignore file, which this file replaces.
   const ignored = await files.kind(ignoreFile) === "file"
-    ? (await readText(files, ignoreFile, { allowEmpty: true })).split("\n")
+    ? `!**\n${await readText(files, ignoreFile, { allowEmpty: true })}`.split("\n")
       .filter((line) => line.trim() !== "" && !line.startsWith("#"))
     : [];
   const own = [...passwords.composeFiles, ...[...passwords.files].filter((it) => !isEnvFile(it))]
@@ -189,14 +230,17 @@ function manualBuild(
     ...isOwnFile ? ["--file", service.shown(file)] : [],
     ...target ? ["--target", target] : [],
     ...argumentsOf(service, value).flatMap((each) => ["--build-arg", argumentText(each)]),
+    ...itemsOf(get(value, "secrets")).flatMap((
+      it,
+    ) => ["--secret", `id=${peek(get(it, "target") ?? get(it, "source"))},src=FILE`]),
     service.shown(folder),
   ];
   const place = service.set("image", given ? qualifiedImage(service, given) : `${name}:latest`);
   if (!given) service.set("pull", "never");
   const what = given
-    ? `the image is pulled instead of built: ${reason}`
+    ? `the image would be pulled instead of built: ${reason}`
     : `the image is not built: ${reason}`;
   const fix = `Build it on the hosts that run it: ${words.map(shellQuote).join(" ")}`;
-  service.addNote(given ? "differs" : "lost", value, what, { place, fix });
+  service.addNote("lost", value, what, { place, fix });
   return place;
 }

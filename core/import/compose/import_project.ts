@@ -23,7 +23,12 @@ import { optionKeys } from "./options.ts";
 import { jobsOf, makePods, orderKeys, podKey } from "./order.ts";
 import { Passwords } from "./passwords.ts";
 import { portKeys } from "./ports.ts";
-import { addDockerCapabilities, addPrivilegeOptOuts, allowLowPorts } from "./privileges.ts";
+import {
+  addDockerCapabilities,
+  addPrivilegeOptOuts,
+  allowLowPorts,
+  removeProcessLimits,
+} from "./privileges.ts";
 import { applyExitDefaults, runtimeKeys } from "./runtime.ts";
 import { type KeyImports, type ProjectContext, ServiceImport } from "./service_import.ts";
 import { type Project, settingsOf } from "./settings.ts";
@@ -142,6 +147,7 @@ export async function importProject(
   addPrivilegeOptOuts(context);
   if (isCompose) {
     allowLowPorts(context);
+    removeProcessLimits(context);
     addDockerCapabilities(context);
   }
   shareCopies(context);
@@ -213,6 +219,10 @@ async function importService(service: ServiceImport, keys: KeyImports): Promise<
     ...links.get(name) ?? [],
     // Docker resolves a container's host name too.
     ...isCompose ? [peek(get(definition, "hostname")) ?? ""] : [],
+    // This is Docker's name for the first container. Here it resolves to all replicas.
+    ...isCompose && !get(definition, "container_name")
+      ? [`${service.context.options.project}-${name}-1`]
+      : [],
   ]);
 }
 

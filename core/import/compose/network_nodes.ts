@@ -35,6 +35,7 @@ export function makeNetworks(
         .some((key) => peek(get(service, "networks", name, key)))
     );
     if (isCompose && !hasFixedAddress) node.properties.set("elastic", true);
+    if (isCompose) node.properties.set("isolated", true);
   }
   return networks;
 }

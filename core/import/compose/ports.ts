@@ -97,6 +97,8 @@ function publish(service: ServiceImport, item: YamlNode, mapping: Mapping): Temp
   const node = draft.node(draft.freeName(preferred, `${service.name}-${preferred}`), "Port");
   if (number !== undefined) node.properties.set("port", number);
   if (protocol === "udp") node.properties.set("protocol", "udp");
+  // Docker opens a published port in the host's firewall.
+  if (service.context.isCompose) node.properties.set("forward_to_container", true);
   const isSame = JSON.stringify(number) === JSON.stringify(inside);
   service.networkOwner.require("port", node.name, isSame ? {} : { inside });
   return node.at();

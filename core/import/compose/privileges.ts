@@ -27,6 +27,15 @@ export function allowLowPorts({ draft, services, pods }: ProjectContext): void {
   }
 }
 
+/** Removes podman's limit of 2,048 processes. As in Docker, systemd's limit for each unit remains. */
+export function removeProcessLimits({ draft, services }: ProjectContext): void {
+  for (const name of services.keys()) {
+    const node = draft.nodes.get(name)!;
+    const words = node.properties.get("podman_arguments") as Writable[] | undefined;
+    if (!words?.includes("--pids-limit")) node.addArguments("--pids-limit=-1");
+  }
+}
+
 /** The capabilities that Docker grants by default, and podman does not. For example, ping and sshd need them. */
 const dockerCapabilities = ["AUDIT_WRITE", "MKNOD", "NET_RAW"];
 

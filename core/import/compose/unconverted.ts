@@ -29,7 +29,9 @@ export function reportPasswords(context: ProjectContext, settings: readonly Sett
   for (const { node, key, service } of converted) {
     for (const { name } of passwords.usesIn(node)) {
       const add = `Add ${name}: \${${name}} to "environment"`;
-      const fix = /^(command|entrypoint|healthcheck\.test)$/.test(key)
+      const fix = key.startsWith("build.")
+        ? `Add a secret with "environment: ${name}" to "build.secrets", and read it with RUN --mount=type=secret`
+        : /^(command|entrypoint|healthcheck\.test)$/.test(key)
         ? `${add}, and let a shell (sh -c, or CMD-SHELL) read it as "$$${name}"`
         : `${add}, and write $$${name} here if the program expands variables`;
       const what =

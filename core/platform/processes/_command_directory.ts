@@ -14,6 +14,7 @@ export class CommandDirectory {
   readonly path: string;
   readonly #seenBytes = { stdout: 0, stderr: 0 };
   #isTruncated = false;
+  #resultBytesMax = resultBytesMax;
 
   constructor(path: string) {
     this.path = path;
@@ -67,6 +68,10 @@ export class CommandDirectory {
     return newest;
   }
 
+  keepWholeOutput(): void {
+    this.#resultBytesMax = fileBytesMax;
+  }
+
   limitOutput(): void {
     for (const stream of streams) {
       if (this.#sizeOf(stream) <= fileBytesMax) continue;
@@ -77,9 +82,10 @@ export class CommandDirectory {
 
   output(): Pick<CommandResult, "stdout" | "stderr" | "truncated"> {
     return {
-      stdout: this.#tail("stdout", resultBytesMax),
-      stderr: this.#tail("stderr", resultBytesMax),
-      truncated: this.#isTruncated || streams.some((each) => this.#sizeOf(each) > resultBytesMax),
+      stdout: this.#tail("stdout", this.#resultBytesMax),
+      stderr: this.#tail("stderr", this.#resultBytesMax),
+      truncated: this.#isTruncated ||
+        streams.some((each) => this.#sizeOf(each) > this.#resultBytesMax),
     };
   }
 

@@ -21,6 +21,7 @@ import { commandScript, supervisorScript } from "./_supervisor_scripts.ts";
 const prefix = "khutulun-step-";
 
 const startMsMax = 30_000;
+const buildMemoryBytesMin = 512 * 1024 * 1024;
 const pollMsMax = 100;
 
 /** The exit code after SIGKILL, which also kills the supervisor before it can record anything. */
@@ -40,6 +41,7 @@ interface CommandRecord {
   readonly boot: string;
   readonly startUptimeMs: number;
   readonly timeoutMs: number;
+  readonly isBuild?: boolean;
 }
 
 /**
@@ -58,7 +60,7 @@ export class SystemBackgroundCommands implements BackgroundCommands {
   }
 
   async start(spec: BackgroundCommandSpec): Promise<BackgroundCommand> {
-    const { note, timeoutMs } = spec;
+    const { isBuild, note, timeoutMs } = spec;
     const environment = commandEnvironment({
       ...proxyVariables(),
       ...this.#options.environment,
@@ -68,7 +70,13 @@ export class SystemBackgroundCommands implements BackgroundCommands {
     if ("failure" in found) return notStarted(note, { failure: found.failure, stderr: "" });
     const name = prefix + crypto.randomUUID().slice(0, 13);
     const directory = new CommandDirectory(`${this.#options.runtime}/${name}`);
-    const record: CommandRecord = { note, boot: bootId(), startUptimeMs: uptimeMs(), timeoutMs };
+    const record: CommandRecord = {
+      note,
+      boot: bootId(),
+      startUptimeMs: uptimeMs(),
+      timeoutMs,
+      isBuild,
+    };
     let stderr: string;
     try {
       directory.create({
@@ -114,7 +122,7 @@ export class SystemBackgroundCommands implements BackgroundCommands {
   async #launch(
     name: string,
     directory: CommandDirectory,
-    { description, graceMs }: BackgroundCommandSpec,
+    { description, graceMs, isBuild }: BackgroundCommandSpec,
   ): Promise<void> {
     const { systemd } = this.#options;
     const script = `${directory.path}/supervisor`;
@@ -124,7 +132,7 @@ export class SystemBackgroundCommands implements BackgroundCommands {
     } else {
       const properties = [
         // At a shutdown only the supervisor gets the signal. Daemons that a script has started outlive the unit.
-        "KillMode=process",
+        ...isBuild ? buildProperties() : ["KillMode=process"],
         `TimeoutStopSec=${Math.ceil(graceMs / 1_000) + 10}`,
         "IgnoreSIGPIPE=no",
         // A command that is stopped at a shutdown may have to save its state on shared storage.
@@ -148,9 +156,10 @@ export class SystemBackgroundCommands implements BackgroundCommands {
   #attach(
     directory: CommandDirectory,
     supervisor: ProcessIdentity,
-    { note, timeoutMs }: CommandRecord,
+    { isBuild, note, timeoutMs }: CommandRecord,
     ageMs: number,
   ): BackgroundCommand {
+    if (isBuild) directory.keepWholeOutput();
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs - ageMs;
     return {
       note,
@@ -184,6 +193,20 @@ export class SystemBackgroundCommands implements BackgroundCommands {
     directory.remove();
     return result;
   }
+}
+
+/** A build may use only the memory that is free at its start, and is the kernel's first choice if memory runs out. */
+function buildProperties(): string[] {
+  const memoryBytes = Math.max(Deno.systemMemoryInfo().available, buildMemoryBytesMin);
+  return [
+    "Delegate=yes",
+    "KillMode=mixed",
+    "CPUWeight=20",
+    "IOWeight=20",
+    `MemoryMax=${memoryBytes}`,
+    "OOMScoreAdjust=900",
+    "OOMPolicy=continue",
+  ];
 }
 
 function notStarted(

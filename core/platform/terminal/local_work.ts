@@ -94,6 +94,7 @@ function scratchAt(root: string) {
     append(path: string, bytes: Uint8Array, mode: number): void {
       Deno.writeFileSync(place(path), bytes, { append: true, mode });
     },
+    setMode: (path: string, mode: number): void => Deno.chmodSync(place(path), mode),
     link: (path: string, target: string): void => Deno.symlinkSync(target, place(path)),
     publish(path: string, to: string): void {
       try {

@@ -10,6 +10,8 @@ interface DirectoryEntry extends Pick<PathInfo, "sizeBytes" | "executable"> {
   readonly name: string;
   readonly kind: "file" | "directory" | "link" | "other";
   readonly target?: string;
+  /** The permission bits. */
+  readonly mode?: number;
   readonly stamp?: string;
 }
 
@@ -93,6 +95,7 @@ export const userFiles = {
         kind: isFile ? "file" : isDirectory ? "directory" : isSymlink ? "link" : "other",
         sizeBytes: size,
         executable: ((mode ?? 0) & 0o111) !== 0,
+        ...(mode !== null && { mode: mode & 0o777 }),
         ...(isSettled && { stamp: [dev, ino, ...times].join() }),
         ...(isSymlink && { target: Deno.readLinkSync(path) }),
       };

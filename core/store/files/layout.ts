@@ -19,7 +19,7 @@ import type { PackageRef } from "../schemas/packages.ts";
  *     namespaces/<ns>/service/<name>/service.<generation>, clout.<generation>, observed/<host>.yaml,
  *         reported/<host>.yaml, jobs/<host>.yaml, job.<generation>, kept/<item>/…, runs/<id>.<generation>,
  *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>, relocation.<generation>,
- *         images/index.<generation>, images/image-<unique>/…
+ *         images/index.<generation>, images/image-<unique>/…, images/log-<node>
  *     hosts/<host>/host.yaml, heartbeat, listeners.yaml, data.yaml, events.jsonl, wanted.<generation>,
  *         kept-data.yaml, absence.<generation>, mirror/sequence.<generation>
  *     hosts/<host>/claims/<kind>/<key>

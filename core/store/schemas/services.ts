@@ -12,6 +12,8 @@ export interface ServiceSpec {
   readonly plugins: Readonly<Record<string, string>>;
   /** Replica counts that override the template, by node template. */
   readonly scale?: Readonly<Record<string, number>>;
+  /** The generation of the last request with `rebuild`. It is an input of all builds. */
+  readonly rebuilt?: number;
   /** Rolling update settings that override the template's Update policies. */
   readonly update?: Partial<UpdateSpec>;
   /** Set if this request was restored by the automatic rollback of a failed update. */

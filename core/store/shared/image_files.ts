@@ -5,10 +5,12 @@ import { plainCodec } from "../documents/serialization.ts";
 import { type StoreContext, uniqueName } from "../files/context.ts";
 import { listNames, parentOf, removeIfThere, removeTree } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
-import { encodeName, type Layout } from "../files/layout.ts";
+import { decodeName, encodeName, type Layout } from "../files/layout.ts";
 import type { ImageIndexSpec } from "../schemas/images.ts";
+import { replaceFile } from "../files/temporary_files.ts";
 
 const directoryPrefix = "image-";
+const logPrefix = "log-";
 const emptyIndex: ImageIndexSpec = { images: [], leases: [] };
 
 /**
@@ -47,6 +49,24 @@ export class ImageFiles {
       },
     }, (index) => decide(index ?? emptyIndex));
     return document?.spec ?? emptyIndex;
+  }
+
+  /** Replaces the log of a node's last build. */
+  writeLog(node: string, text: string): Promise<void> {
+    return this.#guarded(async () => {
+      await this.#makeDirectory(this.#root);
+      await replaceFile(this.#context, this.path(logPrefix + node), text);
+    });
+  }
+
+  /** Returns the paths of the build logs, by node. */
+  async logs(): Promise<Map<string, string>> {
+    const names = (await this.#guarded(() => listNames(this.#context, this.#root))).filter((name) =>
+      name.startsWith(logPrefix)
+    );
+    return new Map(
+      names.map((name) => [decodeName(name).slice(logPrefix.length), `${this.#root}/${name}`]),
+    );
   }
 
   /** Returns an unused name for an image directory. */

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Workloads and the host resources that they need.
 
 metadata:
-  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, Package.start, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Port.sites, Port.site_settings, Unit ]
+  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, Package.start, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.forward_to_container, Port.open_to, Port.metrics, Port.sites, Port.site_settings, Unit ]
 
 imports:
 - data.yaml
@@ -186,6 +186,12 @@ node_types:
         type: string
         default: tcp
         validation: { $valid_values: [ $value, [ tcp, udp ] ] }
+      forward_to_container:
+        description: >-
+          Whether a container's published port is reachable although iptables drops forwarded traffic by default, as it
+          is in Docker under ufw. `open_to` implies this, and still restricts the clients.
+        type: boolean
+        required: false
       open_to:
         description: >-
           The allowed clients: `all`, `cluster` (the cluster's hosts and their containers), `connections` (hosts with a

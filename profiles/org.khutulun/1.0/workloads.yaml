@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Containers, pods, networks and their artifacts.
 
 metadata:
-  khutulun.added: [ Archive, PrivateFile, Container, Containerfile, Elsewhere, Folder, Network, Pod ]
+  khutulun.added: [ Archive, PrivateFile, Container, Containerfile, Dockerfile, Elsewhere, Folder, Network, Network.isolated, Pod ]
 
 imports:
 - data.yaml
@@ -69,6 +69,23 @@ artifact_types:
         type: map
         entry_schema: string
         default: {}
+
+  Dockerfile:
+    description: A Containerfile with more options of docker build.
+    derived_from: Containerfile
+    properties:
+      platform:
+        description: The platform to build for, such as linux/arm64. Defaults to the host's platform.
+        type: string
+        required: false
+      pull:
+        description: Whether each build pulls its base images, even if the host has them.
+        type: boolean
+        required: false
+      no_cache:
+        description: Whether each build runs all instructions, instead of using cached layers.
+        type: boolean
+        required: false
 
 node_types:
 
@@ -288,6 +305,12 @@ node_types:
         description: Whether the network's containers can reach only each other, with no outside access.
         type: boolean
         default: false
+      isolated:
+        description: >-
+          Whether containers of other networks can reach the network's containers only through published ports. Defaults
+          to true in a confined namespace, and otherwise to false.
+        type: boolean
+        required: false
     attributes:
       network_name:
         description: The network's name in podman.

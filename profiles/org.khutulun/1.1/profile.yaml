@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.build_secrets, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -112,6 +112,14 @@ node_types:
           Secrets to mount as read-only files. Maps each path in the container to the name of a secret. Unlike
           `secrets`, this sets no variable.
         type: map
+        entry_schema: string
+        required: false
+      build_secrets:
+        description: >-
+          Secrets for the build. Maps each id of RUN --mount=type=secret to the name of a secret. A new value starts no
+          build.
+        type: map
+        key_schema: { type: string, validation: { $matches: [ $value, '^[^,=]+$' ] } }
         entry_schema: string
         required: false
       inline_files:

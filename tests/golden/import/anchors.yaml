@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     common:
       type: Container
@@ -15,7 +15,7 @@ service_template:
         restart: always
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
 
     # differs: logs go to the host's journal, regardless of the logging settings
     web:
@@ -23,10 +23,11 @@ service_template:
       count: 1
       properties:
         environment: { TZ: Europe/Berlin, LOG: info }
+        aliases: [anchors-web-1]
       requirements:
         - network: net
         - port: http
-    http: { type: Port, properties: { port: 8080 } }
+    http: { type: Port, properties: { port: 8080, forward_to_container: true } }
 
     worker:
       copy: common
@@ -34,6 +35,7 @@ service_template:
       properties:
         command: [worker]
         environment: { LOG: debug, TZ: Europe/Berlin }
+        aliases: [anchors-worker-1]
       requirements:
         - network: net
 
@@ -43,5 +45,6 @@ service_template:
       properties:
         command: [mailer]
         environment: { TZ: Europe/Berlin, LOG: info }
+        aliases: [anchors-mailer-1]
       requirements:
         - network: net

@@ -8,16 +8,17 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     broker:
       type: Container
       properties:
         image: docker.io/library/redis:8
         restart: always
+        aliases: [archive-broker-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: redisdata, relationship: { properties: { inside: /data } } }
@@ -35,9 +36,10 @@ service_template:
           # cluster state
           # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: letters # change this before the first start
+        aliases: [archive-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: pgdata, relationship: { properties: { inside: /var/lib/postgresql } } }
@@ -53,9 +55,10 @@ service_template:
           LETTERS_REDIS: redis://broker:6379
           LETTERS_DBHOST: db
           LETTERS_READER: http://reader:9998
+        aliases: [archive-webserver-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - dependency: db
@@ -68,7 +71,7 @@ service_template:
         - directory:
             node: consume
             relationship: { properties: { inside: /srv/letters/consume } }
-    http: { type: Port, properties: { port: 8000 } }
+    http: { type: Port, properties: { port: 8000, forward_to_container: true } }
     data: { type: Directory, properties: { keep: true, single_copy: true } }
     # differs: ./export is now under /srv/archive; --in-place keeps the current path
     export:
@@ -88,9 +91,10 @@ service_template:
         # Scripts of the documents must not run.
         command: [converter, --disable-javascript=true]
         restart: always
+        aliases: [archive-converter-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
 
@@ -100,8 +104,9 @@ service_template:
         # decide: the image has no pinned version, so hosts may pull different versions
         image: registry.example.org/reader
         restart: always
+        aliases: [archive-reader-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net

@@ -13,7 +13,7 @@ service_template:
         may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
 
     b:
       type: Container
@@ -23,7 +23,7 @@ service_template:
         may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--network, none]
+        podman_arguments: [--network, none, --pids-limit=-1]
 
     # lost: network_mode "container:elsewhere" names no container of this project
     c:
@@ -34,3 +34,4 @@ service_template:
         may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
+        podman_arguments: [--pids-limit=-1]

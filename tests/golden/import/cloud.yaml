@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     db:
       type: Container
@@ -14,10 +14,10 @@ service_template:
         command: [--transaction-isolation=READ-COMMITTED]
         restart: always
         environment: { MYSQL_ROOT_PASSWORD: "", MYSQL_PASSWORD: "", MYSQL_DATABASE: cloud }
-        aliases: [mysql]
+        aliases: [mysql, cloud-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: db-data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -28,9 +28,10 @@ service_template:
       properties:
         image: docker.io/library/redis:alpine
         restart: always
+        aliases: [cloud-redis-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
 
@@ -40,16 +41,17 @@ service_template:
         image: docker.io/example/cloud:31-apache
         restart: always
         environment: { MYSQL_HOST: mysql }
+        aliases: [cloud-app-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: cloud, relationship: { properties: { inside: /var/www/html } } }
         - dependency: redis
         - dependency: db
-    http: { type: Port, properties: { port: 8080 } }
+    http: { type: Port, properties: { port: 8080, forward_to_container: true } }
     cloud: { type: Directory, properties: { keep: true, single_copy: true } }
 
     cron:
@@ -59,9 +61,10 @@ service_template:
         entrypoint: [/cron.sh]
         restart: always
         mount_options: { /var/www/html: [z] }
+        aliases: [cloud-cron-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: cloud, relationship: { properties: { inside: /var/www/html } } }

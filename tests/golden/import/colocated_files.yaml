@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     web:
       type: Container
@@ -22,6 +22,7 @@ service_template:
             [php]
         restart: "no"
         may_exit: true
+        aliases: [colocated-files-web-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # decide: ./missing.conf is missing: the container mounts /srv/colocated-files/missing.conf
@@ -30,6 +31,7 @@ service_template:
           - --volume
           - /srv/colocated-files/missing.conf:/etc/missing.conf
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       artifacts: { default: { type: File, file: colocated_files/nginx/default.conf } }
       requirements:
         - network: net

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     filter:
       type: Container
@@ -21,6 +21,7 @@ service_template:
           - --dns
           - "9.9.9.9"
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - port: dns
@@ -28,10 +29,12 @@ service_template:
         - port: filter-67-udp
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: etc-filter, relationship: { properties: { inside: /etc/filter } } }
-    dns: { type: Port, properties: { port: 53 } }
-    dns-udp: { type: Port, properties: { port: 53, protocol: udp } }
-    filter-67-udp: { type: Port, properties: { port: 67, protocol: udp } } # only needed for DHCP
-    http: { type: Port, properties: { port: 8053 } }
+    dns: { type: Port, properties: { port: 53, forward_to_container: true } }
+    dns-udp: { type: Port, properties: { port: 53, protocol: udp, forward_to_container: true } }
+    filter-67-udp: # only needed for DHCP
+      type: Port
+      properties: { port: 67, protocol: udp, forward_to_container: true }
+    http: { type: Port, properties: { port: 8053, forward_to_container: true } }
     # differs: ./etc-filter is now under /srv/dns-filter; --in-place keeps the current path
     etc-filter:
       type: Directory

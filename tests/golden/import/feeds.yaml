@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     reader:
       type: Container
@@ -24,14 +24,15 @@ service_template:
           # To store it as a secret, move the value to .env and write ${ADMIN_PASSWORD} here
           ADMIN_PASSWORD: test123
         restart: "no"
+        aliases: [feeds-reader-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 8080 } } }
         - dependency: db
-    http: { type: Port, properties: { port: 80 } }
+    http: { type: Port, properties: { port: 80, forward_to_container: true } }
 
     db:
       type: Container
@@ -44,9 +45,10 @@ service_template:
           # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: secret
         restart: "no"
+        aliases: [feeds-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory:

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    forge: { type: Network, properties: { elastic: true } }
+    forge: { type: Network, properties: { elastic: true, isolated: true } }
 
     server:
       type: Container
@@ -25,7 +25,7 @@ service_template:
         files: { /etc/timezone: /etc/timezone, /etc/localtime: /etc/localtime }
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: forge
         - directory: { node: server-data, relationship: { properties: { inside: /data } } }
@@ -36,8 +36,8 @@ service_template:
     server-data:
       type: Directory
       properties: { path: /srv/forge/forge, keep: true, single_copy: true }
-    http: { type: Port, properties: { port: 3000 } }
-    ssh: { type: Port, properties: { port: 222 } }
+    http: { type: Port, properties: { port: 3000, forward_to_container: true } }
+    ssh: { type: Port, properties: { port: 222, forward_to_container: true } }
 
     db:
       type: Container
@@ -51,9 +51,10 @@ service_template:
           # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: forge
           POSTGRES_DB: forge
+        aliases: [forge-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: forge
         - directory:

@@ -13,7 +13,7 @@ service_template:
     ADMIN_MAIL: { type: string, description: who gets the mails }
 
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     forum:
       type: Container
@@ -32,11 +32,14 @@ service_template:
           - --hostname
           - forum.example.org
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: uploads, relationship: { properties: { inside: /var/www/uploads } } }
-    http: { type: Port, properties: { port: { $get_input: FORUM_PORT } } }
+    http:
+      type: Port
+      properties: { port: { $get_input: FORUM_PORT }, forward_to_container: true }
     uploads: { type: Directory, properties: { keep: true, single_copy: true } }
 
   policies:

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     home:
       type: Container
@@ -17,7 +17,7 @@ service_template:
         restart: always
         devices: ["/dev/serial/by-id/usb-stick:/dev/ttyUSB0"]
         allow_new_privileges: true
-        podman_arguments: [--volume, "/run/dbus:/run/dbus:ro", --privileged]
+        podman_arguments: [--volume, "/run/dbus:/run/dbus:ro", --privileged, --pids-limit=-1]
       requirements:
         - directory:
             node: path_to_your_config
@@ -32,10 +32,11 @@ service_template:
         image: docker.io/library/eclipse-mosquitto:2
         command: [mosquitto, -c, /mosquitto-no-auth.conf]
         restart: "no"
+        aliases: [home-broker-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - port: mqtt
-    mqtt: { type: Port, properties: { port: 1883 } }
+    mqtt: { type: Port, properties: { port: 1883, forward_to_container: true } }

@@ -8,7 +8,7 @@ service_template:
   # read
   # Download the file, and write its local path here
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     app:
       type: Container
@@ -16,9 +16,10 @@ service_template:
         image: registry.example.org/app:1
         restart: "no"
         may_exit: true
+        aliases: [included-app-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - dependency: db
@@ -30,9 +31,10 @@ service_template:
         files: { /docker-entrypoint-initdb.d/init.sql: init }
         restart: "no"
         may_exit: true
+        aliases: [included-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       artifacts: { init: { type: File, file: included/database/init.sql } }
       requirements:
         - network: net

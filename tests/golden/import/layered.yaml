@@ -8,7 +8,7 @@ imports:
 service_template:
   # differs: volume "data" is used by no service, and left out
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     web:
       type: Container
@@ -17,9 +17,10 @@ service_template:
         command: [serve, --reload]
         environment: { MODE: production, DEBUG: "1" }
         restart: "no"
+        aliases: [layered-web-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }
@@ -28,4 +29,4 @@ service_template:
     data:
       type: Directory
       properties: { path: /srv/layered/data, keep: true, single_copy: true }
-    http: { type: Port, properties: { port: 8080 } }
+    http: { type: Port, properties: { port: 8080, forward_to_container: true } }

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     mail:
       type: Container
@@ -16,12 +16,13 @@ service_template:
         stop_timeout: 1 m
         add_capabilities: [NET_ADMIN, AUDIT_WRITE, MKNOD, NET_RAW]
         environment: { LOG_LEVEL: info, ENABLE_AMAVIS: "0" }
-        aliases: [mail.example.org]
+        aliases: [mail.example.org, mail-mail-1]
         allow_new_privileges: true
         podman_arguments:
           - --hostname
           - mail.example.org
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - port: smtp
@@ -30,10 +31,10 @@ service_template:
         - port: imaps
         - directory: { node: mail-mail, relationship: { properties: { inside: /var/mail } } }
         - directory: { node: state, relationship: { properties: { inside: /var/mail-state } } }
-    smtp: { type: Port, properties: { port: 25 } }
-    smtps: { type: Port, properties: { port: 465 } }
-    submission: { type: Port, properties: { port: 587 } }
-    imaps: { type: Port, properties: { port: 993 } }
+    smtp: { type: Port, properties: { port: 25, forward_to_container: true } }
+    smtps: { type: Port, properties: { port: 465, forward_to_container: true } }
+    submission: { type: Port, properties: { port: 587, forward_to_container: true } }
+    imaps: { type: Port, properties: { port: 993, forward_to_container: true } }
     # differs: ./data/mail/ is now under /srv/mail; --in-place keeps the current path
     mail-mail:
       type: Directory

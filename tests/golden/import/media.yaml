@@ -21,7 +21,7 @@ service_template:
         may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--group-add, "109"]
+        podman_arguments: [--group-add, "109", --pids-limit=-1]
       requirements:
         - directory: { node: player-config, relationship: { properties: { inside: /config } } }
         - directory: { node: media, relationship: { properties: { inside: /media } } }

@@ -7,7 +7,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     prometheus:
       type: Container
@@ -17,6 +17,7 @@ service_template:
         user: "65534:65534"
         files: { /etc/prometheus/prometheus.yml: prometheus }
         restart: "no"
+        aliases: [monitoring-prometheus-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # differs: "127.0.0.1:9090:9090" is published directly by podman: the port is not reserved,
@@ -25,6 +26,7 @@ service_template:
           - --publish
           - "127.0.0.1:9090:9090"
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       artifacts: { prometheus: { type: File, file: monitoring/prometheus.yml } }
       requirements:
         - network: net
@@ -41,14 +43,15 @@ service_template:
           # To store it as a secret, move the value to .env and write ${GF_SECURITY_ADMIN_PASSWORD} here
           GF_SECURITY_ADMIN_PASSWORD: admin
         restart: "no"
+        aliases: [monitoring-grafana-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - dependency: prometheus
         - port: http
-    http: { type: Port, properties: { port: 3000 } }
+    http: { type: Port, properties: { port: 3000, forward_to_container: true } }
 
     node:
       type: Container
@@ -61,4 +64,4 @@ service_template:
         may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--pid, host, --volume, "/:/host:ro,rslave"]
+        podman_arguments: [--pid, host, --volume, "/:/host:ro,rslave", --pids-limit=-1]

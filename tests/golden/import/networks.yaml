@@ -6,8 +6,8 @@ imports:
 service_template:
   node_templates:
     # The world may come in here.
-    front: { type: Network, properties: { elastic: true } }
-    back: { type: Network, properties: { internal: true, subnet: 172.30.0.0/24 } }
+    front: { type: Network, properties: { elastic: true, isolated: true } }
+    back: { type: Network, properties: { internal: true, subnet: 172.30.0.0/24, isolated: true } }
 
     proxy:
       type: Container
@@ -15,9 +15,10 @@ service_template:
         image: registry.example.org/proxy:1
         restart: "no"
         may_exit: true
+        aliases: [networks-proxy-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: front
         - network: back
@@ -31,7 +32,7 @@ service_template:
         may_exit: true
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: back
         - dependency: db
@@ -42,9 +43,13 @@ service_template:
         image: registry.example.org/db:1
         restart: "no"
         may_exit: true
-        aliases: [database]
+        aliases: [database, networks-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--ip, "172.30.0.10", --sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments:
+          - --ip
+          - "172.30.0.10"
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: back

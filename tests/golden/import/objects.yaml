@@ -11,7 +11,7 @@ service_template:
     ROOT_PASSWORD: { type: string, default: change-me-please, metadata: { khutulun.secret: true } }
 
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     store:
       type: Container
@@ -25,6 +25,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${ROOT_PASSWORD} here
           STORE_ROOT_PASSWORD: { $get_input: ROOT_PASSWORD }
         restart: "no"
+        aliases: [objects-store-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # differs: "9000-9001:9000-9001" is published directly by podman: the port is not reserved,
@@ -33,6 +34,7 @@ service_template:
           - --publish
           - "9000-9001:9000-9001"
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - directory: { node: disk1, relationship: { properties: { inside: /disk1 } } }

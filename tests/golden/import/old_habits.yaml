@@ -7,7 +7,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     db:
       type: Container
@@ -25,9 +25,10 @@ service_template:
           # state
           # To store it as a secret, move the value to .env and write ${MYSQL_PASSWORD} here
           MYSQL_PASSWORD: wordpress
+        aliases: [old-habits-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: db_data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -46,9 +47,10 @@ service_template:
           # cluster state
           # To store it as a secret, move the value to .env and write ${WORDPRESS_DB_PASSWORD} here
           WORDPRESS_DB_PASSWORD: wordpress
+        aliases: [old-habits-wordpress-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - dependency: db
@@ -56,7 +58,7 @@ service_template:
         - directory:
             node: wp-content
             relationship: { properties: { inside: /var/www/html/wp-content } }
-    http: { type: Port, properties: { port: 8000 } }
+    http: { type: Port, properties: { port: 8000, forward_to_container: true } }
     # differs: ./wp-content is now under /srv/old-habits; --in-place keeps the current path
     wp-content:
       type: Directory

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     tuned:
       type: Container
@@ -20,6 +20,7 @@ service_template:
         working_directory: /work
         restart: "no"
         may_exit: true
+        aliases: [options-tuned-1]
         podman_arguments:
           - --read-only
           - --init

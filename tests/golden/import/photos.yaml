@@ -12,7 +12,7 @@ service_template:
     DB_DATABASE_NAME: { type: string, default: photos }
 
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     photos-server:
       type: Container
@@ -34,7 +34,7 @@ service_template:
           DB_PASSWORD: photos--db-password
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: library, relationship: { properties: { inside: /data } } }
@@ -47,7 +47,7 @@ service_template:
     library:
       type: Directory
       properties: { path: /srv/photos/library, keep: true, single_copy: true }
-    photos-server-2283: { type: Port, properties: { port: 2283 } }
+    photos-server-2283: { type: Port, properties: { port: 2283, forward_to_container: true } }
 
     redis:
       type: Container
@@ -57,7 +57,7 @@ service_template:
         restart: always
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
 
@@ -77,7 +77,11 @@ service_template:
         restart: always
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--shm-size, 128m, --sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments:
+          - --shm-size
+          - 128m
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - directory:

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     rights:
       type: Container
@@ -15,9 +15,10 @@ service_template:
         schedule: once
         # differs: the service is a job, so it is retried at most 3 times
         retries: 3
+        aliases: [prepared-rights-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }
@@ -30,9 +31,10 @@ service_template:
         user: "1000"
         restart: "no"
         may_exit: true
+        aliases: [prepared-app-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }

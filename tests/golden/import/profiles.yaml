@@ -11,7 +11,7 @@ service_template:
       description: Set to 1 to run the services of profile "debug"
 
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     app:
       type: Container
@@ -19,9 +19,10 @@ service_template:
         image: registry.example.org/app:1
         restart: "no"
         may_exit: true
+        aliases: [profiles-app-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
 
@@ -33,9 +34,10 @@ service_template:
         image: registry.example.org/debugger:1
         restart: "no"
         may_exit: true
+        aliases: [profiles-debugger-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - dependency: app

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     traefik:
       type: Container
@@ -13,6 +13,7 @@ service_template:
         image: docker.io/library/traefik:v3.5
         command: [--providers.docker=true, "--entrypoints.web.address=:80"]
         restart: "no"
+        aliases: [proxy-labels-traefik-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # decide: the container controls the container engine as root, and gets podman's socket
@@ -27,12 +28,13 @@ service_template:
           - --volume
           - /srv/proxy-labels/acme.json:/acme.json
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - port: http
         - port: https
-    http: { type: Port, properties: { port: 80 } }
-    https: { type: Port, properties: { port: 443 } }
+    http: { type: Port, properties: { port: 80, forward_to_container: true } }
+    https: { type: Port, properties: { port: 443, forward_to_container: true } }
 
     whoami:
       type: Container
@@ -46,9 +48,10 @@ service_template:
           # Add "healthcheck". The new container then starts before the old container stops
           traefik.http.routers.whoami.rule: Host(`whoami.example.org`)
         restart: "no"
+        aliases: [proxy-labels-whoami-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - port: { node: whoami-site, relationship: { properties: { inside: 80 } } }

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     rabbit:
       type: Container
@@ -19,9 +19,14 @@ service_template:
           RABBITMQ_DEFAULT_PASS: password
         memory_limit: 1 GiB
         restart: "no"
+        aliases: [queue-rabbit-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--hostname, rabbit, --sysctl=net.ipv4.ip_unprivileged_port_start=0] # the data is kept under this name
+        podman_arguments: # the data is kept under this name
+          - --hostname
+          - rabbit
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - port: rabbit-5672
@@ -29,8 +34,8 @@ service_template:
         - directory:
             node: rabbit-data
             relationship: { properties: { inside: /var/lib/rabbitmq } }
-    rabbit-5672: { type: Port, properties: { port: 5672 } }
-    rabbit-15672: { type: Port, properties: { port: 15672 } }
+    rabbit-5672: { type: Port, properties: { port: 5672, forward_to_container: true } }
+    rabbit-15672: { type: Port, properties: { port: 15672, forward_to_container: true } }
     rabbit-data: { type: Directory, properties: { keep: true, single_copy: true } }
 
     worker:
@@ -39,9 +44,10 @@ service_template:
         image: registry.example.org/worker:1
         restart: "no"
         may_exit: true
+        aliases: [queue-worker-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - dependency: rabbit

@@ -13,7 +13,7 @@ service_template:
       metadata: { khutulun.secret: true }
 
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     runner:
       type: Container
@@ -22,6 +22,7 @@ service_template:
         image: registry.example.org/runner:latest
         restart: always
         environment: { RUNNER_TOKEN: { $get_input: RUNNER_TOKEN } }
+        aliases: [runner-runner-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # decide: the container controls the container engine as root, and gets podman's socket
@@ -31,6 +32,7 @@ service_template:
           - --volume
           - /run/podman/podman.sock:/var/run/docker.sock
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - directory: { node: runner-data, relationship: { properties: { inside: /data } } }

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     app:
       type: Container
@@ -20,9 +20,10 @@ service_template:
         environment: { API_KEY_FILE: /run/secrets/key }
         restart: "no"
         may_exit: true
+        aliases: [settings-app-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       artifacts: { app: { type: File, file: settings/app.toml } }
       requirements:
         - network: net

@@ -7,7 +7,7 @@ service_template:
   node_templates:
     # lost: network "proxy" is external, but would be private to this service
     # Reach the containers of other services through their published ports
-    proxy: { type: Network, properties: { elastic: true } }
+    proxy: { type: Network, properties: { elastic: true, isolated: true } }
 
     app:
       type: Container
@@ -15,8 +15,9 @@ service_template:
         image: registry.example.org/app:1
         restart: "no"
         may_exit: true
+        aliases: [shared-network-app-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: proxy

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     backend:
       type: Container
@@ -16,9 +16,10 @@ service_template:
           # compose file before
           # khutulun secret set shop--db-password --file shop/db/password.txt
           /run/secrets/db-password: shop--db-password
+        aliases: [shop-backend-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       artifacts:
         containerfile:
           type: Containerfile
@@ -42,9 +43,10 @@ service_template:
           # khutulun secret set shop--db-password --file shop/db/password.txt
           /run/secrets/db-password: shop--db-password
         environment: { MYSQL_DATABASE: example, MYSQL_ROOT_PASSWORD_FILE: /run/secrets/db-password }
+        aliases: [shop-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory: { node: db-data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -56,15 +58,16 @@ service_template:
         image: docker.io/library/nginx:1.29
         files: { /etc/nginx/conf.d/default.conf: nginx }
         restart: "no"
+        aliases: [shop-proxy-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       artifacts: { nginx: { type: File, file: shop/proxy/nginx.conf } }
       requirements:
         - network: net
         - port: http
         - dependency: backend
-    http: { type: Port, properties: { port: 80 } }
+    http: { type: Port, properties: { port: 80, forward_to_container: true } }
 
   policies:
     - db-answers:

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     files:
       type: Container
@@ -13,6 +13,7 @@ service_template:
         image: registry.example.org/files:1
         restart: "no"
         may_exit: true
+        aliases: [storage-files-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments:
@@ -23,6 +24,7 @@ service_template:
           - --tmpfs
           - /var/tmp:size=64m
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - directory: { node: library, relationship: { properties: { inside: /library } } }

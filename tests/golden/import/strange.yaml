@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     # lost: runtime "runsc": podman uses one runtime for all containers
     # lost: volumes_from "other": the container is not in this project
@@ -22,6 +22,7 @@ service_template:
         pull: always
         restart: always
         environment: { A: "", B: "1", C: "2" }
+        aliases: [strange-web-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # differs: "3000-3005:3000-3005" is published directly by podman: the port is not reserved,
@@ -38,9 +39,10 @@ service_template:
           - --blkio-weight
           - "300"
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - port: dns-udp
         - port: { node: web-90, relationship: { properties: { inside: 90 } } }
-    dns-udp: { type: Port, properties: { port: 53, protocol: udp } }
-    web-90: { type: Port }
+    dns-udp: { type: Port, properties: { port: 53, protocol: udp, forward_to_container: true } }
+    web-90: { type: Port, properties: { forward_to_container: true } }

@@ -5,14 +5,14 @@ imports:
 
 service_template:
   node_templates:
-    front: { type: Network, properties: { elastic: true } }
-    net: { type: Network, properties: { elastic: true } }
+    front: { type: Network, properties: { elastic: true, isolated: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     web:
       type: Container
       properties:
         image: registry.example.org/web:4
-        aliases: [www]
+        aliases: [www, swarm-web-1]
         restart_delay: 5 s
         restart: on-failure
         cpu_limit: 0.5
@@ -21,11 +21,11 @@ service_template:
         memory: 20 MiB
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: front
         - port: { node: http, relationship: { properties: { inside: 80 } } }
-    http: { type: Port, properties: { port: 8080 } }
+    http: { type: Port, properties: { port: 8080, forward_to_container: true } }
 
     collector:
       type: Container
@@ -33,9 +33,10 @@ service_template:
         image: registry.example.org/collector:1
         restart: "no"
         may_exit: true
+        aliases: [swarm-collector-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
 

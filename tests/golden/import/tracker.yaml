@@ -8,19 +8,21 @@ service_template:
     TRACKER_BIND: { type: integer, default: 9000 }
 
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     redis:
       type: Container
       properties:
         image: docker.io/library/redis:6.2.14-alpine
         restart: always
+        aliases: [tracker-redis-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         podman_arguments:
           - --ulimit
           - nofile=10032:10032
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
 
@@ -34,11 +36,13 @@ service_template:
         restart: always
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
 
     web:
       copy: defaults
       count: 1
+      properties:
+        aliases: [tracker-web-1]
       artifacts: { config: { type: File, file: tracker/tracker/config.yml } }
       requirements:
         - network: net
@@ -46,7 +50,9 @@ service_template:
         - dependency: redis
         - directory: { node: tracker-data, relationship: { properties: { inside: /data } } }
         - directory: { node: tracker, relationship: { properties: { inside: /etc/tracker } } }
-    web-9000: { type: Port, properties: { port: { $get_input: TRACKER_BIND } } }
+    web-9000:
+      type: Port
+      properties: { port: { $get_input: TRACKER_BIND }, forward_to_container: true }
     # lost: volume "tracker-data" is external, but becomes a new, empty directory of this
     # service
     # To keep its data, mount the volume's folder by its absolute path, or copy the data after the deploy
@@ -63,6 +69,7 @@ service_template:
       count: 1
       properties:
         command: [run, worker]
+        aliases: [tracker-worker-1]
       artifacts: { config: { type: File, file: tracker/tracker/config.yml } }
       requirements:
         - network: net
@@ -75,6 +82,7 @@ service_template:
       count: 1
       properties:
         command: [run, cron]
+        aliases: [tracker-cron-1]
       artifacts: { config: { type: File, file: tracker/tracker/config.yml } }
       requirements:
         - network: net

@@ -17,12 +17,12 @@ service_template:
     SERVER_CITIES: { type: string, description: a city }
 
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     tunnel-pod:
       type: Pod
       properties:
-        aliases: [tunnel]
+        aliases: [tunnel, tunnel-client-1]
         allow_new_privileges: true
         podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
@@ -43,11 +43,14 @@ service_template:
           SERVER_CITIES: { $get_input: SERVER_CITIES }
         restart: always
         allow_new_privileges: true
+        podman_arguments: [--pids-limit=-1]
       requirements:
         - pod: tunnel-pod
-    http: { type: Port, properties: { port: 8080 } } # web interface of the client
-    tunnel-6881: { type: Port, properties: { port: 6881 } }
-    tunnel-6881-udp: { type: Port, properties: { port: 6881, protocol: udp } }
+    http: { type: Port, properties: { port: 8080, forward_to_container: true } } # web interface of the client
+    tunnel-6881: { type: Port, properties: { port: 6881, forward_to_container: true } }
+    tunnel-6881-udp:
+      type: Port
+      properties: { port: 6881, protocol: udp, forward_to_container: true }
 
     client:
       type: Container
@@ -57,6 +60,7 @@ service_template:
         restart: always
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
+        podman_arguments: [--pids-limit=-1]
       requirements:
         - pod: tunnel-pod
         - directory: { node: client-config, relationship: { properties: { inside: /config } } }

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     vault:
       type: Container
@@ -19,6 +19,7 @@ service_template:
           # state
           # To store it as a secret, move the value to .env and write ${ADMIN_TOKEN} here
           ADMIN_TOKEN: $$argon2id$v=19$m=65540,t=3,p=4$c2FsdA$aGFzaA
+        aliases: [vault-vault-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
         # differs: "127.0.0.1:8000:80" is published directly by podman: the port is not reserved, so
@@ -27,6 +28,7 @@ service_template:
           - --publish
           - "127.0.0.1:8000:80"
           - --sysctl=net.ipv4.ip_unprivileged_port_start=0
+          - --pids-limit=-1
       requirements:
         - network: net
         - directory: { node: vw-data, relationship: { properties: { inside: /data } } }

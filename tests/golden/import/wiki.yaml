@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true, isolated: true } }
 
     wiki:
       type: Container
@@ -18,14 +18,15 @@ service_template:
           # khutulun secret set wiki--wiki-db-password
           DB_PASS: wiki--wiki-db-password
         restart: "no"
+        aliases: [wiki-wiki-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - port: http
         - dependency: db
-    http: { type: Port, properties: { port: 3000 } }
+    http: { type: Port, properties: { port: 3000, forward_to_container: true } }
 
     db:
       type: Container
@@ -38,9 +39,10 @@ service_template:
           POSTGRES_PASSWORD: wiki--wiki-db-password
         restart: "no"
         may_exit: true
+        aliases: [wiki-db-1]
         add_capabilities: [AUDIT_WRITE, MKNOD, NET_RAW]
         allow_new_privileges: true
-        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0, --pids-limit=-1]
       requirements:
         - network: net
         - directory:

@@ -43,6 +43,8 @@ export class FakePodman {
   isDockerFormat = false;
   /** The layers that exports have written. */
   readonly exportedLayers: string[] = [];
+  /** The content of the builds that have begun, by lock and tag. */
+  readonly #building = new Map<string, string>();
   version: string;
   /** Every command line that was run. */
   readonly lines: string[] = [];
@@ -63,6 +65,7 @@ export class FakePodman {
   /** sh -ec SCRIPT load FORMAT DIRECTORY NAME, or sh -ec SCRIPT export DIRECTORY ID */
   readonly #script: FakeCommand = ([, , , verb, ...words], machine) => {
     if (verb === "release") return {};
+    if (verb === "build") return this.#build(words);
     if (verb !== "load" && verb !== "export") return { failure: "not-found" };
     this.lines.push([verb, ...words].join(" "));
     const path = words.at(-2)!;
@@ -100,6 +103,19 @@ export class FakePodman {
     };
     return { lasts: { forMs: this.imageFetchMs, end } };
   };
+
+  #build([lock, others, , tag, layers, ...rest]: string[]): ReturnType<FakeCommand> {
+    const shared =
+      others.split(" ").flatMap((each) =>
+        this.#find(each) ?? this.#building.get(`${lock} ${each}`) ?? []
+      )[0];
+    if (shared !== undefined) return this.#bring([tag], shared);
+    this.lines.push(["podman build", layers, "--tag", tag, ...rest].join(" "));
+    if (this.buildError !== undefined) return { exit: 1, stderr: this.buildError };
+    const content = this.build(tag);
+    this.#building.set(`${lock} ${tag}`, content);
+    return this.#bring([tag], content);
+  }
 
   /** flock LOCK sh -c "podman load … && podman tag …" load ARCHIVE NAME OWN, or flock LOCK podman … */
   readonly #locked: FakeCommand = (argv, machine, command) => {
@@ -182,10 +198,6 @@ export class FakePodman {
       case "network rm":
         if (this.networksInUse.has(name)) return { exit: 2 };
         return { exit: this.networks.delete(name) ? 0 : 1 };
-      case "build --layers=false":
-      case "build --layers=true":
-        if (this.buildError !== undefined) return { exit: 1, stderr: this.buildError };
-        return this.#bring([argv[4]], this.build(argv[4]));
     }
     if (argv[1] === "stop" || argv[1] === "update") {
       return { exit: this.containers.has(name) ? 0 : 125 };

@@ -21,6 +21,7 @@ import type { ProfileFiles } from "../../services/packages/language.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { withPackedImages } from "./packed_folders.ts";
+import { withIsolatedNetworks, withRebuild } from "./request_values.ts";
 
 const profile = "org.khutulun:1.0::";
 const privateType = `${profile}PrivateFile`;
@@ -28,6 +29,9 @@ export interface TemplateRequest {
   readonly files: PackageFiles;
   readonly entry: string;
   readonly inputs: JsonObject;
+  readonly rebuilt?: number;
+  /** A user has sent the template. Other changes, such as an upgrade, apply no new defaults. */
+  readonly isDeploy?: boolean;
 }
 
 export interface Compiled {
@@ -45,9 +49,9 @@ export interface Compiled {
 
 /** Compiles a template in a namespace. `deployed` is the graph that the result replaces, if any. */
 export async function compileRequest(
-  { language, profiles: catalog, substitutes }: EngineContext,
+  { language, profiles: catalog, store, substitutes }: EngineContext,
   namespace: string,
-  request: TemplateRequest,
+  { isDeploy, rebuilt, ...request }: TemplateRequest,
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
   const [{ current, digests: profiles, asRecorded }, substituteFiles] = await Promise.all([
@@ -66,7 +70,15 @@ export async function compileRequest(
       ...redactor.view(completed.problems),
       ...packed.problems,
     ];
-    return { clout: hasErrors(problems) ? undefined : packed.value, problems };
+    return {
+      clout: hasErrors(problems) ? undefined : await withIsolatedNetworks(
+        store,
+        namespace,
+        withRebuild(packed.value, rebuilt),
+        isDeploy ? undefined : deployed?.clout,
+      ),
+      problems,
+    };
   };
   const { clout, problems } = await compile(current);
   const earlier = clout && deployed &&

@@ -82,7 +82,7 @@ export interface PreparedDraft {
   readonly problems: readonly Problem[];
 }
 
-export type RequestSettings = Pick<ServiceSpec, "scale" | "update" | "rolledBack">;
+export type RequestSettings = Pick<ServiceSpec, "scale" | "update" | "rolledBack" | "rebuilt">;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
 export interface ServiceChange
@@ -153,16 +153,28 @@ export class Drafter {
     const inherited = !request.template || request.update ? state.asked?.spec : undefined;
     const given = { ...inherited?.inputs, ...request.inputs };
     const scale = { ...inherited?.scale, ...request.scale };
+    const rebuilt = request.rebuild
+      ? (state.asked?.generation ?? 0) + 1
+      : state.asked?.spec.rebuilt;
     const update = request.turns ?? request.update;
     const compile = (inputs: JsonObject) =>
-      compileRequest(this.#context, namespace, { files, entry, inputs }, state.graph?.spec);
+      compileRequest(
+        this.#context,
+        namespace,
+        { files, entry, inputs, rebuilt, isDeploy: request.template !== undefined },
+        state.graph?.spec,
+      );
     const { inputs, ...compiled } = await compileWithProposedInputs(
       state.asked?.spec,
       { given },
       compile,
     );
     const { clout, comparable, profiles } = compiled;
-    const settings = { ...(Object.keys(scale).length > 0 && { scale }), ...(update && { update }) };
+    const settings = {
+      ...(Object.keys(scale).length > 0 && { scale }),
+      ...(rebuilt && { rebuilt }),
+      ...(update && { update }),
+    };
     const parts = { state, template, upload, inputs, settings, resolver, comparable, profiles };
     const warnings = request.template && !known.source ? childServiceWarnings(state) : [];
     const problems = [...compiled.problems, ...warnings];
@@ -170,7 +182,7 @@ export class Drafter {
       return { parts, problems: await withUpgradeHint(this.#context, { problems, profiles }) };
     }
     const templateArtifacts = snapshots.indexOf(template, files);
-    const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins });
+    const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins, rebuilt });
     const secrets = request.secrets && await planSecrets(this.#context, state, request.secrets);
     const change = { isAsBefore, restartReasons: secrets?.restarts };
     // A new version replaces a held update. Scaling, or repeating the same request, leaves the hold in place.
@@ -203,19 +215,19 @@ export class Drafter {
       updateAction,
       ...change
     } = redraft;
-    const { template, plugins } = spec;
+    const { template, plugins, rebuilt } = spec;
     const resolver = await catalog.pinned(state.ref.namespace, plugins);
     const deployed = state.graph?.spec;
     const compile = async (inputs: JsonObject): Promise<Compiled> => {
       const { files } = await this.#stored(template);
-      const request = { files, entry: template.entry, inputs };
+      const request = { files, entry: template.entry, inputs, rebuilt };
       return await compileRequest(this.#context, state.ref.namespace, request, deployed);
     };
     const keptFrom = keepsProposedInputs ? state.asked!.spec : undefined;
     const { clout, comparable, profiles, problems, inputs } = hasSameSources(state, spec)
       ? { ...deployed!, comparable: deployed!.clout, problems: [], inputs: spec.inputs }
       : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
-    const isAsBefore = hasSameSources(state, { template, inputs, plugins });
+    const isAsBefore = hasSameSources(state, { template, inputs, plugins, rebuilt });
     const settings = settingsOf(spec);
     const parts = { state, template, inputs, secrets, settings, resolver, comparable, profiles };
     if (clout === undefined) return { parts, problems };
@@ -403,11 +415,15 @@ function uniqueProblems(problems: readonly Problem[]): readonly Problem[] {
 /** Whether the deployed graph was compiled from the same template, inputs and plugins. Instance counts may differ. */
 function hasSameSources(
   { asked, graph }: ServiceState,
-  { template, inputs, plugins }: Pick<ServiceSpec, "template" | "inputs" | "plugins">,
+  { template, inputs, plugins, rebuilt }: Pick<
+    ServiceSpec,
+    "template" | "inputs" | "plugins" | "rebuilt"
+  >,
 ): boolean {
   if (asked === undefined || graph?.spec.serviceGeneration !== asked.generation) return false;
   const { spec } = asked;
-  return sameJson([template, inputs, plugins], [spec.template, spec.inputs, spec.plugins]);
+  return rebuilt === spec.rebuilt &&
+    sameJson([template, inputs, plugins], [spec.template, spec.inputs, spec.plugins]);
 }
 
 function digestsOf(artifacts: ArtifactIndex): Record<string, string> {
@@ -430,8 +446,13 @@ function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef
   return { namespace, kind, name, digest };
 }
 
-export function settingsOf({ scale, update, rolledBack }: ServiceSpec): RequestSettings {
-  return { ...(scale && { scale }), ...(update && { update }), ...(rolledBack && { rolledBack }) };
+export function settingsOf({ scale, update, rebuilt, rolledBack }: ServiceSpec): RequestSettings {
+  return {
+    ...(scale && { scale }),
+    ...(rebuilt && { rebuilt }),
+    ...(update && { update }),
+    ...(rolledBack && { rolledBack }),
+  };
 }
 
 /** Returns a plan that changes no instance. */

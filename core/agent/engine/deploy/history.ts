@@ -212,6 +212,9 @@ function changesOf(
       after.inputs,
       (value, name) => secretInputs.includes(name) ? redactedText : JSON.stringify(value),
     ),
+    ...before.rebuilt === after.rebuilt
+      ? []
+      : [(after.rebuilt ?? 0) > (before.rebuilt ?? 0) ? "rebuilt images" : "earlier images"],
     ...differences("scale", before.scale ?? {}, after.scale ?? {}, String),
     ...differences("plugin", before.plugins, after.plugins, (value) => short(String(value))),
   );

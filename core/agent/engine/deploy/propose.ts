@@ -41,9 +41,9 @@ export async function propose(
     });
     if ("problem" in decision) throw new ProposalRefused(decision);
     if (Object.keys(decision.change).length === 0) return undefined;
-    const { template, inputs, plugins, scale, asked } = state.asked!.spec;
+    const { template, inputs, plugins, rebuilt, scale, asked } = state.asked!.spec;
     const spec = { template, inputs: { ...inputs, ...decision.change }, plugins, asked };
-    return { spec: { ...spec, ...(scale && { scale }) } };
+    return { spec: { ...spec, ...(scale && { scale }), ...(rebuilt && { rebuilt }) } };
   };
   // Compare compiled values, because different texts such as "60 s" and "1 m" can be equal.
   const isEquivalent = (before: Clout, after: Clout): boolean =>

@@ -42,6 +42,8 @@ const requestFields = {
   turns: turns.optional(),
   /** Pauses the update after the first replica of the new version, until the update is continued or rolled back. */
   hold: z.boolean().optional(),
+  /** Builds the images again, on newer base images if there are any. */
+  rebuild: z.boolean().optional(),
   /** Secrets of the service's namespace that the deploy stores first: name to value in base64. */
   secrets: z.record(dnsLabel, secretValue).optional(),
 };

@@ -19,10 +19,10 @@ import type {
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import type { Bus } from "../../runtime/context/bus.ts";
 import type { Recorder } from "../../runtime/context/recorder.ts";
-import type { Redactors } from "../../runtime/context/redactors.ts";
 import { foldersNamedIn } from "../../services/items/artifact_names.ts";
 import type { PluginResponseCache } from "../host_plan/response_cache.ts";
 import { BuildLog } from "./build_log.ts";
+import { type BuildOutputPorts, isBuildStep, storeBuildOutput } from "./build_output.ts";
 import type { HostFolders } from "./host_folders.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
@@ -56,12 +56,11 @@ export interface CommandRequester {
 
 type StepCounts = Readonly<Record<"generation" | "done" | "total", number>>;
 
-interface Services {
+interface Services extends BuildOutputPorts {
   readonly clock: Clock;
   readonly background: BackgroundCommands;
   readonly bus: Bus;
   readonly recorder: Pick<Recorder, "record">;
-  readonly redactors?: Redactors;
   readonly folders?: Pick<HostFolders, "hold" | "provide">;
   readonly responseCache: Pick<PluginResponseCache, "forget">;
 }
@@ -173,6 +172,14 @@ export class BackgroundCommandTracker {
     await Promise.all(ended);
   }
 
+  /** Stops the obsolete commands that were started before `startedByMs`, and does not wait for them. */
+  async cancel(isObsolete: (key: string) => boolean, startedByMs: number): Promise<void> {
+    await this.#reattach();
+    for (const run of this.#runs) {
+      if (run.startedMs < startedByMs && isObsolete(run.step.key)) run.stop.abort();
+    }
+  }
+
   /** Discards results that a reconcile pass did not collect, although the pass began after the command ended. */
   forget(ref: ServiceRef, begunMs: number): void {
     const key = formatServiceRef(ref);
@@ -219,7 +226,13 @@ export class BackgroundCommandTracker {
     const description = `${step.why} (${formatServiceRef(ref)})`;
     const { background, folders } = this.#services;
     const start = (): Promise<BackgroundCommand> =>
-      background.start({ ...command, description, note, graceMs });
+      background.start({
+        ...command,
+        description,
+        note,
+        graceMs,
+        ...(isBuildStep(step) && { isBuild: true }),
+      });
     // Unpacking a large folder is part of the wait that the reconcile pass can leave.
     const started = folders && foldersNamedIn(step.do).length > 0
       ? folders.provide(ref.namespace, step, this.#detach.signal).then(() => {
@@ -255,6 +268,9 @@ export class BackgroundCommandTracker {
         void releaseFolders?.();
         run.outcome = { result, atMs: this.#clock.monotonicMs() };
         this.#recordBuild(run);
+        for (const { ref } of run.requesters.values()) {
+          void storeBuildOutput(this.#services, ref, step, result);
+        }
         if (run.requesters.size === 0) this.#runs.delete(run);
         over.resolve();
         for (const { isWaiting, ref } of run.requesters.values()) {

@@ -7,6 +7,7 @@ import {
   type ProblemCode,
   ProblemError,
   Redactor,
+  type ServiceRef,
 } from "../../../base/mod.ts";
 import type {
   ArtifactSource,
@@ -27,8 +28,9 @@ import {
   type Processes,
 } from "../../../ports/mod.ts";
 import { readPieces } from "../../../store/mod.ts";
-import { describeFailure, readPidFile } from "../../runtime/context/commands.ts";
+import { describeFailure, readPidFile, redactOutput } from "../../runtime/context/commands.ts";
 import { foldersNamedIn } from "../../services/items/artifact_names.ts";
+import { describeFailedBuild, isBuildStep } from "./build_output.ts";
 
 export type AsideEffect = RemoveEffect & { readonly aside: string };
 
@@ -46,6 +48,7 @@ export interface EffectPorts {
   readonly withFolders?: (step: Step, run: () => Promise<CommandResult>) => Promise<CommandResult>;
   readonly openSecret?: (source: SecretSource) => Promise<Uint8Array>;
   readonly host: string;
+  readonly ref?: ServiceRef;
   /** Removes secret values from the problems of failed steps. */
   readonly redactor?: Redactor;
   readonly setAside?: (step: Step, effect: AsideEffect) => Promise<void>;
@@ -115,7 +118,9 @@ async function exec(
   if (effect.whole && hasFailed) await ports.disown?.(step);
   refuseMissing(step, effect.argv, result, ports);
   failStep(step, ports, {
-    why: describeFailure(effect.argv, result, step.timeoutMs, ports.redactor),
+    why: isBuildStep(step)
+      ? describeFailedBuild(redactOutput(result, ports.redactor ?? Redactor.none), ports.ref)
+      : describeFailure(effect.argv, result, step.timeoutMs, ports.redactor),
     fix: knownErrors.find(([pattern]) => pattern.test(result.stderr))?.[1] ??
       (result.exit === undefined ? undefined : step.fix) ??
       `Run the command on host "${ports.host}" to see the error; the agent tries again automatically`,
@@ -358,6 +363,10 @@ const fullFix = "Free space on that file system; the agent tries again automatic
 /** Fixes for known errors in a command's stderr. */
 const knownErrors: readonly (readonly [pattern: RegExp, fix: string])[] = [
   [/no space left on device|disk quota exceeded/i, fullFix],
+  [
+    /creating build container: .*(authentication required|unauthorized|denied)/,
+    "Check the name of the base image. For a private registry, set registry_login",
+  ],
   // Rootless podman needs subordinate ids to unpack an image whose files have several owners.
   [
     /\/etc\/subuid/,

@@ -39,6 +39,7 @@ export async function executePlan(
     filesAt: (path) => filesAt(path, { files, stateFiles, state: options.state }),
     processes,
     host: options.hostName,
+    ref,
     redactor: context.redactors.of(ref),
     artifacts: stateFiles,
     unpackFolder: (digest, path) => context.folders.unpack(ref.namespace, digest, path, signal),

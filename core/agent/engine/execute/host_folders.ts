@@ -5,6 +5,7 @@ import { removeTree, type Store } from "../../../store/mod.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { folderCacheOf, foldersNamedIn } from "../../services/items/artifact_names.ts";
 import { syncFolder, unpackFolder, type UnpackPorts } from "./unpack_folder.ts";
+import { isBuildStep } from "./build_output.ts";
 
 interface FolderPorts extends UnpackPorts {
   readonly store: Pick<Store, "chunks">;
@@ -59,7 +60,10 @@ export class HostFolders {
         // A private file in a build context must not become readable for the host's users.
         await files.makeDirectory(this.#cache, { parents: true, mode: 0o700 });
         if (!await files.stat(marker)) await removeTree(this.#ports, path);
-        await this.#create(path, this.#chunksOf(namespace, digest, signal), { isDurable: false });
+        await this.#create(path, this.#chunksOf(namespace, digest, signal), {
+          isDurable: false,
+          isBuildContext: isBuildStep(step),
+        });
         await files.makeDirectory(marker, { parents: true });
       });
     }
@@ -74,7 +78,10 @@ export class HostFolders {
   async #create(
     path: string,
     chunks: AsyncIterator<Uint8Array>,
-    { isDurable }: { readonly isDurable: boolean },
+    { isBuildContext, isDurable }: {
+      readonly isBuildContext?: boolean;
+      readonly isDurable: boolean;
+    },
   ): Promise<void> {
     const { files } = this.#ports;
     if (await files.stat(path)) return;
@@ -82,7 +89,7 @@ export class HostFolders {
     await files.makeDirectory(parentOf(path), { parents: true });
     await removeTree(this.#ports, temporary);
     try {
-      await unpackFolder(this.#ports, chunks, temporary);
+      await unpackFolder(this.#ports, chunks, temporary, isBuildContext);
       if (isDurable) await syncFolder(this.#ports, temporary);
     } catch (error) {
       await removeTree(this.#ports, temporary).catch(() => {}); // Report the original error.

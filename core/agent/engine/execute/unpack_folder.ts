@@ -1,4 +1,6 @@
 import {
+  contextModeOf,
+  defaultModeOf,
   fail,
   findEscapingLink,
   type FolderEntry,
@@ -23,12 +25,14 @@ const linking = 'while [ $# -gt 0 ]; do ln -sT -- "$1" "$2"; shift 2; done';
  * Writes a folder's stream into a new directory.
  *
  * The stream is untrusted, and the agent may be root. So each entry must be new and in a directory of the same stream, modes are
- * fixed, and links are created last, so that nothing is written through a link.
+ * fixed, and links are created last, so that nothing is written through a link. A build context keeps its permission bits, and its
+ * links may lead anywhere, because the builder resolves them inside the context.
  */
 export async function unpackFolder(
   ports: UnpackPorts,
   chunks: AsyncIterator<Uint8Array>,
   directory: string,
+  isBuildContext = false,
 ): Promise<void> {
   const { files } = ports;
   const stream = new ChunkReader(chunks);
@@ -60,9 +64,9 @@ export async function unpackFolder(
         dueBytes -= piece.length;
       } while (dueBytes > 0);
     }
-    await files.setMode(target, kind === "file" ? 0o644 : 0o755);
+    await files.setMode(target, isBuildContext ? contextModeOf(entry) : defaultModeOf(kind));
   }
-  const escaping = findEscapingLink(links);
+  const escaping = isBuildContext ? undefined : findEscapingLink(links);
   if (escaping !== undefined) refuse(`The link "${escaping}" leads out of the folder`);
   const pairs = [...links].map(([path, target]) => [target, `${directory}/${path}`]);
   for (let at = 0; at < pairs.length; at += linksPerCommand) {

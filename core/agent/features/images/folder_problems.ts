@@ -17,13 +17,17 @@ export async function folderProblems(
   for (const { vertex: id, host, want } of instances) {
     const vertex = want === "absent" ? undefined : clout.vertexes.get(id);
     const folders = [...vertex?.artifacts ?? []].filter(([, each]) => isFolder(each));
-    const spec = folders.length > 0 ? await store.host(host).read() : undefined;
+    const hasSecrets = vertex?.properties.has("build_secrets");
+    const spec = folders.length > 0 || hasSecrets ? await store.host(host).read() : undefined;
     if (vertex === undefined || spec === undefined) continue;
     const what = `Cannot run "${vertex.name}" on host "${spec.name}"`;
     const where = { host: spec.name, subject: vertex.name };
     if (!hasCapability(spec, "folders")) {
       add(olderAgentProblem(spec, "folders", { what, where }));
       continue;
+    }
+    if (hasSecrets && !hasCapability(spec, "builds")) {
+      add(olderAgentProblem(spec, "builds", { what, where }));
     }
     for (const [name, artifact] of folders) {
       const [wanted, has] = [artifact.properties.get("architecture"), spec.facts.architecture];

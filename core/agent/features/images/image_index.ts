@@ -13,7 +13,9 @@ export function findImage(
   need: ImageNeed,
 ): StoredImageSpec | undefined {
   const matching = images.filter((each) => isSameKey(each, need.key));
-  return matching.find((each) => isExact(each, need)) ?? matching.at(-1);
+  // Version 0.1.0 has built the same inputs once for each node.
+  return matching.find((each) => isExact(each, need)) ??
+    matching.findLast(({ node }) => node === need.key.node) ?? matching.at(-1);
 }
 
 export function isExact({ instances }: StoredImageSpec, { item }: ImageNeed): boolean {
@@ -79,7 +81,9 @@ export function pruned(index: ImageIndexSpec, facts: PruningFacts): ImageIndexSp
     if (image.generation > facts.generation) return true;
     const newer = updated.slice(at + 1);
     const isRunning = Object.keys(image.instances ?? {}).length > 0;
-    if (!isRunning && newer.some((each) => isSameKey(each, image))) return false;
+    if (!isRunning && newer.some((each) => each.node === image.node && isSameKey(each, image))) {
+      return false;
+    }
     if (image.requests.length > 0) return true;
     // Only a host that runs a node marks its image, so a stopped node keeps its newest image.
     return facts.instances.some(({ node }) => node === image.node) &&

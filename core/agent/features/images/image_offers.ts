@@ -40,6 +40,7 @@ export class ImageOffers {
   ): Promise<readonly BuiltItem[]> {
     const { logger, planner, store } = this.kernel;
     const { ref } = snapshot;
+    const asked = snapshot.state?.asked;
     const needs = new Map(
       this.#needsOf(planner.items(snapshot)).map((each) => [each.item.id, each]),
     );
@@ -48,6 +49,10 @@ export class ImageOffers {
       snapshot.instances.filter(({ want }) => want !== "absent"),
       ({ id }) => partsOfInstanceId(id).node,
     );
+    const builds = new Map(items.flatMap(({ item: { id, name } }) => {
+      const need = needs.get(id);
+      return need?.isBuilt ? [[need.key.node, { name, source: need.key.source }] as const] : [];
+    }));
     try {
       const index = await store.images(ref).read();
       return await Promise.all(items.map(async (built) => {
@@ -60,6 +65,9 @@ export class ImageOffers {
         const isNew = !need.isBuilt && built.item.attributes.image_id === undefined;
         const offer = {
           ...await this.#offerFor(ref, index, need, isNew ? others : []),
+          ...(need.isBuilt && asked && asked.spec.rebuilt === asked.generation &&
+            { isRebuild: true }),
+          ...sameBuildOffer(need, builds),
           ...predecessorOffer(snapshot, need.item.id, local),
           ...(isNew && local.length > 0 &&
             {
@@ -142,7 +150,9 @@ export class ImageOffers {
     if (this.#failedLoads.get(node) !== image?.directory) this.#failedLoads.delete(node);
     if (image && this.#failedLoads.get(node) === undefined && await files.has(image.directory)) {
       const { directory, format, id } = image;
-      const loadStep = `load ${directory}`;
+      const loadStep = `load ${directory}${
+        image.node === need.key.node ? "" : ` for ${need.key.node}`
+      }`;
       this.#steps.set(loadStep, { need, directory });
       const isOfReplica = replicas.some((each) =>
         image.instances?.[each.id] === (each.imageRevision ?? each.revision)
@@ -169,6 +179,17 @@ export class ImageOffers {
   }
 }
 
+/** Names an item of each other local node that has the same build inputs. `builds` is keyed by node. */
+function sameBuildOffer(
+  { key }: ImageNeed,
+  builds: ReadonlyMap<string, Record<"name" | "source", string>>,
+): JsonObject {
+  const same = [...builds].filter(([node, { source }]) =>
+    node !== key.node && source === key.source
+  );
+  return same.length > 0 ? { sameBuild: same.map(([, { name }]) => name) } : {};
+}
+
 /** Describes the local replica that a surge replica replaces, so that the plugin treats its images as in a restart in place. */
 function predecessorOffer(
   { attributes, instances, owned, state }: ServiceSnapshot,
@@ -184,7 +205,7 @@ function predecessorOffer(
   return { replaces: { image, owned: [...owned.get(old.id)!], isRestart } };
 }
 
-function buildStepOf(ref: ServiceRef, { key }: ImageNeed): string {
+export function buildStepOf(ref: ServiceRef, { key }: ImageNeed): string {
   return `build ${formatServiceRef(ref)} ${key.node} ${key.source}`;
 }
 

@@ -25,6 +25,7 @@ import { currentStatus } from "./diverged_images.ts";
 import { describeExport, exportImage, type ImageExport, refuse } from "./image_export.ts";
 import { activeLease, findImage, isExact, withInstance, withLease } from "./image_index.ts";
 import { ifChanged, pruneImages } from "./image_pruning.ts";
+import { buildStepOf } from "./image_offers.ts";
 
 /** The delay before a failed export is repeated. It is long, because an export may write gigabytes. */
 const retryMs = 5 * 60_000;
@@ -152,6 +153,7 @@ export class ImagePublisher {
     const { planner } = this.kernel;
     const watched = this.#services.get(formatServiceRef(ref));
     if (watched === undefined) return;
+    const readMs = this.kernel.clock.monotonicMs();
     const state = await readLocalState(this.kernel, ref);
     if (state.graph === undefined) return void this.#services.delete(formatServiceRef(ref));
     if (state.asked?.spec.deleting) return;
@@ -163,6 +165,10 @@ export class ImagePublisher {
       return need && built.problem === undefined ? [{ built, need }] : [];
     }).sort((a, b) => Number(b.need.isBuilt) - Number(a.need.isBuilt));
     const needs = wanted.map(({ need }) => need);
+    const steps = new Set(needs.map((need) => buildStepOf(ref, need)));
+    const isObsolete = (key: string): boolean =>
+      key.startsWith(`build ${formatServiceRef(ref)} `) && !steps.has(key);
+    await this.kernel.backgroundCommands.cancel(isObsolete, readMs);
     let index = await pruneImages(this.kernel, state, needs);
     const delays: number[] = [];
     const unpublished = new Set<string>();

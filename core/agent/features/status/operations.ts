@@ -77,6 +77,7 @@ import { readEvents, watchFilteredEvents } from "./inspect/watch_events.ts";
 import { MetricsHandler, type MetricsOptions } from "./metrics/metrics_handler.ts";
 import { findTargets, metricsTargets, type TargetKind } from "./metrics/targets.ts";
 import type { OverviewHandler } from "./overview/overview_handler.ts";
+import { findBuildLogs } from "./inspect/build_logs.ts";
 import { findSiteLogs } from "./inspect/site_logs.ts";
 
 export interface StatusDependencies {
@@ -116,7 +117,12 @@ export function statusHandlers(
           return (await Promise.all(states.map((each) => readConnections(kernel, each)))).flat();
         },
         logs: (ref: ServiceRef, instance: string | undefined, options: LogOptions) =>
-          (options.site === undefined ? findLogs : findSiteLogs)(kernel, ref, instance, options),
+          (options.build ? findBuildLogs : options.site === undefined ? findLogs : findSiteLogs)(
+            kernel,
+            ref,
+            instance,
+            options,
+          ),
         exec: (ref: ServiceRef, instance: string, argv: readonly string[], options?: ExecOptions) =>
           findExec(kernel, ref, instance, argv, options),
       }),
@@ -298,6 +304,8 @@ export const statusOperations = {
       run: z.coerce.number().int().min(1).optional(),
       /** The access log of one of the service's sites, or of any site if the service is a front. */
       site: z.string().max(512).optional(),
+      /** The output of the last build of each node. */
+      build: z.stringbool().optional(),
       /** Omits the messages of systemd and podman. */
       own: z.stringbool().optional(),
       here: z.stringbool().optional(),

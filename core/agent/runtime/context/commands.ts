@@ -25,8 +25,6 @@ export function describeFailure(
 function explainingLines({ stdout, stderr }: CommandResult): readonly string[] {
   const lastLines = (text: string) => text.trim().split("\n").slice(-stderrLinesShown);
   const lines = lastLines(stderr.trim() || stdout);
-  // A build's error line has only the exit status of the failed instruction, whose own output has the cause.
-  if (/\bexit status \d+$/.test(stderr.trim())) return [...lastLines(stdout), ...lines];
   // Skip the progress output before the error line.
   return lines.slice(Math.max(lines.findIndex((line) => /^error: /i.test(line)), 0));
 }

@@ -14,6 +14,8 @@ export interface LogOptions extends ReachOptions {
   readonly own?: boolean;
   /** Only the access log of this site, from the fronts. */
   readonly site?: string;
+  /** Only the output of the last builds. */
+  readonly build?: boolean;
   /** Resume after these positions. Overrides the other options. */
   readonly after?: LogPositions;
 }

@@ -41,8 +41,10 @@ export function imageNeedOf(item: Item, architecture: string): ImageNeed | undef
   return { key, isBuilt: kind === "built", item: { id, revision } };
 }
 
+/** Nodes with the same build inputs share one image. */
 export function isSameKey(a: ImageKey, b: ImageKey): boolean {
-  return a.node === b.node && a.source === b.source && a.architecture === b.architecture;
+  return (a.node === b.node || a.source.startsWith("sha256:")) && a.source === b.source &&
+    a.architecture === b.architecture;
 }
 
 /** Without a context folder, every artifact is a build input. */
@@ -52,5 +54,10 @@ function buildDigest(item: Item): string {
   const inputs = Object.entries(item.artifacts)
     .filter(([name]) => !hasContext || name === context || name === recipe)
     .map(([name, { digest, fileName, properties }]) => [name, { digest, fileName, properties }]);
-  return sha256(new TextEncoder().encode(stableJson(Object.fromEntries(inputs))));
+  const secrets = item.own?.includes("build_secrets") ? undefined : item.properties.build_secrets;
+  return sha256(
+    new TextEncoder().encode(
+      stableJson(Object.fromEntries(inputs)) + (secrets ? stableJson(secrets) : ""),
+    ),
+  );
 }

@@ -12,7 +12,13 @@ import {
 } from "../../../base/mod.ts";
 import type { FilePart } from "../../../store/mod.ts";
 import { bindMethods, type CallContext, operationFactory } from "../../runtime/api/operation.ts";
-import { dnsLabel, namespaceQuery, packageKind } from "../../runtime/api/schemas.ts";
+import {
+  dnsLabel,
+  type Infer,
+  namespaceQuery,
+  packageKind,
+  problems,
+} from "../../runtime/api/schemas.ts";
 import { PackageHandler } from "./package_handler.ts";
 import { asRegistered } from "./profiles.ts";
 import { listTypes, showType } from "./types.ts";
@@ -32,9 +38,11 @@ import {
   type Upload,
   upload,
 } from "./views.ts";
+import { type BuildCheckContext, buildNeeds, buildProblems } from "../images/build_support.ts";
 
 export function packageHandlers(
-  ...[context, runtime]: ConstructorParameters<typeof PackageHandler>
+  context: BuildCheckContext,
+  runtime: ConstructorParameters<typeof PackageHandler>[1],
 ) {
   const packages = new PackageHandler(context, runtime);
   return {
@@ -44,6 +52,7 @@ export function packageHandlers(
       takePart: (part: FilePart) => context.store.packages.takePart(part),
       missingChunks: (namespace: string, digests: readonly string[]) =>
         context.store.chunks.missing(namespace, digests),
+      checkBuilds: (needs: Infer<typeof buildNeeds>) => buildProblems(context, needs),
       putChunks: (namespace: string, chunks: readonly Uint8Array[]) =>
         context.store.chunks.put(namespace, chunks),
       async checkSent({ files }: Upload, sender: string) {
@@ -142,6 +151,14 @@ export const packageOperations = {
     handle: async (agent, { path, body }) => ({
       missing: await agent.packages.missingChunks(path.namespace, body.digests),
     }),
+  }),
+  checkBuilds: operation({
+    access: { role: "deployer", scope: "namespace" },
+    path: z.strictObject({ namespace: dnsLabel }),
+    body: buildNeeds,
+    response: z.strictObject({ problems }),
+    example: { path: { namespace: "default" }, body: { syntax: [] } },
+    handle: async (agent, { body }) => ({ problems: await agent.packages.checkBuilds(body) }),
   }),
   sendChunks: operation({
     access: { role: "deployer", scope: "namespace" },

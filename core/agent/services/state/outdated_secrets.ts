@@ -102,6 +102,7 @@ function processesOf(state: ServiceState, secret: string): string[] {
 export function reads({ graph }: ServiceState, { vertex }: Instance, secret: string): boolean {
   const node = graph?.spec.clout.vertexes.get(vertex);
   return node !== undefined && secretPropertiesOf(node).some((property) => {
+    if (property === "build_secrets") return false;
     const properties = { [property]: valueToJson(node.properties.get(property) ?? null) };
     return secretsOf({ types: node.types, properties }, property).some(([, it]) => it === secret);
   });

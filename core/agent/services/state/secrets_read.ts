@@ -7,16 +7,16 @@ import { runAsOf } from "../users/run_as.ts";
 
 /**
  * In a workload's variables, `secrets` passes the paths of secret files, and `secret_values` passes the values.
- * `secret_files` mounts secrets in a container without a variable.
+ * `secret_files` mounts secrets in a container without a variable. Only the build of an image reads `build_secrets`.
  */
-const properties = ["secrets", "secret_values", "secret_files"] as const;
+const properties = ["secrets", "secret_values", "secret_files", "build_secrets"] as const;
 
 /** Returns the properties that name secrets in a node of these types. */
 export function secretPropertiesOf(
   { types }: Pick<Item, "types">,
 ): readonly typeof properties[number][] {
   const hasFiles = hasTrait({ types }, "offersSecretFiles");
-  return properties.filter((each) => hasFiles || each !== "secret_files");
+  return properties.filter((each) => hasFiles || each === "secrets" || each === "secret_values");
 }
 
 /** Returns the variable and secret names in one of a workload's secret properties. */

@@ -48,7 +48,7 @@ export async function packTemplate(
       fix: "Use secrets instead, or add --with-secrets to write the files in clear text",
     });
   }
-  const source = await addImages(env, request.source, { service, inputs, platform });
+  const source = await addImages(env, request.source, { service, inputs, platform, secrets });
   const written = { privatePaths, secrets: withSecrets ? secrets : undefined };
   const target = absolutePath(env, to);
   const sizeBytes = await awaitWrite(

@@ -67,7 +67,10 @@ export async function deployService(
     });
   }
   const plan = flags.plan === undefined ? undefined : await readPlan(env, flags.plan, ref);
-  if (plan && (template !== undefined || flags.input || flags.inputs || flags.withImages)) {
+  if (
+    plan &&
+    (template !== undefined || flags.input || flags.inputs || flags.withImages || flags.rebuild)
+  ) {
     fail("CLI_USAGE", {
       what: "Cannot use a template or inputs together with --plan",
       why: "The plan contains its own template and inputs",
@@ -89,7 +92,7 @@ async function continueUpdate(
   const { dryRun, hold, input, inputs, plan } = flags;
   const service = formatServiceRef(ref);
   if (
-    template !== undefined || input || inputs || plan || hold || flags.message ||
+    template !== undefined || input || inputs || plan || hold || flags.rebuild || flags.message ||
     Object.keys(rolloutOptions(flags)).length > 0
   ) {
     fail("CLI_USAGE", {

@@ -19,6 +19,7 @@ export type LogFlags = ServiceFlags & {
   /** The number of a job's run. */
   readonly run?: number;
   readonly site?: string;
+  readonly build?: boolean;
 };
 
 /** Prints a service's logs. Lines are prefixed with time and instance, unless a single instance's log is piped. */
@@ -49,6 +50,7 @@ export async function showLogs(
     since,
     follow: flags.follow,
     ...(run && { run }),
+    ...(flags.build && { build: true }),
     ...(site !== undefined && { site }),
   };
   const print = linePrinter(env, {

@@ -330,6 +330,7 @@ const logs = command<LogFlags, [string, string?]>({
     flags: {
       ...serviceFlags,
       follow: switchFlag("Keep showing new lines until Ctrl-C"),
+      build: switchFlag("Show the output of each node's last build instead"),
       site: {
         kind: "parsed",
         parse: String,

@@ -303,6 +303,20 @@ AGENT_LOG_REFUSED:
     As root, run `usermod --append --groups systemd-journal USER` for the agent's user, then reboot
     the host. If the message names a different log command, allow the user to run that command.
 
+AGENT_BUILD_LOG:
+  cause: >-
+    The cluster keeps the output of each node's last build, once that build has ended. A node has no
+    log if it uses the image of another node, or an image from `--with-images`.
+  fix: >-
+    Run `khutulun service logs SERVICE --build` without further arguments. `khutulun why SERVICE`
+    shows the last line of a running build.
+AGENT_BUILD_SYNTAX:
+  cause: >-
+    The Dockerfile uses syntax of BuildKit that the host's version of podman lacks. The build fails
+    on that host, unless it skips the stage.
+  fix: >-
+    Rewrite the instruction, upgrade podman, or build with Docker on your machine: set
+    `KHUTULUN_IMAGE_TOOL=docker`, and deploy with `--with-images`.
 AGENT_IMAGE_UNPUBLISHED:
   cause: >-
     A host publishes the images of its containers in shared storage, so that other hosts need no

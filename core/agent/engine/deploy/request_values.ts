@@ -1,0 +1,51 @@
+/** Adds the values to a graph that come from the request or the namespace, instead of the template. */
+import type { Clout, Vertex } from "../../../clout/mod.ts";
+import { hasTrait, imageTraitOf } from "../../../plugin/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+import { readConfinement } from "../../services/confinement/read_confinement.ts";
+import { imageKindOf } from "../../services/images/image_need.ts";
+
+/** Makes `ServiceSpec.rebuilt` an input of each build, so that a rebuild has its own image and can be rolled back. */
+export function withRebuild(clout: Clout, rebuilt: number | undefined): Clout {
+  if (rebuilt === undefined) return clout;
+  return mapVertexes(clout, (vertex) => {
+    const { artifacts } = vertex;
+    if (imageKindOf(vertex, (name) => artifacts.get(name)) !== "built") return vertex;
+    const { context, recipe } = imageTraitOf(vertex)!;
+    const name = artifacts.has(recipe) ? recipe : context;
+    const properties = new Map(artifacts.get(name)!.properties).set(
+      "khutulun.rebuild",
+      BigInt(rebuilt),
+    );
+    return {
+      ...vertex,
+      artifacts: new Map(artifacts).set(name, { ...artifacts.get(name)!, properties }),
+    };
+  });
+}
+
+/** In a confined namespace, networks are isolated by default. The networks that are open in `kept` stay open. */
+export async function withIsolatedNetworks(
+  store: Store,
+  namespace: string,
+  clout: Clout,
+  kept: Clout | undefined,
+): Promise<Clout> {
+  const isOpen = (vertex: Vertex): boolean =>
+    hasTrait(vertex, "offersIsolation") && !vertex.properties.has("isolated") &&
+    kept?.vertexes.get(vertex.id)?.properties.has("isolated") !== false;
+  if (!clout.vertexes.values().some(isOpen) || !await readConfinement(store, namespace)) {
+    return clout;
+  }
+  return mapVertexes(
+    clout,
+    (it) => isOpen(it) ? { ...it, properties: new Map(it.properties).set("isolated", true) } : it,
+  );
+}
+
+function mapVertexes(clout: Clout, change: (vertex: Vertex) => Vertex): Clout {
+  return {
+    ...clout,
+    vertexes: new Map([...clout.vertexes].map(([id, vertex]) => [id, change(vertex)])),
+  };
+}

@@ -1,0 +1,91 @@
+/** The step that builds an image as `docker build` would. */
+import { Host, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { containerMap, fnvHash } from "../_shared/inline_files";
+import { BuildCache } from "./build_cache";
+import { podmanRelease } from "./container_file";
+import { buildOptions, isFolder, nodeNameOf, rebuildOf } from "./image_names";
+import { storeStepKey } from "./image_store";
+import { imagePrefix } from "./pulled_images";
+
+/**
+ * `build LOCK OTHERS FILE TAG ARGUMENT...`
+ *
+ * 1. Builds with the same inputs share LOCK. The later builds only tag the first one's image, which is among OTHERS.
+ * 2. A name without a registry means Docker Hub, unless the host has its own search list.
+ * 3. FILE, the build file or its folder, is given only for an old podman. With a bind mount or a here-document, its cache is not used.
+ * 4. `RUN` stays in the step's control group, so that it has the step's limits and ends with the step. A signal would make podman leave
+ *    its working containers behind, so a cancelled step kills only `RUN`, and lets the build fail.
+ * 5. Docker's format keeps `SHELL`, `HEALTHCHECK` and `ONBUILD`.
+ * 6. With `--pull=missing`, a pull is tried first. `--pull=newer` misses changes behind a mirror with a login, and podman 4.3 lacks it.
+ */
+const building =
+  'exec >&2; lock=$1 others=$2 file=$3 tag=$4; shift 4; mkdir -p "${lock%/*}"; exec 9> "$lock"; flock 9; conf=$(mktemp); trap "rm -f \\"\\$lock\\" $conf" EXIT; trap "exit 143" TERM; ' +
+  'for other in $others; do if podman tag "$other" "$tag" 2> /dev/null; then echo "The build of $other has the same inputs"; exit; fi; done; ' +
+  'for own in ~/.config/containers/registries.conf /etc/containers/registries.conf /dev/null; do [ ! -r "$own" ] || break; done; ' +
+  'sed "/^unqualified-search-registries *= *\\[ *]/d" "$own" > "$conf"; echo >> "$conf"; if ! grep -Eq "^ *(unqualified-search-|.registries[.])" "$conf"; then sed -i "1i unqualified-search-registries = [\\"docker.io\\"]" "$conf"; export CONTAINERS_REGISTRIES_CONF="$conf"; fi; ' +
+  'if [ "$file" ] && grep -Eshoe "--mount=[^ ]*|<<" "$file" "$file/Containerfile" "$file/Dockerfile" | grep -Eqv "type=(cache|secret|ssh|tmpfs)"; then set -- --no-cache "$@"; fi; ' +
+  'stop() { for _ in $(seq 40); do kill -0 $! || break; for pid in $(find "$at" -name cgroup.procs -exec cat {} +); do if grep -q "^NSpid:.*[0-9][^0-9][0-9]" /proc/$pid/status; then kill -9 $pid || :; fi; done; sleep 0.5; done; exit 143; }; ' +
+  'detach=; if group=$(grep -o "^0::/.*/khutulun-step-.*" /proc/self/cgroup) && at=/sys/fs/cgroup${group#0::} && mkdir "$at/main" 2> /dev/null; then for pid in $(cat "$at/cgroup.procs"); do echo $pid 2> /dev/null > "$at/main/cgroup.procs" || :; done; set -- --cgroup-manager=cgroupfs "--cgroup-parent=${group#0::}/run" "$@"; detach=setsid; trap stop TERM; fi; ' +
+  'set -- $detach podman build --format=docker --tag "$tag" "$@"; case "$* " in *" --pull=missing "*) "$@" --pull=always 9>&- & if wait $!; then exit; fi; echo "Retrying with the base images of this host"; esac; "$@" 9>&- & wait $!';
+
+/** The cache of earlier versions can miss a change in a bind mount or a here-document, and so yield old code. */
+const exactCacheSince: f64 = 5_004;
+
+/** Appends the step, and returns its key. `podmanRelease()` must have been called before the first step. */
+export function addBuild(item: Item, host: Host, name: string, cache: BuildCache | null): string {
+  const sharedKey = storeStepKey(item, "buildStep");
+  const key = sharedKey.length > 0 ? sharedKey : `build ${name}`;
+  const offer = item.properties.objectOr("image_store");
+  const scope = offer.booleanOr("hasPeers", false) ? " for all hosts" : "";
+  const namespace = item.json.at("namespace").asText();
+  const service = namespace == "default" ? item.service : `${namespace}/${item.service}`;
+  const step = new Step(key, item.id, `build the image of ${item.id}${scope}`).owning(
+    imagePrefix + name,
+  ).lasting().fix(
+    "Fix the Containerfile and deploy again, or make its base image available on this host",
+  );
+  // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
+  let options = [`--layers=${cache !== null}`];
+  if (cache === null) step.whole();
+  else {
+    // A failed build also leaves cached layers.
+    step.owning(cache.resource).needingAll(cache.trim(item));
+    options = options.concat(cache.options);
+  }
+  const file = item.artifacts.find("containerfile");
+  const path = file === null ? "" : file.at("path").asText();
+  if (file !== null) options = options.concat(["--file", path]).concat(buildOptions(file));
+  // A rebuild must not succeed on the old base. A later build may run on a host that still has that base, or without the registry.
+  if (
+    rebuildOf(item) > 0 && item.properties.textOr("pull", "") != "never" &&
+    !options.includes("--pull=always")
+  ) {
+    options.push(offer.booleanOr("isRebuild", false) ? "--pull=always" : "--pull=missing");
+  }
+  const context = isFolder(item.artifacts.find("context"))
+    ? item.artifacts.at("context").at("path").asText()
+    : path.substring(0, path.lastIndexOf("/"));
+  const tag = name.substring(name.lastIndexOf(":"));
+  const others = offer.textsOr("sameBuild", []);
+  for (let i = 0; i < others.length; i++) others[i] = `localhost/${nodeNameOf(others[i])}${tag}`;
+  const lock = `${host.runtime}/build-${fnvHash(service + tag)}.lock`;
+  const isExact = podmanRelease().number >= exactCacheSince;
+  const checked = isExact ? "" : file === null ? context : path;
+  step.exec(
+    ["sh", "-ec", building, "build", lock, others.join(" "), checked, name].concat(options)
+      .concat(secretOptions(item, host)).concat([context]),
+  );
+  return key;
+}
+
+function secretOptions(item: Item, host: Host): string[] {
+  const folder = `${host.runtime}/secrets/${item.name}`;
+  const login = item.properties.textOr("registry_login", "");
+  const options: string[] = login == "" ? [] : [`--authfile=${folder}/${login}`];
+  const secrets = containerMap(item, "build_secrets");
+  const ids = secrets.keys();
+  for (let i = 0; i < ids.length; i++) {
+    options.push(`--secret=id=${ids[i]},src=${folder}/${secrets.at(ids[i]).asText()}`);
+  }
+  return options;
+}
