@@ -16,6 +16,7 @@ const coreList: readonly ScenarioKey[] = [
   // Service life cycle
   { name: "service", mode: "system", debian: "13" },
   { name: "release", mode: "system", debian: "13" },
+  { name: "compose_sample", mode: "system", debian: "13" },
   { name: "terminal", mode: "user", debian: "13" },
   // Faults on one host
   { name: "power", mode: "user", debian: "13" },
