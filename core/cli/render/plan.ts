@@ -27,7 +27,11 @@ export function formatPlan(
 ): string {
   const name = formatServiceRef(plan.service.ref);
   const secrets = formatSecretChanges(plan.secrets, "Store").split("\n").slice(0, -1);
-  if (isEmptyPlan(plan) && secrets.length === 0) return `No changes: "${name}" is up to date\n`;
+  if (isEmptyPlan(plan) && secrets.length === 0) {
+    return plan.changesGraph
+      ? `The deploy changes settings of "${name}", such as a policy or an output, and restarts nothing\n`
+      : `No changes: "${name}" is up to date\n`;
+  }
   const lines = [
     plan.service.baseGeneration === 0
       ? `Plan for "${name}", a new service`

@@ -51,7 +51,7 @@ import type {
   StopOptions,
 } from "./requests.ts";
 import { rootNotice } from "./root_notice.ts";
-import { isDeployed, isSamePlacement, isUpToDate } from "./same_request.ts";
+import { changesGraph, isDeployed, isSamePlacement, isUpToDate } from "./same_request.ts";
 import { announceGeneration, askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
 
 /** The maximum number of attempts if concurrent writes conflict. */
@@ -108,6 +108,7 @@ export class Deployer {
       ...toPlanView(request, draft),
       ...rootNotice(this.#context, draft.clout),
       ...(isUpToDate(draft) && { isUpToDate: true }),
+      ...(changesGraph(draft) && { changesGraph: true }),
     };
   }
 

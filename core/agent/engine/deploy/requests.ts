@@ -196,6 +196,8 @@ export const planView = z.strictObject({
   hosts: z.array(shownHostPlan),
   problems,
   isUpToDate: z.literal(true).optional(),
+  /** The compiled template differs from the deployed one, even if no instance changes. */
+  changesGraph: z.literal(true).optional(),
   /** The service has secret inputs. Their values are redacted, except those that `saved` repeats from the request. */
   hasSecretInputs: z.literal(true).optional(),
   /** The process nodes that run as root although their template does not say `user: root`. */

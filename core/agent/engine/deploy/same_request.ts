@@ -42,6 +42,12 @@ export function isUpToDate({ state, service, comparable, ...draft }: Draft): boo
     sameJson(graphText(comparable), graphText(graph.spec.clout));
 }
 
+/** Whether the draft changes the deployed graph. A change of a policy, such as a health check, may need no step. */
+export function changesGraph({ comparable, state: { graph } }: Draft): boolean {
+  return graph !== undefined && comparable !== undefined &&
+    !sameJson(graphText(comparable), graphText(graph.spec.clout));
+}
+
 /** Whether the instances are unchanged. Clearing `stranded` because a host has returned does not count as a change. */
 export function isSamePlacement(now: readonly Instance[], before: readonly Instance[]): boolean {
   const stranded = new Set(now.filter((each) => each.stranded).map(({ id }) => id));
