@@ -7,6 +7,7 @@ import { buildDigest, isFolder, isReference, localName, nodeName } from "./image
 import { loadCommand, StoredImage, storedImageOf, storeStepKey } from "./image_store";
 import { ArchiveNames, restoreName, withImageLock } from "./archive_names";
 import { imagePrefix, PulledImages } from "./pulled_images";
+import { sharedSecretPath } from "./step_secrets";
 import { chooseImage, nameInUnit } from "./image_choice";
 
 /** Loads an archive and tags the image with a unique name, before another archive can take over the original name. */
@@ -138,11 +139,11 @@ export class Image {
     }
     if (this.isBuilt) return [addBuild(this.item, host, this.name, this.cache)];
     const login = this.item.properties.textOr("registry_login", "");
+    const key = `pull ${this.name}`;
     const argv = ["podman", "pull"];
     if (login.length > 0) {
-      argv.push(`--authfile=${host.runtime}/secrets/${this.item.name}/${login}`);
+      argv.push(`--authfile=${sharedSecretPath(key, login, this.item, host)}`);
     }
-    const key = `pull ${this.name}`;
     const step = new Step(key, this.item.id, `pull the image of ${this.item.id}`).lasting().whole()
       .fix(this.pullFix(login));
     if (isThere) {

@@ -6,6 +6,7 @@ import { podmanRelease } from "./container_file";
 import { buildOptions, isFolder, nodeNameOf, rebuildOf } from "./image_names";
 import { storeStepKey } from "./image_store";
 import { imagePrefix } from "./pulled_images";
+import { sharedSecretPath } from "./step_secrets";
 
 /**
  * `build LOCK OTHERS FILE TAG ARGUMENT...`
@@ -73,19 +74,21 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
   const checked = isExact ? "" : file === null ? context : path;
   step.exec(
     ["sh", "-ec", building, "build", lock, others.join(" "), checked, name].concat(options)
-      .concat(secretOptions(item, host)).concat([context]),
+      .concat(secretOptions(key, item, host)).concat([context]),
   );
   return key;
 }
 
-function secretOptions(item: Item, host: Host): string[] {
-  const folder = `${host.runtime}/secrets/${item.name}`;
+function secretOptions(step: string, item: Item, host: Host): string[] {
   const login = item.properties.textOr("registry_login", "");
-  const options: string[] = login == "" ? [] : [`--authfile=${folder}/${login}`];
+  const options: string[] = login == ""
+    ? []
+    : [`--authfile=${sharedSecretPath(step, login, item, host)}`];
   const secrets = containerMap(item, "build_secrets");
   const ids = secrets.keys();
   for (let i = 0; i < ids.length; i++) {
-    options.push(`--secret=id=${ids[i]},src=${folder}/${secrets.at(ids[i]).asText()}`);
+    const path = sharedSecretPath(step, secrets.at(ids[i]).asText(), item, host);
+    options.push(`--secret=id=${ids[i]},src=${path}`);
   }
   return options;
 }

@@ -8,6 +8,7 @@ import {
 } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, readText, secretLabel, type TemplatePath } from "../draft/mod.ts";
+import { rootOwnedWorkdir } from "./dockerfile.ts";
 import { useSecret } from "./granted_files.ts";
 import { usesOf } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
@@ -141,6 +142,17 @@ async function build(service: ServiceImport, value: YamlNode): Promise<TemplateP
   for (const { name, at } of entriesOf(value).filter(({ name }) => minorBuildOptions.test(name))) {
     service.addNote("differs", at, "is not applied to the build", { place, item: name });
   }
+  const workdir = rootOwnedWorkdir(
+    new TextDecoder().decode(await service.context.files.read(file)),
+  );
+  if (workdir !== undefined) {
+    const what =
+      `if WORKDIR ${workdir} is new, it belongs to root instead of the Dockerfile's USER`;
+    service.addNote("differs", get(value, "context") ?? value, what, {
+      place,
+      fix: 'Add "RUN true" after that WORKDIR',
+    });
+  }
   for (const item of flags) {
     const fix = "To build although no file has changed, deploy with --rebuild";
     service.addNote(
@@ -160,6 +172,13 @@ async function addBuildSecrets(service: ServiceImport, build: YamlNode): Promise
     const id = literal(textOf(get(item, "target")) || name);
     // Docker ignores these keys in a build too.
     for (const key of ["uid", "gid", "mode"]) ignore(get(item, key));
+    const { files, root, secrets } = service.context;
+    const file = get(root, "secrets", name, "file");
+    // After a typo, the real file would be uploaded with the context.
+    if (file && !secrets.useFor(name) && await files.kind(peek(file)!) !== "file") {
+      const fix = `Correct the path, or use a stored secret with --secret ${name}=SECRET`;
+      service.addNote("lost", file, `the file of the build secret "${name}" is missing`, { fix });
+    }
     await useSecret(service, { name, at }, (secret) => {
       service.node.map("build_secrets").set(id, secret);
       return service.node.at("properties", "build_secrets", id);

@@ -2,6 +2,7 @@
 import { didYouMean, joinPath, normalPath, parseSite, siteSettingNames } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, readText, type TemplatePath } from "../draft/mod.ts";
+import { exposedWords } from "./dockerfile.ts";
 import { sitesOfLabels } from "./proxy_labels.ts";
 import type { Label } from "./proxy_settings.ts";
 import type { SiteRequest } from "./site_request.ts";
@@ -50,7 +51,8 @@ export async function addSites(service: ServiceImport): Promise<boolean> {
   }
   if (itemsOf(get(service.definition, "healthcheck", "test")).length < 2) {
     const what = "the service has no health check, so its sites may be down during an update";
-    const fix = 'Add "healthcheck". The new container then starts before the old container stops';
+    const fix =
+      'Add "healthcheck", even if the image has a HEALTHCHECK. A container without data is then replaced without a gap';
     service.addNote("decide", all[0].at, what, { key: "site-health-check", fix });
   }
   return true;
@@ -249,13 +251,10 @@ async function exposedByDockerfile(service: ServiceImport): Promise<readonly str
   for (const name of [peek(get(build, "dockerfile")) ?? "Dockerfile", "Containerfile"]) {
     const path = normalPath(joinPath(context, name));
     if (await files.kind(path) !== "file") continue;
-    const stages = (await readText(files, path)).split(/^\s*FROM\s/im);
-    const target = peek(get(build, "target"))?.toLowerCase();
-    const stage = stages.find((each) =>
-      /^.*\sAS\s+(\S+)/i.exec(each)?.[1].toLowerCase() === target
+    const args = new Map(
+      entriesOf(get(build, "args")).map(({ name, value }) => [name, peek(value)]),
     );
-    return [...(target && stage || stages.at(-1)!).matchAll(/^\s*EXPOSE\s+(.+)$/gim)]
-      .flatMap(([, words]) => words.trim().split(/\s+/));
+    return exposedWords(await readText(files, path), peek(get(build, "target")), args);
   }
   return [];
 }

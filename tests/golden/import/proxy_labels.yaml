@@ -45,7 +45,7 @@ service_template:
           # decide: the service names no port, so its sites use the container's port 80
           # Name the port: x-sites: [{ site: shop.example.org, port: 8080 }]
           # decide: the service has no health check, so its sites may be down during an update
-          # Add "healthcheck". The new container then starts before the old container stops
+          # Add "healthcheck", even if the image has a HEALTHCHECK. A container without data is then replaced without a gap
           traefik.http.routers.whoami.rule: Host(`whoami.example.org`)
         restart: "no"
         aliases: [proxy-labels-whoami-1]

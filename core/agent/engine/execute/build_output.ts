@@ -46,7 +46,9 @@ export function describeFailedBuild(
   { exit, failure, stderr, stdout }: CommandResult,
   ref?: ServiceRef,
 ): string {
-  const all = `${stdout}${stderr}`.trim().split("\n");
+  const all = `${stdout}${stderr}`.trim().split("\n").filter((line) =>
+    !line.includes("(UNHANDLED LOGLEVEL)")
+  );
   const lines = all.slice(
     Math.max(all.findLastIndex((line) => /^(\[\d+\/\d+\] )?STEP \d/.test(line)), 0),
   );

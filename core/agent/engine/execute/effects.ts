@@ -367,6 +367,10 @@ const knownErrors: readonly (readonly [pattern: RegExp, fix: string])[] = [
     /creating build container: .*(authentication required|unauthorized|denied)/,
     "Check the name of the base image. For a private registry, set registry_login",
   ],
+  [
+    /creating build container: /,
+    "Make the base image available on the host. For --rebuild on a base that you load by hand, set pull to never",
+  ],
   // Rootless podman needs subordinate ids to unpack an image whose files have several owners.
   [
     /\/etc\/subuid/,
