@@ -5,6 +5,7 @@ import { bootVariable } from "../../../core/platform/processes/_spawn_detached.t
 import { bundledProgram } from "./bundled_program.ts";
 import { eventually } from "../eventually.ts";
 import { killIfRunning, Sandbox, type SandboxProcess } from "./sandbox.ts";
+import { listTree } from "./live_tree.ts";
 
 /** Temporary files, and the parts of the state that an agent writes periodically. */
 const volatile = /\/(?:\.[^/]*|heartbeat|listeners\.yaml|events[^/]*|audit)$/;
@@ -219,16 +220,6 @@ export function untilPublished(state: string): Promise<void> {
 export function stateFiles(directory: string): string[] {
   return listTree(`${directory}/state`, volatile).filter((path) => !path.endsWith("/"))
     .map((path) => path.slice(directory.length));
-}
-
-/** Returns the sorted paths below a directory. The paths of folders end with a slash. */
-function listTree(directory: string, excluded: RegExp): string[] {
-  if (!existsSync(directory)) return [];
-  return [...Deno.readDirSync(directory)].flatMap(({ name, isDirectory }) => {
-    const path = `${directory}/${name}`;
-    if (excluded.test(path)) return [];
-    return isDirectory ? [`${path}/`, ...listTree(path, excluded)] : [path];
-  }).sort();
 }
 
 async function read(

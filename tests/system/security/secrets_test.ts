@@ -3,6 +3,8 @@ import { eventually } from "../../support/eventually.ts";
 import { hardValues } from "../../support/fixtures/hard_values.ts";
 import type { RealAgent } from "../../support/system/real_agent.ts";
 import { RealCluster } from "../../support/system/real_cluster.ts";
+import { dirname } from "node:path";
+import { listTree, unlessRemoved } from "../../support/system/live_tree.ts";
 
 const script = [
   'sum=$(sha256sum < "$PASSWORD_FILE")',
@@ -82,7 +84,7 @@ Deno.test("a secret reaches its process and appears in no other file, output, ar
       const places = [cluster.state, alpha.directory, beta.directory];
       // If systemd cannot encrypt credentials, the host stores the plain value for the next boot.
       const kept = `${holder.directory}/var/boot/khutulun.shop.job-0/db-password.secret`;
-      const found = (await Promise.all(places.map((place) => filesWith(place, value)))).flat()
+      const found = places.flatMap((place) => filesWith(place, value))
         .filter((each) => each.path !== kept);
       // The host keeps an earlier value for redaction, in a file that only the agent's user can read.
       const replaced = `${holder.directory}/run/secrets/khutulun.shop.job-0.replaced`;
@@ -96,7 +98,7 @@ Deno.test("a secret reaches its process and appears in no other file, output, ar
 
     await alpha.must("service", "delete", "shop");
     for (const value of [first, second]) {
-      assert.deepEqual(await filesWith(holder.directory, value), []);
+      assert.deepEqual(filesWith(holder.directory, value), []);
     }
     await alpha.must("secret", "remove", "db-password");
     assert.match(
@@ -194,21 +196,15 @@ async function digestOf(value: string): Promise<string> {
 }
 
 /** Returns the files below `place` that contain the value, in plain text or base64. */
-async function filesWith(place: string, value: string) {
-  const found: { path: string; mode: number; above: number }[] = [];
-  const walk = async (directory: string): Promise<void> => {
-    for await (const { name, isDirectory, isFile } of Deno.readDir(directory)) {
-      const path = `${directory}/${name}`;
-      if (isDirectory) await walk(path);
-      if (!isFile) continue;
-      const text = await Deno.readFile(path).catch(() => new Uint8Array());
-      if (!holds(new TextDecoder("latin1").decode(text), value)) continue;
-      const modeOf = (at: string) => Deno.statSync(at).mode! & 0o777;
-      found.push({ path, mode: modeOf(path), above: modeOf(directory) });
-    }
-  };
-  await walk(place);
-  return found;
+function filesWith(place: string, value: string) {
+  const modeOf = (at: string) => Deno.statSync(at).mode! & 0o777;
+  return listTree(place).filter((path) =>
+    unlessRemoved(() =>
+      Deno.lstatSync(path).isFile &&
+      holds(new TextDecoder("latin1").decode(Deno.readFileSync(path)), value)
+    )
+  )
+    .map((path) => ({ path, mode: modeOf(path), above: modeOf(dirname(path)) }));
 }
 
 /** Returns the arguments and environment of every readable process except this one. */
