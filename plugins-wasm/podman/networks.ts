@@ -59,6 +59,7 @@ export class WithNetworks extends Plugin {
 
   override remove(request: Request): Answer[] {
     const networks = takeNetworks(request);
+    for (let i = 0; i < networks.length; i++) networks[i].observeRemoval();
     const answers = request.items.length > 0 ? this.inner.remove(request) : [];
     const units = callSystemd("remove", networks);
     for (let i = 0; i < networks.length; i++) {

@@ -167,7 +167,7 @@ commands:
   - change: [
       sh,
       -ec,
-      'root=$(mktemp -d); podman run --rm "--network=$1" --rootfs "$root" /none 2> /dev/null || :; rm -rf --one-file-system "$root"',
+      'root=$(mktemp -d); podman run --rm --replace "--name=$1.release" "--network=$1" --rootfs "$root" /none 2> /dev/null || :; podman rm --force --ignore "$1.release"; rm -rf --one-file-system "$root"',
       release,
       "/[^-].*/",
     ]

@@ -26,6 +26,7 @@ export class Network {
   private isFormerUnused: bool = false;
   /** Whether the unit's file exists although the network no longer spans hosts. */
   private hasObsoleteUnit: bool = false;
+  private hasReleaseContainer: bool = false;
 
   constructor(readonly item: Item, private readonly host: Host) {
     const isElastic = item.claims.has(subnetClaim);
@@ -145,6 +146,12 @@ export class Network {
       .owned(owned.concat(unit.textsOr("owned", [])));
   }
 
+  /** Checks whether an interrupted `releaseScript` has left its container on the network. */
+  observeRemoval(): void {
+    this.hasReleaseContainer = this.item.owns(networkPrefix + this.name) &&
+      probeExists(["podman", "container", "exists", `${this.name}.release`]);
+  }
+
   /**
    * Appends the steps that remove the network.
    *
@@ -152,12 +159,13 @@ export class Network {
    */
   remove(unit: Json | null): Answer {
     const before: string[] = [];
-    if (unit !== null && this.item.owns(networkPrefix + this.name)) {
+    if (this.hasReleaseContainer || unit !== null && this.item.owns(networkPrefix + this.name)) {
+      const unitSteps: string[] = unit === null ? [] : unit.objectOr("data").textsOr("steps", []);
       before.push(`release network ${this.name}`);
       new Step(before[0], this.item.id, `remove podman's firewall rules for "${this.name}"`).gated(
         "stop",
       )
-        .needingAll(unit.objectOr("data").textsOr("steps", [])).exec([
+        .needingAll(unitSteps).exec([
           "sh",
           "-ec",
           releaseScript,
@@ -221,7 +229,7 @@ export class Network {
  * that fails to start triggers that removal, with any firewall driver.
  */
 const releaseScript =
-  'root=$(mktemp -d); podman run --rm "--network=$1" --rootfs "$root" /none 2> /dev/null || :; rm -rf --one-file-system "$root"';
+  'root=$(mktemp -d); podman run --rm --replace "--name=$1.release" "--network=$1" --rootfs "$root" /none 2> /dev/null || :; podman rm --force --ignore "$1.release"; rm -rf --one-file-system "$root"';
 
 /** Returns the MTU with which the network was created, or 0. Podman cannot change a network's MTU. */
 function recordedMtu(item: Item): i32 {

@@ -156,3 +156,12 @@ Deno.test("an invalid or unsupported cross-host network is rejected before any c
   await refuse({}, "place", third, /addresses for 2 hosts only/);
   await refuse({}, "place", web({ properties: { image: "a", aliases: ["www"] } }), /aliases/);
 });
+
+Deno.test("the container of an interrupted firewall clean-up does not block the removal of a network without a unit", async () => {
+  await withPodman({}, async (host, podman) => {
+    await host.apply("podman", "reconcile", [back({})]);
+    podman.containers.set("khutulun.shop.back-1.release", "");
+    await host.apply("podman", "remove", [item({ id: "back-1", want: "absent" })]);
+    assert.deepEqual([...podman.networks, ...podman.containers], []);
+  });
+});

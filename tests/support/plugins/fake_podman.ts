@@ -64,7 +64,10 @@ export class FakePodman {
 
   /** sh -ec SCRIPT load FORMAT DIRECTORY NAME, or sh -ec SCRIPT export DIRECTORY ID */
   readonly #script: FakeCommand = ([, , , verb, ...words], machine) => {
-    if (verb === "release") return {};
+    if (verb === "release") {
+      this.containers.delete(`${words[0]}.release`);
+      return {};
+    }
     if (verb === "build") return this.#build(words);
     if (verb !== "load" && verb !== "export") return { failure: "not-found" };
     this.lines.push([verb, ...words].join(" "));
@@ -196,7 +199,9 @@ export class FakePodman {
       case "pod rm":
         return { exit: 1 }; // The container's unit has already removed it.
       case "network rm":
-        if (this.networksInUse.has(name)) return { exit: 2 };
+        if (this.networksInUse.has(name) || this.containers.has(`${name}.release`)) {
+          return { exit: 2 };
+        }
         return { exit: this.networks.delete(name) ? 0 : 1 };
     }
     if (argv[1] === "stop" || argv[1] === "update") {
