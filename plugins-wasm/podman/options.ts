@@ -33,6 +33,14 @@ export class Options {
     return this.options.includes(word);
   }
 
+  /** Whether there is an option with this flag, with or without a value. */
+  hasFlag(flag: string): bool {
+    for (let i = 0; i < this.options.length; i++) {
+      if (this.options[i].split("=")[0] == flag) return true;
+    }
+    return false;
+  }
+
   remove(word: string): void {
     const at = this.options.indexOf(word);
     this.keys.splice(at, 1);

@@ -25,7 +25,7 @@ import { ImageCache } from "./image_facts";
 import { describeExport } from "./image_store";
 import { isolationLines } from "./isolation";
 import { isJob, mayExit } from "./job";
-import { dropNeedlessLimit, reportIneffectiveLimits } from "./limits";
+import { dropNeedlessLimit, reportIneffectiveLimits, showLimits } from "./limits";
 import { ArchiveNames, borrowedBy, restoreName } from "./archive_names";
 import { podmanName, runningMarker } from "./names";
 import { placeOnNetworks } from "./network";
@@ -127,6 +127,7 @@ class Podman extends Plugin {
         const container = new Container(item, request.host, label, keepsUserLine(item, files[i]));
         addOwnAddress(container.options, item, request.host, files[i].text);
         dropNeedlessLimit(container.options);
+        showLimits(container.options, item, files[i], request.host);
         allowPrivateLowPorts(container.options, item, files[i]);
         addHostNames(container.options, item, request.host, files[i]);
         const replaced = findReplaced(item, request.host, files[i].text);

@@ -149,3 +149,16 @@ Deno.test("a network takes its MTU from the host's interface when it is created"
     deepEqual([items[0].phase, steps], ["ready", []]);
   });
 });
+
+Deno.test("a container sees its limits if the host has the controllers, but is not restarted for that", async () => {
+  await withPodman({}, async (host) => {
+    const limited = web([], { memory_limit: "67108864 B", cpu_limit: 0.5 });
+    const stepsOf = async (revision) =>
+      JSON.stringify((await host.apply("podman", "reconcile", [{ ...limited, revision }])).steps);
+    doesNotMatch(await stepsOf(1), /--memory|--cpus/);
+    write(host, "/sys/fs/cgroup/cgroup.controllers", "cpu memory pids\n");
+    equal(await stepsOf(1), "[]");
+    match(await stepsOf(2), /--memory=67108864 --cpus=0\.5/);
+    equal(await stepsOf(2), "[]");
+  });
+});

@@ -1,6 +1,7 @@
 import { literal, type TemplatePath } from "../draft/mod.ts";
 import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
 import { entriesOf, get, isTrue, itemsOf, peek, textOf } from "./tree.ts";
+import type { YamlNode } from "../../yaml/mod.ts";
 
 /** Podman options for resources that a pod's containers share. They are set on the pod if the container is in one. */
 const podOptions = new Set(
@@ -21,8 +22,13 @@ export const optionKeys: KeyImports = {
   uts: one("--uts"),
   userns_mode: one("--userns"),
   cgroup: one("--cgroupns"),
-  cgroup_parent: one("--cgroup-parent"),
-  mem_swappiness: one("--memory-swappiness"),
+  cgroup_parent: (service, value) =>
+    service.addNote(
+      "differs",
+      value,
+      "the container stays in the control group of its systemd unit",
+    ),
+  mem_swappiness: onlyCgroupV1,
   oom_score_adj: one("--oom-score-adj"),
   cpu_shares: one("--cpu-shares"),
   cpu_period: one("--cpu-period"),
@@ -35,7 +41,7 @@ export const optionKeys: KeyImports = {
   init: flag("--init"),
   tty: flag("--tty"),
   stdin_open: flag("--interactive"),
-  oom_kill_disable: flag("--oom-kill-disable"),
+  oom_kill_disable: onlyCgroupV1,
   tmpfs: each("--tmpfs"),
   dns: each("--dns"),
   dns_opt: each("--dns-option"),
@@ -111,6 +117,15 @@ const blockDeviceOptions = {
 function podmanSize(bytes: string): string {
   const mebibytes = Number(bytes) / 1024 ** 2;
   return Number.isInteger(mebibytes) && mebibytes > 0 ? `${mebibytes}m` : bytes;
+}
+
+/** Podman would refuse to start the container. */
+function onlyCgroupV1(service: ServiceImport, value: YamlNode): void {
+  service.addNote(
+    "differs",
+    value,
+    "the setting is ignored, as in Docker, because cgroup v2 lacks it",
+  );
 }
 
 function one(name: string): KeyImport {

@@ -89,4 +89,32 @@ def lifecycle(engine):
     yield f"own files after down: {read('/tmp/file')}"
 
 
-projects = {each.__name__: each for each in [build, settings, networks, lifecycle]}
+def options(engine):
+    run("mkdir -p /srv/compared/later; echo text | tee /srv/compared/file > options/file; printf 'FIRST=one\\nSECOND=two\\n' > options/.env")
+    engine.up("options")
+    run("mount -t tmpfs none /srv/compared/later; touch /srv/compared/later/mounted")
+    yield from inside(engine, "options", "mounts", """
+      for it in /m/*; do echo $it: $(stat -c '%a %u:%g' $it) $(ls $it $it/later) $(mkdir $it/new && rmdir $it/new && echo writable); done
+      for it in /out/*; do echo $it: $(cat $it); done; echo size: $(df -k /m/memory | awk 'END { print $2 }')
+      echo device: $(stat -c %t:%T /dev/other); echo waited for: $(cat /log/waiting); touch /log/exit
+      for _ in $(seq 60); do [ $(wc -l < /log/limited) -ge 3 ] || sleep 1; done; sleep 10
+      echo limited starts: $(wc -l < /log/limited); echo disabled check: $(ls /log/disabled)""")
+    run("umount /srv/compared/later")
+    yield from inside(engine, "options", "ports", "echo route: $(ip route | grep -o '[0-9]*[.][0-9./]*')")
+    for name, address in {"loopback": "127.0.0.1", "host": run("hostname -I").split()[0]}.items():
+        for port in [8081, 8082, 8083]:
+            yield f"{name} port {port}: {run(f'curl -sm 4 {address}:{port}', check=False)}"
+
+
+def limits(engine):
+    run("modprobe loop")
+    engine.up("limits")
+    for service in ["short", "long", "rare"]:
+        yield from inside(engine, "limits", service, """cd /sys/fs/cgroup
+          for it in cpu.max cpu.weight cpuset.cpus memory.max memory.low memory.swap.max io.max io.weight; do echo $it: $(cat $it); done
+          echo pids.max: $(grep -x '[0-9][0-9]' pids.max); mknod /dev/disk b 7 0; cat /dev/disk; echo device: $?""")
+    pid = run([engine.program, "inspect", "--format", "{{.State.Pid}}", *engine.containers("limits", "rare")])
+    yield f"rare parent: {run(f'cut -d / -f 2 /proc/{pid}/cgroup')}"
+
+
+projects = {each.__name__: each for each in [build, settings, networks, lifecycle, options, limits]}
