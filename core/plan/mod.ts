@@ -45,7 +45,23 @@ export {
   externalNodeOf,
   externalNodesIn,
   isOpenToServices,
+  relativeName,
+  resolveName,
+  resolvePart,
 } from "./graph/external_nodes.ts";
+export {
+  accountNameOf,
+  grantedNamespaces,
+  isGranted,
+  type OfferedAccount,
+  offeredAccounts,
+} from "./policies/offers.ts";
+export {
+  type Copies,
+  copiesOf,
+  describeCopies,
+  replacementCommands,
+} from "./policies/replication.ts";
 export {
   type FailoverDuty,
   failoverDuty,

@@ -43,6 +43,8 @@ export const agentCodes = {
   AGENT_RESTART_LIMIT: "An instance reached the number of restarts that its policy allows",
   AGENT_SERVICE_UNKNOWN: "The service does not exist",
   AGENT_SERVICE_USED: "The service cannot be deleted, because other services connect to it",
+  AGENT_ACCOUNT: "A service cannot use an account of another service",
+  AGENT_TEMPLATE_WARNING: "A template warns about its inputs",
   AGENT_ELSEWHERE: "A service cannot connect to a node of another service",
   AGENT_GENERATION_UNKNOWN: "The generation for the rollback does not exist",
   AGENT_GENERATION_INCOMPLETE: "The template or plugins of a generation were removed",

@@ -89,13 +89,14 @@ const backupKeys: Readonly<Record<string, ValueType>> = {
 /** Converts a service's `x-khutulun`. The service's ports and volumes must have been converted already. */
 export function applyServiceExtension(service: ServiceImport): void {
   const { context, name, node } = service;
-  const known = [...Object.keys(containerKeys), "open_to", "backup"];
+  const known = [...Object.keys(containerKeys), "open_to", "backup", "connect"];
   for (const entry of knownEntries(context, get(service.definition, extensionKey), known, name)) {
     let place: TemplatePath | void;
     if (entry.name === "backup") {
       const directories = requiredNodes(context, node, "directory");
       place = addBackup(context, entry, directories, name);
     } else if (entry.name === "open_to") place = restrictPorts(service, entry);
+    else if (entry.name === "connect") place = connect(service, entry);
     else {
       const value = read(context, entry, containerKeys[entry.name], name);
       place = value === undefined ? undefined : service.set(entry.name, value);
@@ -137,6 +138,29 @@ function putOnShare(
   );
   node.properties.delete("single_copy");
   return node.at("properties", "shared_volume");
+}
+
+/** Converts each `VARIABLE: SERVICE/ACCOUNT` to an `Account` node and a connection. */
+function connect(service: ServiceImport, entry: Required<Pair>): void {
+  const { context, context: { draft }, node } = service;
+  if (read(context, entry, map, service.name) === undefined) return;
+  for (const { name: variable, value, at } of entriesOf(entry.value)) {
+    const [, owner, name] = /^((?:[a-z\d-]+\/)?[a-z\d-]+)\/([\w.-]+)$/.exec(peek(value)!) ?? [];
+    if (name === undefined || !/^[A-Za-z_]\w*$/.test(variable)) {
+      service.addNote("lost", at, `"${variable}: ${peek(value)}" is not a connection`, {
+        fix: "Write VARIABLE: SERVICE/ACCOUNT, such as DATABASE_URL: db/wiki",
+      });
+      continue;
+    }
+    // The same file may set the variable for Docker.
+    for (const property of ["environment", "secret_values"]) {
+      if (node.properties.has(property)) node.map(property).delete(variable);
+    }
+    const account = draft.node(draft.freeName(`${node.name}-${name}-account`), "Account");
+    account.properties.set("service", owner).set("name", name).set("variable", variable);
+    draft.recordOrigin(at, account.at());
+    node.require("connection", account.name);
+  }
 }
 
 function restrictPorts(service: ServiceImport, entry: Required<Pair>): TemplatePath | void {

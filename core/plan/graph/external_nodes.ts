@@ -1,9 +1,11 @@
 import { type Clout, hasType, type Vertex } from "../../clout/mod.ts";
+import type { ServiceRef } from "../../base/mod.ts";
 
 const elsewhereType = "org.khutulun:1.0::Elsewhere";
 
-/** A node of another service in the same namespace. */
+/** A node of another service. */
 export interface ExternalNode {
+  /** See `relativeName`. */
   readonly service: string;
   readonly node: string;
 }
@@ -28,4 +30,28 @@ export function externalNodesIn({ vertexes }: Clout): ReadonlyMap<string, Extern
 /** Whether the template allows other services to connect to a node. */
 export function isOpenToServices({ capabilities }: Pick<Vertex, "capabilities">): boolean {
   return [...capabilities.values()].some(({ isExternal }) => isExternal);
+}
+
+/** Returns the name by which `viewer` refers to a service: `db` in the same namespace, or else `default/db`. */
+export function relativeName(
+  { namespace, service }: ServiceRef,
+  viewer: Pick<ServiceRef, "namespace">,
+): string {
+  return namespace === viewer.namespace ? service : `${namespace}/${service}`;
+}
+
+/** The inverse of `relativeName`. */
+export function resolveName(name: string, viewer: Pick<ServiceRef, "namespace">): ServiceRef {
+  const [, namespace = viewer.namespace, service = name] =
+    /^([a-z\d-]+)\/([a-z\d-]+)$/.exec(name) ?? [];
+  return { namespace, service };
+}
+
+/** Resolves a part of another service, such as `db/sql-0` or `default/db/sql-0`. */
+export function resolvePart(
+  name: string,
+  viewer: ServiceRef,
+): { readonly ref: ServiceRef; readonly id: string } {
+  const at = name.lastIndexOf("/");
+  return { ref: resolveName(name.slice(0, at), viewer), id: name.slice(at + 1) };
 }

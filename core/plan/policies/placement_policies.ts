@@ -87,9 +87,12 @@ const runtimePolicyTypes = [
   "Control",
   "HealthCheck",
   "Isolation",
+  "Offer",
   "Reaction",
+  "Replication",
   "Restart",
   "Update",
+  "Warning",
 ];
 const placementPolicyTypes = [
   "Redundancy",
@@ -159,8 +162,9 @@ class PolicyReader implements PlacementPolicies {
   }
 
   #kindOf(policy: Policy): string | undefined {
-    const kinds = policy.types.filter((type) => type.startsWith(`${profile}::`))
-      .map((type) => type.slice(profile.length + 2));
+    const kinds = policy.types.flatMap((type) =>
+      /^org\.khutulun:1\.[01]::(.*)/.exec(type)?.[1] ?? []
+    );
     const kind = kinds.find((each) => placementPolicyTypes.includes(each));
     if (kind || kinds.some((each) => runtimePolicyTypes.includes(each))) return kind;
     this.problems.push(problem("PLAN_POLICY_UNKNOWN", {

@@ -1,6 +1,7 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
 import type { HeldData } from "../instances/held_data.ts";
 import { type HostInventory, hostName, isDownOrLeft } from "../placement/inventory.ts";
+import { type Copies, describeCopies, replacementCommands } from "../policies/replication.ts";
 
 /** Returns the warning that an instance is bound to the host that has its data, with the ways to resolve this. */
 export function boundToHost(
@@ -8,24 +9,41 @@ export function boundToHost(
   instance: string,
   host: HostInventory,
   held: readonly HeldData[],
+  copiesOf: (directory: string) => Copies | undefined,
 ): Problem {
   const name = hostName(host);
   const isDown = isDownOrLeft(host);
   const service = formatServiceRef(ref);
-  const [directory = held[0]] = held.filter((each) => each.host === host.id);
-  const { id, vertex } = directory.directory;
+  const here = held.filter((each) => each.host === host.id);
+  const { id, vertex } =
+    (here.find((each) => !copiesOf(each.directory.id)) ?? here[0] ?? held[0]).directory;
+  const copies = copiesOf(id);
+  const commands = isDown && copies && replacementCommands(copies, service, id);
+  const condition = host.liveness === "left" || host.isLost
+    ? "has left the cluster"
+    : isDown
+    ? "is down"
+    : describeHost(host);
   return problem("PLAN_DATA_STAYS", {
     severity: "warning",
     what: isDown
       ? `Instance "${instance}" waits for host "${name}", which has its data`
       : `Instance "${instance}" stays on host "${name}", which has its data`,
     where: { host: host.id, subject: instance },
-    why: host.liveness === "left" || host.isLost
-      ? `Host "${name}" has left the cluster, and has the only copy of ${id}`
+    why: `Host "${name}" ${condition}${
+      !copies
+        ? `, and has the only copy of ${id}`
+        : isDown
+        ? `. ${describeCopies(copies)}`
+        : `, and has a copy of "${copies.node}"`
+    }`,
+    fix: commands
+      ? [
+        `Start host "${name}". If the host does not return, replace its copy:`,
+        ...commands,
+        `khutulun host lost ${name} --confirm`,
+      ].join("\n")
       : isDown
-      ? `Host "${name}" is down, and has the only copy of ${id}`
-      : `Host "${name}" ${describeHost(host)}, and has the only copy of ${id}`,
-    fix: isDown
       ? [
         `Start host "${name}": ${instance} then continues automatically. If the host does not return:`,
         `khutulun data restore ${service} ${id} --from BACKUP --to HOST --confirm`,

@@ -21,6 +21,8 @@ import { unusableSchedules } from "../schedules/schedule_checks.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
 import { staysStopped } from "../instances/stopped.ts";
 import type { Placement, UnplacedUnit } from "../placement/types.ts";
+import { copiesOf } from "../policies/replication.ts";
+import { isDownOrLeft } from "../placement/inventory.ts";
 
 /** Validates a graph before placement, and returns all errors and warnings. */
 export function graphProblems(
@@ -105,8 +107,16 @@ function whyItStays(
   }
   const held = members.flatMap(({ id }) => currentService.held.get(id) ?? []);
   const bound = members.find(({ id }) => currentService.held.has(id))?.id ?? key;
+  const isDown = (host: string): boolean =>
+    input.hosts.every((each) => each.id !== host || isDownOrLeft(each));
   return isBound && held.length > 0
-    ? boundToHost(input.ref, bound, current!.host, held)
+    ? boundToHost(
+      input.ref,
+      bound,
+      current!.host,
+      held,
+      (id) => input.before && copiesOf(input.before, id, isDown),
+    )
     : stuckOnHost(refused);
 }
 

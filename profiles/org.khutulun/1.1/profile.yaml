@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.build_secrets, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
+  khutulun.added: [ Account, Offer, Replication, Warning, Container, Container.allow_new_privileges, Container.auto_environment, Container.build_secrets, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -192,3 +192,78 @@ node_types:
           Not for databases.
         type: boolean
         required: false
+
+  Account:
+    description: >-
+      An account that another service has an Offer for, such as a database. A program with a connection to this node
+      gets the account's URL in a variable. Each deploy copies the current password to a secret of this service.
+    derived_from: Elsewhere
+    properties:
+      service:
+        description: The other service, as NAME or NAMESPACE/NAME.
+      name:
+        description: The name of the account.
+        type: string
+      variable:
+        description: The variable that gets the URL, such as DATABASE_URL.
+        type: string
+        validation: { $matches: [ $value, "^[A-Za-z_][A-Za-z0-9_]*$" ] }
+      node:
+        description: The deploy sets this property to the target of the Offer.
+        default: ""
+      url:
+        description: The deploy sets this property to the URL of the Offer, without the password.
+        type: string
+        required: false
+
+policy_types:
+
+  Offer:
+    description: >-
+      Offers accounts on the first port of its target to other services, which use them with an Account node. The target
+      needs the directive `external`, as for Elsewhere.
+    properties:
+      url:
+        description: >-
+          The URL of an account, with the placeholders {name}, {password} and {endpoint}, which is ADDRESS:PORT.
+        type: string
+      passwords:
+        description: >-
+          Maps each account to the name of the secret with its password. If omitted, there is one account without a
+          password, which has the name of the policy.
+        type: map
+        entry_schema: string
+        required: false
+      grants:
+        description: Maps accounts to the other namespaces that may use them.
+        type: map
+        entry_schema: { type: list, entry_schema: string }
+        default: {}
+
+  Replication:
+    description: >-
+      Declares that the programs keep all instances of a Directory equal, and fill an empty one. `why`, `rehearse` and
+      alerts then advise to replace a lost copy, instead of restoring it.
+    properties:
+      quorum:
+        description: The number of copies that the programs need to keep working.
+        type: integer
+        default: 1
+        validation: { $greater_or_equal: [ $value, 1 ] }
+      recovery:
+        description: The workflow that rebuilds the service from fewer copies.
+        type: string
+        required: false
+
+  Warning:
+    description: Adds a warning to the plan of each deploy, for example about risky inputs.
+    properties:
+      when:
+        description: Whether the warning applies.
+        type: boolean
+      what:
+        description: The text of the warning.
+        type: string
+      fix:
+        description: How to avoid the warning.
+        type: string

@@ -4,7 +4,9 @@ import {
   type JsonObject,
   privateFilesName,
   type Problem,
+  problem,
   Redactor,
+  type ServiceRef,
 } from "../../../base/mod.ts";
 import {
   type Artifact,
@@ -22,6 +24,7 @@ import type { PackageFiles } from "../../services/packages/upload.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { withPackedImages } from "./packed_folders.ts";
 import { withIsolatedNetworks, withRebuild } from "./request_values.ts";
+import { withAccounts } from "./accounts.ts";
 
 const profile = "org.khutulun:1.0::";
 const privateType = `${profile}PrivateFile`;
@@ -47,13 +50,15 @@ export interface Compiled {
   readonly problems: readonly Problem[];
 }
 
-/** Compiles a template in a namespace. `deployed` is the graph that the result replaces, if any. */
+/** Compiles a service's template. `deployed` is the graph that the result replaces, if any. */
 export async function compileRequest(
   { language, profiles: catalog, store, substitutes }: EngineContext,
-  namespace: string,
+  ref: ServiceRef,
   { isDeploy, rebuilt, ...request }: TemplateRequest,
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
+  const { namespace } = ref;
+  const earlierDefaults = isDeploy ? undefined : deployed?.clout;
   const [{ current, digests: profiles, asRecorded }, substituteFiles] = await Promise.all([
     catalog.forDeploy(namespace),
     substitutes.of(namespace, request.files),
@@ -69,13 +74,14 @@ export async function compileRequest(
       ...compiled.problems,
       ...redactor.view(completed.problems),
       ...packed.problems,
+      ...redactor.view(templateWarnings(packed.value)),
     ];
     return {
       clout: hasErrors(problems) ? undefined : await withIsolatedNetworks(
         store,
         namespace,
-        withRebuild(packed.value, rebuilt),
-        isDeploy ? undefined : deployed?.clout,
+        await withAccounts(store, ref, withRebuild(packed.value, rebuilt), earlierDefaults),
+        earlierDefaults,
       ),
       problems,
     };
@@ -87,6 +93,19 @@ export async function compileRequest(
   // The template may use features that the earlier profiles lack.
   const comparable = (await compile(earlier)).clout ?? clout;
   return { clout, comparable, profiles, problems };
+}
+
+function templateWarnings({ service }: Clout): Problem[] {
+  return service.policies.filter((each) =>
+    hasType(each, "org.khutulun:1.1::Warning") && each.properties.get("when") === true
+  )
+    .map(({ properties }) =>
+      problem("AGENT_TEMPLATE_WARNING", {
+        severity: "warning",
+        what: String(properties.get("what")),
+        fix: String(properties.get("fix")),
+      })
+    );
 }
 
 /**

@@ -7,7 +7,7 @@ import {
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import { externalNodesIn, planService } from "../../../plan/mod.ts";
+import { externalNodesIn, planService, relativeName } from "../../../plan/mod.ts";
 import { skipDamaged, type Store } from "../../../store/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
@@ -21,6 +21,7 @@ import { removals } from "./placement.ts";
 import { checkSavedPlan, toPlanView, unchangedAnswer } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
 import { announceGeneration, askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
+import { possibleConsumers } from "../../services/items/find_callers.ts";
 
 const readsMax = 16;
 
@@ -131,15 +132,14 @@ async function refuseIfUsedByOthers(
   if (!nodes.some((each) => [...each.capabilities.values()].some(({ isExternal }) => isExternal))) {
     return;
   }
-  const others = (await store.services(ref.namespace)).filter((each) =>
-    each.service !== ref.service
-  );
+  const others = await possibleConsumers(ref, graph!.spec.clout, store);
   const used = await mapConcurrently(others, readsMax, async (other): Promise<ServiceRef[]> => {
     // A damaged service must not block the deletion of other services.
     const clout = (await store.graph(other).listed().catch(skipDamaged))?.spec.clout;
     const named = clout ? [...externalNodesIn(clout).values()] : [];
-    const isUser = named.some(({ service }) => service === ref.service);
-    return isUser && !(await ancestorsOf({ store }, other)).includes(ref.service) ? [other] : [];
+    const name = relativeName(ref, other);
+    const isUser = named.some(({ service }) => service === name);
+    return isUser && !(await ancestorsOf({ store }, other)).includes(name) ? [other] : [];
   });
   const users = used.flat();
   if (users.length === 0) return;

@@ -51,6 +51,7 @@ import type { DeployRequest } from "./requests.ts";
 import { type PlacedDraft, planUpdate } from "./start_first.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
 import { returningData } from "../../services/data/kept_data.ts";
+import { accountSecrets } from "./accounts.ts";
 
 /** Limits concurrent plan requests, because hundreds of TLS handshakes at once would exceed the connect timeout. */
 const askedHostsMax = 16;
@@ -160,7 +161,7 @@ export class Drafter {
     const compile = (inputs: JsonObject) =>
       compileRequest(
         this.#context,
-        namespace,
+        request.ref,
         { files, entry, inputs, rebuilt, isDeploy: request.template !== undefined },
         state.graph?.spec,
       );
@@ -183,7 +184,10 @@ export class Drafter {
     }
     const templateArtifacts = snapshots.indexOf(template, files);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins, rebuilt });
-    const secrets = request.secrets && await planSecrets(this.#context, state, request.secrets);
+    const values = { ...request.secrets, ...await accountSecrets(this.#context, state.ref, clout) };
+    const secrets = request.secrets || Object.keys(values).length > 0
+      ? await planSecrets(this.#context, state, values)
+      : undefined;
     const change = { isAsBefore, restartReasons: secrets?.restarts };
     // A new version replaces a held update. Scaling, or repeating the same request, leaves the hold in place.
     const isNewVersion = !isAsBefore && (request.template ?? request.inputs) !== undefined;
@@ -221,7 +225,7 @@ export class Drafter {
     const compile = async (inputs: JsonObject): Promise<Compiled> => {
       const { files } = await this.#stored(template);
       const request = { files, entry: template.entry, inputs, rebuilt };
-      return await compileRequest(this.#context, state.ref.namespace, request, deployed);
+      return await compileRequest(this.#context, state.ref, request, deployed);
     };
     const keptFrom = keepsProposedInputs ? state.asked!.spec : undefined;
     const { clout, comparable, profiles, problems, inputs } = hasSameSources(state, spec)

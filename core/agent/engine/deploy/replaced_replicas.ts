@@ -13,6 +13,7 @@ import {
   isOpenToServices,
   isProgram,
   isScripted,
+  relativeName,
   scheduleOf,
   spansHosts,
   targetsAllReplicas,
@@ -43,15 +44,17 @@ export async function replaceableNodes(
   const hosts = await Promise.all((await store.hosts()).map((host) => store.host(host).read()));
   if (hosts.some((each) => each && !hasCapability(each, "slots"))) return [];
   const consumers = clout.vertexes.values().some(isOpenToServices)
-    ? await readConsumerServices(ref, { store, presence: allAlive, onError: skipDamaged })
+    ? await readConsumerServices(ref, clout, { store, presence: allAlive, onError: skipDamaged })
     : [];
   return candidates.filter((node) => {
     const names = withNested(clout, node).map(({ name }) => name);
-    const isMember = (vertex: Vertex): boolean => {
+    const isMember = (vertex: Vertex, viewer: ServiceRef): boolean => {
       const target = externalNodeOf(vertex);
-      return target?.service === ref.service && names.includes(target.node);
+      return target?.service === relativeName(ref, viewer) && names.includes(target.node);
     };
-    return consumers.every(({ graph }) => !needsStableAddress(graph!.spec.clout, isMember));
+    return consumers.every((state) =>
+      !needsStableAddress(state.graph!.spec.clout, (each) => isMember(each, state.ref))
+    );
   });
 }
 

@@ -1,5 +1,12 @@
 import { type ServiceRef, SlotMap } from "../../../base/mod.ts";
-import { externalNodesIn, followsOf, type Instance, slotsOn } from "../../../plan/mod.ts";
+import {
+  externalNodesIn,
+  followsOf,
+  grantedNamespaces,
+  type Instance,
+  relativeName,
+  slotsOn,
+} from "../../../plan/mod.ts";
 import { idleDirectories } from "../../services/data/held_data.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
@@ -54,10 +61,11 @@ export class ServiceReconciler {
   readonly #memory: PassMemory;
   readonly #lastApplied: LastAppliedRecord;
   readonly #orphans: OrphanCleanup;
-  /** The other services in the namespace that this service's graph refers to. */
+  /** The other services that this service's graph refers to. */
   #others: ReadonlySet<string> = new Set();
   #slots = new SlotMap();
-  #isOpen = false;
+  /** The namespaces whose services may connect to this service. */
+  #openTo: readonly string[] = [];
   #runsHere = false;
   readonly #parent: ParentWatch;
 
@@ -136,8 +144,8 @@ export class ServiceReconciler {
   }
 
   /** Whether this service connects to nodes of the given service. */
-  uses({ namespace, service }: ServiceRef): boolean {
-    return namespace === this.#ref.namespace && this.#others.has(service);
+  uses(ref: ServiceRef): boolean {
+    return this.#others.has(relativeName(ref, this.#ref));
   }
 
   /** Whether an instance on this host may have to react if a replica of another service changes its status. */
@@ -162,7 +170,7 @@ export class ServiceReconciler {
 
   /** Whether the given service may connect to this service's ports. */
   isOpenTo({ namespace }: ServiceRef): boolean {
-    return namespace === this.#ref.namespace && this.#isOpen;
+    return this.#openTo.includes(namespace);
   }
 
   /** Runs one reconcile pass. No new step starts after `signal` is aborted. */
@@ -193,7 +201,9 @@ export class ServiceReconciler {
     const { generation, spec: { clout } } = state.graph;
     this.#others = new Set([...externalNodesIn(clout).values()].map((each) => each.service));
     this.#runsHere = state.instances.some((each) => each.host === host && each.want === "running");
-    this.#isOpen = isOpenToOthers(clout) || isTrustedByOthers(clout);
+    this.#openTo = isOpenToOthers(clout) || isTrustedByOthers(clout)
+      ? [this.#ref.namespace, ...grantedNamespaces(clout)]
+      : [];
     hooks.call("onService", state);
     await releaseEjected(this.#context, state);
     const stopped = hooks.call("stoppedInstances", this.#ref);

@@ -7,6 +7,7 @@ import { type Audit, createMeshHandler } from "./mesh_handler.ts";
 import { type CreateSocketServer, MeshSockets } from "./mesh_sockets.ts";
 
 import { Reports } from "./reports.ts";
+import { reportedStatus } from "../../services/state/reported_status.ts";
 
 export function meshFeature(
   kernel: Kernel,
@@ -27,6 +28,10 @@ export function meshFeature(
       releaseFiles: (items) => sockets.provide(items.map((item) => ({ item }))),
       removeOrphanFiles: (name) => sockets.remove(name),
     },
-    status: { why: async (state) => ({ lines: await whyUnnamed(kernel, state) }) },
+    status: {
+      why: async (state) => ({
+        lines: [...await reportedStatus(kernel.store, state), ...await whyUnnamed(kernel, state)],
+      }),
+    },
   } satisfies Feature & Record<string, unknown>;
 }

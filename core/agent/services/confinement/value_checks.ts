@@ -212,6 +212,7 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   sites: list(site),
   true: (value) => value === true ? undefined : "The value must be true",
   urlPath: text(/^\/\S*$/, 'a path that starts with "/"'),
+  service: text(/^([a-z\d-]+\/)?[a-z\d-]+$/, "a service, as NAME or NAMESPACE/NAME"),
   word,
   words: list(word),
 };

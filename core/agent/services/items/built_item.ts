@@ -143,6 +143,8 @@ export interface ExternalNodes {
 }
 
 export interface RemoteService {
+  /** The service is in another namespace, so its attributes are hidden. */
+  readonly isForeign?: boolean;
   readonly state: ServiceState;
   readonly observed: ObservedService;
   /** The names of the connectable nodes, by placeholder vertex. */

@@ -3,6 +3,7 @@ import type { Clout, Edge } from "../../../clout/mod.ts";
 import {
   type ExternalReplicas,
   type ObservedService,
+  type Replica,
   replicasOfService,
   type ServiceView,
 } from "../../../mesh/mod.ts";
@@ -11,7 +12,9 @@ import {
   externalNodesIn,
   hostLocalNodes,
   type Instance,
+  isGranted,
   isOpenToServices,
+  resolveName,
 } from "../../../plan/mod.ts";
 import { isDamaged, type Store } from "../../../store/mod.ts";
 import { portOpenedBy, targetedReplicas } from "../state/open_ports.ts";
@@ -29,6 +32,13 @@ export interface Sources {
   readonly addressesOf: AddressesOf;
 }
 
+/** The same for a missing service, so that a namespace learns nothing about another namespace. */
+export const notGranted: Pick<Problem, "why" | "fix"> = {
+  why: "No such account is granted to this namespace",
+  fix:
+    "Check the names, and ask an administrator to add this namespace to the grants of that service",
+};
+
 /** Resolves the nodes of other services that a graph refers to. Reads nothing if there are none. */
 export async function findExternalNodes(
   ref: ServiceRef,
@@ -41,7 +51,8 @@ export async function findExternalNodes(
   const problems: Problem[] = [];
   const wanted = Map.groupBy(externalNodesIn(clout), ([, { service }]) => service);
   for (const [service, nodes] of wanted) {
-    const other = { ...ref, service };
+    const other = resolveName(service, ref);
+    const isForeign = other.namespace !== ref.namespace;
     const state = await readServiceState(store, other, presence).catch((error) => {
       // A damaged service must not block changes to other services.
       if (!isDamaged(error)) throw error;
@@ -54,7 +65,9 @@ export async function findExternalNodes(
     }
     const usable = new Map<string, string>();
     for (const [vertex, { node }] of nodes) {
-      const why = whyNotConnectable(state, node);
+      const isAllowed = !isForeign ||
+        isGranted(state.graph?.spec.clout, clout.vertexes.get(vertex)!, ref.namespace);
+      const why = isAllowed ? whyNotConnectable(state, node) : notGranted;
       if (why) {
         problems.push(cannotConnect(other, [vertex, { node }], why));
         continue;
@@ -65,7 +78,12 @@ export async function findExternalNodes(
       }
     }
     if (usable.size === 0) continue;
-    services.push({ state, observed: await observedOf(state, addressesOf), nodes: usable });
+    services.push({
+      state,
+      observed: await observedOf(state, addressesOf),
+      nodes: usable,
+      isForeign,
+    });
   }
   return { copies: remoteReplicas(services), openedBy, problems, services, unreadable };
 }
@@ -75,12 +93,18 @@ export function remoteReplicas(
   services: readonly RemoteService[],
   dampingOf?: (state: ServiceState) => ObservedService["steadiness"],
 ): ReadonlyMap<string, ExternalReplicas> {
-  return new Map(services.flatMap(({ state, observed, nodes }) => {
+  return new Map(services.flatMap(({ state, observed, nodes, isForeign }) => {
+    const visible = (replicas: readonly Replica[] = []): readonly Replica[] =>
+      isForeign ? replicas.map((each) => ({ ...each, attributes: {} })) : replicas;
     const { to, all } = replicasOfService({ ...observed, steadiness: dampingOf?.(state) });
     const local = hostLocalNodes(observed.clout);
     return [...nodes].map(([vertex, node]): [string, ExternalReplicas] => [
       vertex,
-      { to: to[node] ?? [], all: all[node] ?? [], ...(local.has(node) && { isHostLocal: true }) },
+      {
+        to: visible(to[node]),
+        all: visible(all[node]),
+        ...(local.has(node) && { isHostLocal: true }),
+      },
     ]);
   }));
 }

@@ -1,7 +1,13 @@
 import { mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
-import { externalNodesIn, isOpenToServices } from "../../../plan/mod.ts";
+import {
+  externalNodesIn,
+  grantedNamespaces,
+  isGranted,
+  isOpenToServices,
+  relativeName,
+} from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { type ExternalCaller, isOpenToConnections } from "../state/open_ports.ts";
 import {
@@ -20,18 +26,28 @@ interface Sources {
   readonly onError?: (error: unknown) => undefined;
 }
 
-/** Reads the other services that refer to a node of this service. This reads every graph in the namespace. */
+/** Lists the other services of this service's namespace, and of the namespaces that have a grant. */
+export async function possibleConsumers(
+  ref: ServiceRef,
+  clout: Clout,
+  store: Pick<Store, "services">,
+): Promise<ServiceRef[]> {
+  const namespaces = [...new Set([ref.namespace, ...grantedNamespaces(clout)])];
+  const services = await mapConcurrently(namespaces, readsMax, (each) => store.services(each));
+  return services.flat().filter((each) => relativeName(each, ref) !== ref.service);
+}
+
+/** Reads the other services that refer to a node of this service. This reads the graph of every possible consumer. */
 export async function readConsumerServices(
   ref: ServiceRef,
+  clout: Clout,
   { store, presence, onError }: Sources,
 ): Promise<ServiceState[]> {
-  const others = (await store.services(ref.namespace)).filter(({ service }) =>
-    service !== ref.service
-  );
+  const others = await possibleConsumers(ref, clout, store);
   const read = async (other: ServiceRef): Promise<ServiceState | undefined> => {
     const graph = await store.graph(other).listed();
     const named = graph ? [...externalNodesIn(graph.spec.clout).values()] : [];
-    const isConsumer = named.some(({ service }) => service === ref.service);
+    const isConsumer = named.some(({ service }) => service === relativeName(ref, other));
     return isConsumer ? await readServiceState(store, other, presence) : undefined;
   };
   const states = await mapConcurrently(others, readsMax, (other) => read(other).catch(onError));
@@ -62,9 +78,13 @@ export async function readCallers(
 ): Promise<readonly ExternalCaller[]> {
   const openNodes = [...clout.vertexes.values()].filter(isOpenToServices);
   const open = new Set(openNodes.map(({ name }) => name));
-  return (await readConsumerServices(ref, sources)).flatMap((state) => {
-    const named = [...externalNodesIn(state.graph!.spec.clout)]
-      .filter(([, { service, node }]) => service === ref.service && open.has(node));
+  return (await readConsumerServices(ref, clout, sources)).flatMap((state) => {
+    const { namespace } = state.ref;
+    const consumer = state.graph!.spec.clout;
+    const named = [...externalNodesIn(consumer)].filter(([id, { service, node }]) =>
+      service === relativeName(ref, state.ref) && open.has(node) &&
+      (namespace === ref.namespace || isGranted(clout, consumer.vertexes.get(id)!, namespace))
+    );
     return callersIn(state, new Map(named.map(([vertex, { node }]) => [vertex, node])));
   });
 }

@@ -5,6 +5,7 @@ import {
   externalNodeOf,
   type Instance,
   partsOfInstanceId,
+  relativeName,
   servesSites,
   type Step,
   targetsAllReplicas,
@@ -61,11 +62,12 @@ export function clientsOfReplica(
   );
   if (!hasOthers) return [];
   const { vertexes } = consumer.clout;
-  const isSameService = consumer.ref.service === owner.ref.service;
+  const ownerName = relativeName(owner.ref, consumer.ref);
+  const isSameService = consumer.ref.service === ownerName;
   const targetsReplica = (edge: Edge) => {
     const target = vertexes.get(edge.target);
     const remote = target && externalNodeOf(target);
-    if (remote) return remote.service === owner.ref.service && remote.node === node;
+    if (remote) return remote.service === ownerName && remote.node === node;
     return isSameService && (edge.isExact ? edge.target === replica.vertex : target?.name === node);
   };
   const learnsOfChange = (vertex: Vertex, edge: Edge) => {

@@ -89,7 +89,7 @@ export class SnapshotBuilder {
     // A damaged service must not block the updates of this one.
     const sources = { ...this.#sources, onError: skipDamaged };
     let consumers: Promise<readonly ServiceState[]> | undefined;
-    return () => consumers ??= readConsumerServices(ref, sources);
+    return () => consumers ??= readConsumerServices(ref, clout, sources);
   }
 
   #drainingFrontsOf({ state, clout }: SnapshotParts): ServiceSnapshot["drainingFronts"] {

@@ -1,5 +1,5 @@
 import { formatServiceRef, listOf } from "../../../base/mod.ts";
-import { partsOfInstanceId } from "../../../plan/mod.ts";
+import { describeCopies, partsOfInstanceId, replacementCommands } from "../../../plan/mod.ts";
 import { because } from "../../runtime/context/event_text.ts";
 import type { Cause, HostFacts, ServiceIssue } from "./cause.ts";
 
@@ -18,6 +18,13 @@ export function describeDownHost(
   const moving = nodesOf(lost.filter((each) => !each.isStranded && !each.hasData));
   const sentences = [
     bound.length > 0 && `${listOf(bound)} ${agree("wait", bound)} for data on this host`,
+    ...new Set(
+      lost.flatMap(({ ref, replicated = {} }) =>
+        Object.values(replicated).map((each) =>
+          `In ${formatServiceRef(ref)}, ${describeCopies(each)}`
+        )
+      ),
+    ),
     stranded.length > 0 && `No other host can run ${listOf(stranded)}${because(refused)}`,
     moving.length > 0 && `${listOf(moving)} ${agree("move", moving)} to another host`,
   ].filter((each) => each !== false);
@@ -39,17 +46,18 @@ export function describeDownHost(
 
 /** Returns a `data restore` command for each directory of the instances. */
 function restoreCommands(lost: Cause["failed"], backedUp: ReadonlySet<string>): string {
-  const subjects = new Set(
-    lost.flatMap(({ ref, directories = [] }) =>
-      directories.map((id) => `${formatServiceRef(ref)} ${id}`)
+  const all = new Set(
+    lost.flatMap(({ ref, directories = [], replicated = {} }) =>
+      directories.flatMap((id) => {
+        const service = formatServiceRef(ref);
+        const source = backedUp.has(`${service} ${id}`) ? "--backup latest" : "--from BACKUP";
+        return (replicated[id] && replacementCommands(replicated[id], service, id)) ??
+          `khutulun data restore ${service} ${id} ${source} --to HOST --confirm`;
+      })
     ),
   );
-  const commands = [...subjects].slice(0, namedMax).map((subject) =>
-    `khutulun data restore ${subject} ${
-      backedUp.has(subject) ? "--backup latest" : "--from BACKUP"
-    } --to HOST --confirm`
-  );
-  const rest = subjects.size - commands.length;
+  const commands = [...all].slice(0, namedMax);
+  const rest = all.size - commands.length;
   return `${commands.join("; ")}${rest > 0 ? `; for ${rest} more, see: khutulun data list` : ""}`;
 }
 

@@ -3,6 +3,7 @@ import type { Edge } from "../../../clout/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { whyClosed } from "./open_ports.ts";
 import { type Presence, readServiceState, type ServiceState } from "./service_state.ts";
+import { resolvePart } from "../../../plan/mod.ts";
 
 interface Sources {
   readonly store: Store;
@@ -14,8 +15,8 @@ export async function checkExternalPort(
   { store, membership }: Sources,
   { ref, name, host }: { readonly ref: ServiceRef; readonly name: string; readonly host: string },
 ): Promise<{ readonly why?: string } | undefined> {
-  const [service, id] = name.split("/");
-  const state = await readServiceState(store, { ...ref, service }, membership);
+  const { ref: owner, id } = resolvePart(name, ref);
+  const state = await readServiceState(store, owner, membership);
   const port = state.instances.find((each) => each.id === id && each.want !== "absent");
   return port && { why: whyClosed(state, port, host) };
 }

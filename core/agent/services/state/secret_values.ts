@@ -1,4 +1,4 @@
-import { fail } from "../../../base/mod.ts";
+import { fail, type JsonObject } from "../../../base/mod.ts";
 
 /**
  * The environment file for a workload's `secret_values`. It is stored beside the secrets; no secret can have this name.
@@ -12,6 +12,25 @@ export interface SecretVariable {
   readonly name: string;
   readonly secret: string;
   readonly value: Uint8Array;
+  /** The text before and after the value. */
+  readonly around?: readonly string[];
+}
+
+/** Returns the variable that has the URL for the secret variable `name`, with `{password}` in place of the secret. */
+export function urlVariable(name: string): string {
+  return `KHUTULUN_URL_${name}`;
+}
+
+/** Returns the text before and after the secret in a variable, escaped for the environment file, or else an empty list. */
+export function textAround({ environment }: JsonObject, name: string): readonly string[] {
+  const url = (environment as JsonObject | undefined)?.[urlVariable(name)];
+  return typeof url === "string"
+    ? /^(.*?)\{password\}(.*)$/.exec(url)?.slice(1).map(escapeQuoted) ?? []
+    : [];
+}
+
+function escapeQuoted(text: string): string {
+  return text.replaceAll(/["$\\`]/g, "\\$&");
 }
 
 /**
@@ -19,7 +38,7 @@ export interface SecretVariable {
  * Throws `TRUST_SECRET_INVALID` for a value that some systemd release cannot pass in a variable.
  */
 export function valuesText(variables: readonly SecretVariable[]): string {
-  return variables.map(({ name, secret, value }) => {
+  return variables.map(({ name, secret, value, around: [before = "", after = ""] = [] }) => {
     const text = textOf(value);
     const why = !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)
       ? "A variable name may contain only letters, digits and underscores"
@@ -31,7 +50,7 @@ export function valuesText(variables: readonly SecretVariable[]): string {
       ? "It contains a control character, such as a Windows line ending"
       : undefined;
     if (text !== undefined && why === undefined) {
-      return `${name}="${text.replaceAll(/["$\\`]/g, "\\$&")}"\n`;
+      return `${name}="${before}${escapeQuoted(text)}${after}"\n`;
     }
     return fail("TRUST_SECRET_INVALID", {
       what: `Cannot set variable "${name}" to the value of secret "${secret}"`,

@@ -1,5 +1,7 @@
 import { lowerFirst, type Problem } from "../../../base/mod.ts";
 import {
+  type Copies,
+  copiesOf,
   externalNodesIn,
   type Instance,
   isProgram,
@@ -46,6 +48,8 @@ export interface InstanceIssue extends FailureParts {
   readonly hasData?: true;
   /** The directories that hold the instance's data. */
   readonly directories?: readonly string[];
+  /** The remaining copies of those directories that are replicated. */
+  readonly replicated?: Readonly<Record<string, Copies>>;
   /** The instance's host is down, and no other host can take the instance. */
   readonly isStranded?: true;
   /** The node runs on each host, so the instance does not fail over. */
@@ -79,6 +83,15 @@ function rollbackOf({ ref, asked }: ServiceState): ServiceHealth["takenBack"] {
   return { what, why, fix, at: asked.spec.asked.at };
 }
 
+function replicatedOf(state: ServiceState, instance: Instance): Pick<InstanceIssue, "replicated"> {
+  const placed = { clout: state.graph!.spec.clout, instances: state.instances };
+  const found = dataDirectories(state, instance).flatMap((id) => {
+    const copies = copiesOf(placed, id, (host) => state.away.has(host));
+    return copies ? [[id, copies] as const] : [];
+  });
+  return found.length > 0 ? { replicated: Object.fromEntries(found) } : {};
+}
+
 function issuesOf(state: ServiceState, unready: readonly Instance[]): InstanceIssue[] {
   if (state.graph === undefined) return [];
   const { clout } = state.graph.spec;
@@ -107,7 +120,7 @@ function issuesOf(state: ServiceState, unready: readonly Instance[]): InstanceIs
       ...(held && { since: observedHere(state, each)?.since }),
       ...(isProgram(vertex) && { isProgram: true }),
       ...(how === "lost" && hasData(state, each) &&
-        { hasData: true, directories: dataDirectories(state, each) }),
+        { hasData: true, directories: dataDirectories(state, each), ...replicatedOf(state, each) }),
       ...(how === "lost" && isStranded(state, each) && { isStranded: true }),
       ...(onEach.includes(partsOfInstanceId(each.id).node) && { isOnEach: true }),
       ...(needs.length > 0 && { needs: [...new Set(needs)] }),

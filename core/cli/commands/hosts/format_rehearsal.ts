@@ -22,6 +22,11 @@ export function formatRehearsal(
   const { instances, hosts } = view;
   const rows = instances.length === 0 ? "" : `\n${tableOf(instances, instanceColumns(instances))}`;
   return `${title}\n${rows}${formatSummary(view)}\n${formatDependents(instances, paint)}` +
+    (view.status ?? []).map(({ ref, lines }) =>
+      `\nCurrent status of "${formatServiceRef(ref)}":\n${
+        lines.map((line) => `${indent}${line}\n`).join("")
+      }`
+    ).join("") +
     `\n${tableOf(hosts, hostColumns)}`;
 }
 

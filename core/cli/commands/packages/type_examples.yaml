@@ -340,3 +340,56 @@ Control:
         type: Control
         targets: [scaler]
         properties: { inputs: [workers] }
+
+Account:
+  node_templates:
+    db:
+      type: Account
+      properties: { service: database, name: wiki, variable: DATABASE_URL }
+    web:
+      type: Process
+      properties: { command: [/usr/local/bin/web] }
+      requirements:
+        - connection: db
+
+Offer:
+  node_templates:
+    port: { type: Port }
+    cache:
+      type: Process
+      properties: { command: [/usr/local/bin/cache] }
+      capabilities: { connectable: { directives: [internal, external] } }
+      requirements:
+        - port: port
+  policies:
+    - accounts:
+        type: Offer
+        targets: [cache]
+        properties:
+          url: redis://{name}:{password}@{endpoint}
+          passwords: { wiki: wiki-password }
+
+Replication:
+  node_templates:
+    data: { type: Directory }
+    db:
+      type: Process
+      properties: { command: [/usr/local/bin/db] }
+      requirements:
+        - directory: data
+  policies:
+    - three: { type: Redundancy, targets: [db], properties: { min: 3, max: 3 } }
+    - copies: { type: Replication, targets: [data], properties: { quorum: 2 } }
+
+Warning:
+  inputs:
+    debug: { type: boolean, default: false }
+  node_templates:
+    web: { type: Process, properties: { command: [/usr/local/bin/web] } }
+  policies:
+    - debugging:
+        type: Warning
+        properties:
+          when: { $get_input: debug }
+          what: Error pages show the source code
+          fix: Set the input debug to false

@@ -359,6 +359,20 @@ AGENT_SERVICE_USED:
     Delete those services first, or deploy them without the connection. To delete the service
     anyway, run `khutulun service delete SERVICE --confirm`.
 
+AGENT_ACCOUNT:
+  cause: >-
+    The service connects to an account that the other service does not offer to this namespace, or
+    the connection cannot be used as written. Nothing was changed.
+  fix: >-
+    Check the names, and deploy the other service first. An account in another namespace needs a
+    grant. See deploy/connections.md in the manual.
+
+AGENT_TEMPLATE_WARNING:
+  cause: >-
+    The author of the template warns about the inputs of this deploy. The deploy is not blocked.
+  fix: >-
+    Follow the advice in the warning, or accept the risk.
+
 AGENT_ELSEWHERE:
   cause: >-
     The template connects to a node in another service, but that service or node does not exist,

@@ -34,6 +34,7 @@ import {
   secretLine,
   type StartScript,
 } from "./start_script.ts";
+import { textAround } from "../../../services/state/secret_values.ts";
 
 const stepMsMax = 60_000;
 
@@ -254,7 +255,9 @@ export class StartFiles {
           above: [runtime, `${runtime}/secrets`],
           ...secretReaderOf(item),
           each: secrets,
-          values: secretsOf(item, "secret_values"),
+          values: secretsOf(item, "secret_values").map((
+            [name, secret],
+          ) => [name, secret, ...textAround(item.properties, name)]),
         },
       }),
       ...conditions,

@@ -24,7 +24,7 @@ export interface StartScript {
     readonly mode: number;
     readonly each: readonly ScriptSecret[];
     /** Environment variables that contain a secret's value. */
-    readonly values?: readonly (readonly [variable: string, secret: string])[];
+    readonly values?: readonly (readonly [variable: string, secret: string, ...around: string[]])[];
   };
   /** Dependencies that must be ready first. The script waits for them only at boot. */
   readonly awaited: readonly { readonly item: string; readonly command: readonly string[] }[];
@@ -122,7 +122,9 @@ function valueLines(
   return [
     "",
     "value() {",
-    `  printf '%s="' "$1" && LC_ALL=C sed '${escapeQuoted}' "$directory/$2" && printf '"\\n'`,
+    values.some((words) => words.length > 2)
+      ? `  printf '%s="%s' "$1" "$3" && LC_ALL=C sed '${escapeQuoted}' "$directory/$2" && printf '%s"\\n' "$4"`
+      : `  printf '%s="' "$1" && LC_ALL=C sed '${escapeQuoted}' "$directory/$2" && printf '"\\n'`,
     "}",
     `values=$directory/${valuesFile} new=$directory/.${valuesFile}.$$`,
     `[ -f "$values" ] || {`,

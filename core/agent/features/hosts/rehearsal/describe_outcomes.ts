@@ -1,6 +1,7 @@
 import { formatDurationMs, formatServiceRef, mapConcurrently } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import {
+  copiesOf,
   type HostInventory,
   type Instance,
   isDownOrLeft,
@@ -20,6 +21,7 @@ import { phaseOf, type ServiceState } from "../../../services/state/service_stat
 import { hostNameLookup } from "./hosts.ts";
 import type { RehearsedInstance } from "./views.ts";
 import type { PreparedService } from "./service_preparer.ts";
+import { dataDirectories } from "../../../services/state/why_not_ready.ts";
 
 /** Event types that precede the start of an instance: events of the instance, and events of its whole service. */
 const instanceStartEvents = ["starting", "restarted", "moved", "changed"];
@@ -86,7 +88,10 @@ class OutcomeDescriber {
   }
 
   describe(outcome: Outcome, startMs: number | undefined): RehearsedInstance {
-    const { ref, instance, from, to, left, problem } = outcome;
+    const { ref, instance, from, to, problem } = outcome;
+    const left = outcome.left && this.#hasQuorum(outcome) && this.#down.has(from!)
+      ? "spare"
+      : outcome.left;
     const downtime = this.#downtime(outcome, startMs);
     return {
       ref,
@@ -97,7 +102,8 @@ class OutcomeDescriber {
       ...(downtime.awayMs !== undefined && { awayMs: downtime.awayMs }),
       why: problem?.code === "PLAN_DATA_STAYS" && this.scope.rebooted
         ? "its data is on this host"
-        : explainOutcome(outcome, downtime),
+        : explainOutcome(outcome, downtime) +
+          (left === outcome.left ? "" : ". If it is the primary, clients wait for the failover"),
       ...(problem?.code === "PLAN_DATA_STAYS" && { isHeldByData: true }),
     };
   }
@@ -113,10 +119,26 @@ class OutcomeDescriber {
       isRebooted: this.scope.rebooted?.includes(outcome.from ?? ""),
       movesData: placing.unbound !== undefined &&
         (placing.held ?? []).some(({ users }) => users.includes(outcome.instance.id)),
-      others: this.#countOtherReplicas(outcome, clout!, state),
+      others: this.#hasQuorum(outcome) === false
+        ? 0
+        : this.#countOtherReplicas(outcome, clout!, state),
       startMs,
       knownMs: failureDetectionMs(hosts.length),
     });
+  }
+
+  /** Whether enough copies of an instance's data remain, or `undefined` unless all of its data is replicated. */
+  #hasQuorum({ ref, instance }: Outcome): boolean | undefined {
+    const { state, rehearsed: { placing: { before } } } = this.#services.get(
+      formatServiceRef(ref),
+    )!;
+    const isDown = (host: string): boolean =>
+      this.#down.has(host) || (this.scope.rebooted?.includes(host) ?? false);
+    const copies = dataDirectories(state, instance).map((id) =>
+      before && copiesOf(before, id, isDown)
+    );
+    if (copies.length === 0 || copies.includes(undefined)) return undefined;
+    return copies.every((each) => each!.remaining >= each!.quorum);
   }
 
   /** Counts the other ready replicas of the instance's node that stay on their hosts. */

@@ -39,6 +39,7 @@ import { withoutState } from "./state_loss.ts";
 import type { RehearsalRequest, RehearsalView, RehearsedInstance } from "./views.ts";
 import { affectedSummaries, type PreparedService, ServicePreparer } from "./service_preparer.ts";
 import { describeOutcomes } from "./describe_outcomes.ts";
+import { reportedStatus } from "../../../services/state/reported_status.ts";
 
 const readsMax = 16;
 /** The maximum number of failover orders to simulate. */
@@ -107,7 +108,13 @@ async function rehearseAll(
     services,
     rebooted,
   });
+  const status = (await mapConcurrently(
+    services,
+    readsMax,
+    async ({ state }) => ({ ref: state.ref, lines: await reportedStatus(context.store, state) }),
+  )).filter(({ lines }) => lines.length > 0);
   const view = {
+    ...(status.length > 0 && { status }),
     instances: await addDependents(context.store, instances, services, checkTime),
     hosts: hostUsage(hosts, changes, shares, plays[0]),
     shortages: shortagesOf(input, plays[0], outcomes, hosts),

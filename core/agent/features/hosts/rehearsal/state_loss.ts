@@ -7,6 +7,7 @@ export function withoutState(view: RehearsalView, servers: readonly string[]): R
   if (servers.length === 0) return view;
   const why = "the shared state is unreachable";
   return {
+    ...view,
     instances: view.instances.map(({ awayMs: _, ...each }) =>
       each.fate === "spare" ? each : { ...each, to: [], fate: "waits", why }
     ),

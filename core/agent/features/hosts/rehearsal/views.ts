@@ -63,6 +63,8 @@ export const rehearsalView = z.strictObject({
     before: resources,
     after: resources.optional(),
   })),
+  /** What the programs of the affected services report now, such as the primary of a database. */
+  status: z.array(z.strictObject({ ref: serviceRef, lines: texts })).optional(),
   /** The extra capacity that unplaced services need. */
   shortages: z.array(z.strictObject({
     ref: serviceRef,

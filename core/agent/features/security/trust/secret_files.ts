@@ -9,6 +9,7 @@ import {
 } from "../../../services/state/redaction.ts";
 import {
   type SecretVariable,
+  textAround,
   valuesFile,
   valuesText,
 } from "../../../services/state/secret_values.ts";
@@ -95,6 +96,7 @@ export class SecretFiles {
       name,
       secret,
       value: values.get(secret)!,
+      around: textAround(item.properties, name),
     }));
     if (variables.length === 0) return;
     // The service manager reads this file, so it belongs to the agent's user.

@@ -7,7 +7,7 @@ import {
   Redactor,
   type ServiceRef,
 } from "../../../../base/mod.ts";
-import { isAbout } from "../../../../plan/mod.ts";
+import { isAbout, resolvePart } from "../../../../plan/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
@@ -98,17 +98,19 @@ async function explainAmong(
     ...(fix !== undefined && { fix }),
     ...(waitsFor.length > 0 && { waitsFor }),
   };
-  if (isCompose(subject.state.asked?.spec.template)) {
-    return {
-      ...explained,
-      lines: lines.map(inComposeTerms),
-      ...(fix && { fix: fixInComposeTerms(fix) }),
-    };
-  }
-  if (missing.length === 0) return explained;
   const shown = lines.join().toLowerCase();
   const more = missing.map(describeProblem).filter((each) => !shown.includes(each.toLowerCase()));
-  return { ...explained, lines: [...explained.lines, ...more], fix: missing[0].fix };
+  const all = {
+    ...explained,
+    lines: [...lines, ...more],
+    ...(missing.length > 0 && { fix: missing[0].fix }),
+  };
+  if (!isCompose(subject.state.asked?.spec.template)) return all;
+  return {
+    ...all,
+    lines: all.lines.map(inComposeTerms),
+    ...(all.fix && { fix: fixInComposeTerms(all.fix) }),
+  };
 }
 
 /** Returns the instances of other services that an unready instance depends on and that are not ready either. */
@@ -121,10 +123,7 @@ function externalDependencies(
   const open = viewExternalConnections(state, found).filter(({ source, phase }) =>
     source === subject.instance.id && phase !== "ready"
   );
-  return open.map(({ target }) => {
-    const [service, id] = target.split("/");
-    return { ref: { ...state.ref, service }, id };
-  });
+  return open.map(({ target }) => resolvePart(target, state.ref));
 }
 
 /**

@@ -1,7 +1,12 @@
 import { formatServiceRef, type Problem } from "../../../../base/mod.ts";
 import { type Edge, edgeKey } from "../../../../clout/mod.ts";
 import { externalTargets, type Replica } from "../../../../mesh/mod.ts";
-import { type ExternalNode, externalNodesIn, targetsAllReplicas } from "../../../../plan/mod.ts";
+import {
+  type ExternalNode,
+  externalNodesIn,
+  resolveName,
+  targetsAllReplicas,
+} from "../../../../plan/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
 import type { ExternalNodes } from "../../../services/items/built_item.ts";
 import type { SnapshotBuilder } from "../../../services/items/snapshots.ts";
@@ -110,7 +115,7 @@ function connectionTargets(
     return all.map((copy) => {
       const target = `${service}/${copy.instance}`;
       const fix = `See why: khutulun why ${
-        formatServiceRef({ namespace, service })
+        formatServiceRef(resolveName(service, { namespace }))
       }/${copy.instance}`;
       const diagnosis = copy.phase !== "ready" && { why: whyNotReady(copy), fix };
       return { copy, target, phase: copy.phase, ...diagnosis };

@@ -32,9 +32,10 @@ export function scriptSteps(
   name: string,
   folder: string,
   { files, inputs }: Pick<ItemOperation, "files" | "inputs">,
+  timeoutMs: number = scriptMsMax,
 ): Step[] {
   const step = (key: string, why: string, effect: Step["do"]): Step => ({
-    ...{ key, item, why, needs: [], owns: [], timeoutMs: scriptMsMax, do: effect },
+    ...{ key, item, why, needs: [], owns: [], timeoutMs, do: effect },
     fix: "Correct the cause, then run it again",
   });
   // The wrapper cannot collide with a script's name, because scripts are in the subfolder `files/`.

@@ -1,5 +1,6 @@
 import {
   type JsonObject,
+  parseDurationMs,
   type Problem,
   problem,
   ProblemError,
@@ -136,10 +137,16 @@ export class TaskRunner {
     const earlier = Object.entries(given ?? {}).filter(([name]) => variableName.test(name));
     const inputs = { ...Object.fromEntries(earlier), ...operation.inputs };
     const folder = this.#folderOfTask(run, task);
-    const steps = scriptSteps(task.link ?? task.instance, task.name, folder, {
-      files: operation.files,
-      inputs,
-    });
+    const steps = scriptSteps(
+      task.link ?? task.instance,
+      task.name,
+      folder,
+      {
+        files: operation.files,
+        inputs,
+      },
+      parseDurationMs(String(vertex?.metadata.get("khutulun.run_time_limit")).replaceAll(" ", "")),
+    );
     return {
       begin: async (signal) => {
         try {

@@ -1,0 +1,58 @@
+/** `Offer` policies, and the `Account` nodes with which other services use them. */
+import { type Clout, hasType, type Vertex } from "../../clout/mod.ts";
+
+export interface OfferedAccount {
+  readonly name: string;
+  readonly node: string;
+  /** Has the placeholders `{password}` and `{endpoint}`. */
+  readonly url: string;
+  readonly secret?: string;
+  /** The other namespaces that may use the account. */
+  readonly grants: readonly string[];
+}
+
+export function offeredAccounts(clout: Clout | undefined): OfferedAccount[] {
+  const offers =
+    clout?.service.policies.filter((each) => hasType(each, "org.khutulun:1.1::Offer")) ?? [];
+  return offers.flatMap(({ name, properties, targets: [node] }) => {
+    const [url, passwords = new Map([[name, undefined]]), grants] = ["url", "passwords", "grants"]
+      .map((key) => properties.get(key) ?? undefined);
+    if (node === undefined || typeof url !== "string" || !(passwords instanceof Map)) return [];
+    return [...passwords].map(([account, secret]) => {
+      const namespaces = grants instanceof Map ? grants.get(account) : undefined;
+      return {
+        name: account,
+        node,
+        url: url.replaceAll("{name}", encodeURIComponent(account)),
+        ...(typeof secret === "string" && url.includes("{password}") && { secret }),
+        grants: Array.isArray(namespaces)
+          ? namespaces.filter((each) => typeof each === "string" && /^[a-z\d-]+$/.test(each))
+          : [],
+      };
+    });
+  });
+}
+
+/** Returns the other namespaces whose services may connect to this service. */
+export function grantedNamespaces(clout: Clout): string[] {
+  return [...new Set(offeredAccounts(clout).flatMap(({ grants }) => grants))];
+}
+
+/** Returns `undefined` unless the vertex is an `Account`. */
+export function accountNameOf(vertex: Vertex): string | undefined {
+  return hasType(vertex, "org.khutulun:1.1::Account")
+    ? String(vertex.properties.get("name"))
+    : undefined;
+}
+
+/** Whether a placeholder node in another namespace may connect to the service with the graph `offering`. */
+export function isGranted(
+  offering: Clout | undefined,
+  placeholder: Vertex,
+  namespace: string,
+): boolean {
+  return offeredAccounts(offering).some(({ name, node, grants }) =>
+    name === accountNameOf(placeholder) && node === placeholder.properties.get("node") &&
+    grants.includes(namespace)
+  );
+}

@@ -1,0 +1,115 @@
+/** A compose service gets the URL of an account that another service offers. */
+import { deepEqual, doesNotMatch, equal, match, notEqual } from "node:assert/strict";
+import { ComposeHost } from "../support/cli/compose_host.ts";
+
+const server = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: org.khutulun:1.1 }]
+service_template:
+  inputs:
+    teams: { type: list, entry_schema: string, default: [team] }
+    url: { type: string, default: "sql://{name}:{password}@{endpoint}/one" }
+  node_templates:
+    sql: { type: Port, properties: { port: 5432 } }
+    main:
+      type: Container
+      properties: { image: "example.org/db:1" }
+      capabilities: { connectable: { directives: [internal, external] } }
+      requirements: [{ port: sql }]
+  policies:
+    - cache: { type: Offer, targets: [main], properties: { url: "redis://{endpoint}" } }
+    - accounts:
+        type: Offer
+        targets: [main]
+        properties: { url: { $get_input: url }, passwords: { shop: pw, wiki: pw }, grants: { wiki: { $get_input: teams } } }
+`;
+
+function withServer(test) {
+  return ComposeHost.with(async (it) => {
+    Object.assign(it.files, { "db.yaml": server, one: "open/ses@me\n", two: "second-sesame" });
+    await it.succeed("secret set pw --file one");
+    await it.succeed("service deploy db db.yaml");
+    const deploy = (service, account) => {
+      it.files["compose.yaml"] =
+        `services: { web: { image: "example.org/web:1", environment: { URL: local }, x-khutulun: { connect: { URL: ${account} } } } }`;
+      return it.run(`service deploy ${service} compose.yaml`);
+    };
+    const values = () =>
+      Object.entries(it.host.files()).filter(([path]) => path.endsWith("/values.env")).map((
+        [, text],
+      ) => text.trim());
+    await test(it, deploy, values);
+    doesNotMatch(it.output, /ses(@|%40)me|second-sesame/);
+  });
+}
+
+Deno.test("the URL has the escaped password, and a deploy of the same files adopts a new password or URL", () =>
+  withServer(async (it, deploy, values) => {
+    equal((await deploy("shop", "db/shop")).code, 0, it.output);
+    deepEqual(values(), ['URL="sql://shop:open%2Fses%40me@10.0.0.1:5432/one"']);
+    match((await deploy("shop", "db/shop")).stdout, /unchanged|up to date/);
+    await it.succeed("secret set pw --file two");
+    await deploy("shop", "db/shop");
+    deepEqual(values(), ['URL="sql://shop:second-sesame@10.0.0.1:5432/one"']);
+    await it.succeed("service update db -i url=sql://{password}@{endpoint}/two");
+    match((await deploy("shop", "db/shop")).stdout + it.output.slice(-400), /web-0/);
+    deepEqual(values(), ['URL="sql://second-sesame@10.0.0.1:5432/two"']);
+  }));
+
+Deno.test("an account without a password needs no secret, and a typo changes nothing", () =>
+  withServer(async (it, deploy, values) => {
+    for (
+      const [account, message] of [["db/shpo", /Did you mean "shop"/], [
+        "bd/shop",
+        /no such service/,
+      ], ["db", /SERVICE\/ACCOUNT/]]
+    ) {
+      const { code, stderr } = await deploy("shop", account);
+      notEqual(code, 0);
+      match(stderr, message);
+    }
+    equal((await deploy("shop", "db/cache")).code, 0, it.output);
+    deepEqual(values(), []);
+    match(Object.values(it.host.files()).join(), /URL=redis:\/\/10\.0\.0\.1:5432/);
+  }));
+
+Deno.test("another namespace gets only the granted account, until the grant ends", () =>
+  withServer(async (it, deploy, values) => {
+    for (
+      const [service, account] of [["team/a", "db/shop"], ["team/a", "missing/wiki"], [
+        "other/a",
+        "db/wiki",
+      ]]
+    ) {
+      match((await deploy(service, `default/${account}`)).stderr, /No such account is granted/);
+    }
+    equal((await deploy("team/db", "default/db/wiki")).code, 0, it.output);
+    deepEqual(values(), ['URL="sql://wiki:open%2Fses%40me@10.0.0.1:5432/one"']);
+    match((await it.run("service delete db")).stderr, /Other services connect to it: .*team\/db/);
+    await it.succeed("service update db -i teams=[]");
+    match((await it.run("why db -n team")).stdout, /no such account is granted/i);
+  }));
+
+Deno.test("a confined namespace can use an account, but only through a plain connection", () =>
+  withServer(async (it) => {
+    await it.succeed("namespace confine team");
+    const plan = (node, relationship) => {
+      it.files["app.yaml"] = `${server.split("  inputs:")[0]}  node_templates:
+    db: ${node}
+    web:
+      type: Container
+      properties: { image: "example.org/web:1", service_user: true }
+      requirements: [{ connection: { node: db, relationship: ${relationship} } }]`;
+      return it.run("service plan team/app app.yaml");
+    };
+    const account =
+      "{ type: Account, properties: { service: default/db, name: wiki, variable: URL } }";
+    equal((await plan(account, "Connection")).stderr, "");
+    match((await plan(account, "Trusted")).stderr, /plain connection/);
+    match(
+      (await plan(
+        "{ type: Elsewhere, properties: { service: default/db, node: main } }",
+        "Connection",
+      )).stderr,
+      /PLAN_CONFINED/,
+    );
+  }));
