@@ -44,3 +44,35 @@ groups:
         expr: sum by (proxy) (rate(haproxy_backend_http_responses_total{proxy=~"site[.].*", code="5xx"}[5m]))
       - record: site:response_seconds:max
         expr: max by (proxy) (haproxy_backend_response_time_average_seconds{proxy=~"site[.].*"})
+  - name: postgres
+    rules:
+      - alert: PostgresDown
+        expr: postgres_up == 0
+        for: 5m
+        annotations:
+          summary: "{{ $labels.member }} of {{ $labels.service }} does not run."
+      - alert: PostgresReplicaLag
+        expr: postgres_replica_lag_bytes > 64 * 2^20
+        for: 5m
+        annotations:
+          summary: "{{ $labels.member }} of {{ $labels.service }} is more than 64 MiB behind the primary."
+      - alert: PostgresSlotRetainsWal
+        expr: postgres_slot_retained_bytes > 2^30
+        for: 5m
+        annotations:
+          summary: "{{ $labels.member }} of {{ $labels.service }} keeps more than 1 GiB of WAL for the slot {{ $labels.slot }}."
+      - alert: PostgresConnectionsAlmostFull
+        expr: postgres_connections / postgres_max_connections > 0.8
+        for: 5m
+        annotations:
+          summary: "{{ $labels.member }} of {{ $labels.service }} uses more than 80% of its connections."
+      - alert: PostgresEtcdAlmostFull
+        expr: postgres_etcd_size_bytes > 0.75 * 2^31
+        for: 5m
+        annotations:
+          summary: "{{ $labels.member }} of {{ $labels.service }} uses more than 75% of etcd's quota."
+      - alert: PostgresArchiveFailing
+        expr: postgres_archive_failing == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.member }} of {{ $labels.service }} cannot archive its WAL."

@@ -38,6 +38,15 @@ service_template:
       type: string
       default: 15d
       validation: { $matches: [ $value, "^[1-9][0-9]*[hdwy]$" ] }
+    retention_size:
+      description: The size at which Prometheus deletes the oldest samples, such as 20GB. With 0B, there is no limit.
+      type: string
+      default: 0B
+      validation: { $matches: [ $value, "^[0-9]+[KMGT]?B$" ] }
+    rules:
+      description: The text of a Prometheus rule file with your own alerts and recording rules.
+      type: string
+      default: "groups: []"
     alertmanagers:
       description: The HOST:PORT of each Alertmanager that receives the alerts over HTTP.
       type: list
@@ -131,10 +140,12 @@ service_template:
         - { $get_artifact: [ SELF, start ] }
         - { $get_artifact: [ SELF, config ] }
         - { $get_artifact: [ SELF, rules ] }
+        - { $get_artifact: [ SELF, own_rules ] }
         - { $concat: [ "--web.listen-address=:", { $text: [ { $get_input: port } ] } ] }
         - { $concat: [ "--web.external-url=https://", { $get_input: name }, ":", { $text: [ { $get_input: port } ] } ] }
         - { $concat: [ "--storage.tsdb.path=", { $get_attribute: [ samples, path ] } ] }
         - { $concat: [ "--storage.tsdb.retention.time=", { $get_input: retention } ] }
+        - { $concat: [ "--storage.tsdb.retention.size=", { $get_input: retention_size } ] }
         environment:
           LOGIN_USER: { $get_input: user }
           CERTIFICATE_FILE: { $get_attribute: [ SELF, RELATIONSHIP, certificate, certificate ] }
@@ -151,6 +162,7 @@ service_template:
         start: { type: File, file: start.sh }
         config: { type: RenderedFile, file: prometheus.yml.j2 }
         rules: { type: File, file: rules.yml }
+        own_rules: { type: RenderedFile, file: own_rules.yml.j2, properties: { check: [ promtool, check, rules, "%s" ] } }
       requirements:
       - package: program
       - package: perl

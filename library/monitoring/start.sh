@@ -1,5 +1,5 @@
 #!/bin/sh
-# Usage: start.sh CONFIG RULES OPTION... Writes the credentials to the runtime directory, and runs Prometheus.
+# Usage: start.sh CONFIG RULES OWN_RULES OPTION... Writes the credentials to the runtime directory, and runs Prometheus.
 set -eu
 
 # Prometheus handles the reload signal only after it has started. Until then, the signal must not stop the process.
@@ -25,7 +25,8 @@ hash_password() {
 cd "$RUNTIME_DIRECTORY"
 ln -sf "$1" prometheus.yml
 ln -sf "$2" rules.yml
-shift 2
+ln -sf "$3" own_rules.yml
+shift 3
 
 # A context is a JSON object. Prometheus needs three of its fields as PEM files.
 for field in authority certificate privateKey; do

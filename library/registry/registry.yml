@@ -3,6 +3,7 @@ version: 0.1
 log: { level: info }
 storage:
   filesystem: { rootdirectory: /nonexistent }
+  maintenance: { readonly: { enabled: false } }
   delete: { enabled: true }
 http:
   tls: { minimumtls: tls1.2 }

@@ -6,6 +6,13 @@ description: >-
 imports:
 - profile: org.khutulun:1.1
 
+dsl_definitions:
+  # These two are 1 if the input is set, and otherwise 0.
+  has_reader: &has_reader
+    $difference: [ 1, { $length: [ { $intersection: [ [ { $get_input: pull_password_secret } ], [ "" ] ] } ] } ]
+  has_backup: &has_backup
+    $difference: [ 1, { $length: [ { $intersection: [ [ { $get_input: backup_to } ], [ "" ] ] } ] } ]
+
 service_template:
 
   inputs:
@@ -27,6 +34,32 @@ service_template:
       type: string
       default: registry-password
       metadata: { khutulun.secret: false }
+    pull_password_secret:
+      description: The name of the secret with the password of the user `pull`, who can only pull, at `pull_port`.
+      type: string
+      default: ""
+      metadata: { khutulun.secret: false }
+    pull_port:
+      description: The HTTPS port for the user `pull`.
+      type: PortNumber
+      default: 5001
+    collect_schedule:
+      description: When the space of deleted images is freed, as a systemd calendar expression. Pushes fail meanwhile.
+      type: string
+      default: by-hand
+    backup_to:
+      description: The backup destination, as for a Backup policy. By default, there are no scheduled backups.
+      type: string
+      default: ""
+    backup_secret:
+      description: The name of the secret that encrypts the backups, with restic or borg. By default, backups are plain tar files.
+      type: string
+      required: false
+      metadata: { khutulun.secret: false }
+    backup_schedule:
+      description: The time of the backups, as a systemd calendar expression.
+      type: string
+      default: "*-*-* 02:30"
     path:
       description: >-
         The directory for the images. On a network file system, the directory is shared and the registry can fail over
@@ -105,8 +138,63 @@ service_template:
       - port: https
       - directory: images
       - certificate: tls
+    # The registry has no rights for single users, so a second, read-only process serves the same images.
+    pull_https:
+      type: Port
+      count: *has_reader
+      properties: { port: { $get_input: pull_port } }
+    reader:
+      type: Process
+      count: *has_reader
+      metadata:
+        khutulun.secret_commands:
+          PASSWORD_FILE: khutulun secret set {name} --namespace {namespace}
+      properties:
+        command: [ sh, { $get_artifact: [ SELF, start ] }, { $get_artifact: [ SELF, config ] } ]
+        environment:
+          LOGIN_USER: pull
+          READ_ONLY: "true"
+          REGISTRY_HTTP_ADDR: { $concat: [ ":", { $text: [ { $get_input: pull_port } ] } ] }
+          REGISTRY_HTTP_TLS_CERTIFICATE: { $get_attribute: [ SELF, RELATIONSHIP, certificate, certificate ] }
+          REGISTRY_HTTP_TLS_KEY: { $get_attribute: [ SELF, RELATIONSHIP, certificate, key ] }
+          REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY: { $get_attribute: [ images, path ] }
+        secrets: { PASSWORD_FILE: { $get_input: pull_password_secret } }
+        settings:
+          RuntimeDirectory: { $concat: [ khutulun-registry-, { $text: [ { $get_input: pull_port } ] } ] }
+          RuntimeDirectoryMode: "0700"
+      artifacts:
+        start: { type: File, file: start.sh }
+        config: { type: File, file: registry.yml }
+      requirements:
+      - package: program
+      - package: perl
+      - port: pull_https
+      - directory: images
+      - certificate: tls
+    collect:
+      type: Process
+      properties:
+        command: [ sh, { $get_artifact: [ SELF, program ] }, { $get_artifact: [ SELF, config ] } ]
+        schedule: { $get_input: collect_schedule }
+        environment: { REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY: { $get_attribute: [ images, path ] } }
+      artifacts:
+        program: { type: File, file: collect.sh }
+        config: { type: File, file: registry.yml }
+      requirements:
+      - package: program
+      - directory: images
 
   policies:
+  - listening: { type: HealthCheck, targets: [ registry, reader ], properties: { interval: 1 m } }
+  - together: { type: Colocation, targets: [ registry, reader, collect ] }
+  - backup:
+      type: Backup
+      targets: [ images ]
+      properties:
+        to: { $token: [ { $concat: [ "/var/backups|", { $get_input: backup_to } ] }, "|", *has_backup ] }
+        schedule: { $token: [ { $concat: [ "by-hand|", { $get_input: backup_schedule } ] }, "|", *has_backup ] }
+        password: { $get_input: backup_secret }
+        pause: true
   - allowed_hosts:
       type: Placement
       targets: [ registry ]

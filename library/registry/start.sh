@@ -25,4 +25,17 @@ printf '%s:%s\n' "$LOGIN_USER" "$hash" > "$REGISTRY_AUTH_HTPASSWD_PATH"
 
 # Version 3 would otherwise send traces to a collector on localhost.
 export OTEL_TRACES_EXPORTER=none
-exec "$(command -v docker-registry || echo registry)" serve "$1"
+set -- "$(command -v docker-registry || echo registry)" serve "$1"
+read_only='REGISTRY_STORAGE_MAINTENANCE_READONLY={"enabled": true}'
+[ -z "${READ_ONLY-}" ] || exec env "$read_only" "$@"
+
+# The registry restarts as read-only while collect.sh holds its lock.
+cd "$REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY"
+mode() { flock --shared --nonblock collecting.lock echo writable || :; }
+while :; do
+  started=$(mode)
+  if [ "$started" ]; then flock --shared --no-fork writing.lock "$@" & else env "$read_only" "$@" & fi
+  while sleep 2 && [ "$(mode)" = "$started" ]; do kill -0 $! 2> /dev/null || exit 1; done
+  kill $!
+  wait $! || :
+done
