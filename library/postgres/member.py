@@ -2,6 +2,7 @@
 
 Usage: member.py check | checkpoint
 """
+
 import http.client
 import json
 import os
@@ -9,6 +10,7 @@ import ssl
 import sys
 import time
 from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 import yaml
@@ -19,12 +21,14 @@ TIMEOUT_SECONDS = 4
 # would restart all unready members at once.
 GRACE_SECONDS = 60
 
+if not Path(os.environ["PATRONICTL_CONFIG_FILE"]).exists():
+    sys.exit("Patroni has not started yet. The log of the instance says why")
 config = yaml.safe_load(Path(os.environ["PATRONICTL_CONFIG_FILE"]).read_text())
 # The file is in the unit's private /tmp, and is removed at each start.
 last_success = Path("/tmp/replicated")
 
 
-def get(address, path):
+def get(address: str, path: str) -> Any:
     context = ssl.create_default_context(cafile=config["ctl"]["cacert"])
     context.load_cert_chain(config["ctl"]["certfile"])
     connection = http.client.HTTPSConnection(address, timeout=TIMEOUT_SECONDS, context=context)
@@ -32,7 +36,7 @@ def get(address, path):
     return json.load(connection.getresponse())
 
 
-def replication_fault(address, status):
+def replication_fault(address: str, status: Any) -> str | None:
     """Returns the reason why the cluster could not lose another member now, or None."""
     members = get(address, "/cluster")["members"]
     leader = next((each for each in members if each["role"] == "leader"), None)
@@ -50,13 +54,13 @@ def replication_fault(address, status):
     return f"the replica is {lag} bytes behind" if lag > LAG_BYTES_MAX else None
 
 
-def check():
+def check() -> None:
     address = config["restapi"]["connect_address"]
     try:
         status = get(address, "/patroni")
         is_running = status["state"] == "running"
         fault = replication_fault(address, status) if is_running else f"PostgreSQL's state is: {status['state']}"
-    except (OSError, ValueError, http.client.HTTPException) as error:
+    except (OSError, KeyError, ValueError, http.client.HTTPException) as error:
         fault = f"Patroni does not answer: {error}"
     if fault is None:
         last_success.write_text(str(time.monotonic()))
@@ -64,9 +68,10 @@ def check():
         sys.exit(fault)
 
 
-def checkpoint():
+def checkpoint() -> None:
     import psycopg2
 
+    os.environ.pop("PGSERVICE", None)
     login = dict(config["postgresql"]["authentication"]["superuser"])
     server = urlsplit("//" + config["postgresql"]["connect_address"])
     connection = psycopg2.connect(

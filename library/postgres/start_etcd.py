@@ -1,16 +1,23 @@
 """Starts an etcd member, after registering a replaced or moved member with the other members.
 
-Usage: start_etcd.py CONFIG
+Usage: start_etcd.py CONFIG [reload]
+
+A recovery starts a new cluster (see epochs.py). The names of its members end in its generation, as in etcd-0.1.
 """
+
+import base64
 import json
 import os
-import signal
+import shutil
 import ssl
 import sys
 import time
 import urllib.error
 import urllib.request
 from pathlib import Path
+from typing import Any
+
+from common import Json, read_json, write
 
 MEMBERS = 3
 TIMEOUT_SECONDS = 5
@@ -19,56 +26,74 @@ RETRY_SECONDS = 1
 data = Path(os.environ["DATA_DIR"], "etcd")
 # The peer URL under which the cluster knows this member. It changes if the data moves to another host.
 registered_url = Path(os.environ["DATA_DIR"], "etcd-peer-url")
+process_file = data.with_name("etcd-process.json")
 
 
 class NotYet(Exception):
     """The member cannot start until the other members or the configuration change."""
 
 
-def request(config, url, body=None):
+def request(config: Json, url: str, body: Json | None = None) -> Any:
     context = ssl.create_default_context(cafile=config["tls"]["authority"])
     context.load_cert_chain(config["tls"]["certificate"])
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
-    with opener.open(url, body and json.dumps(body).encode(), TIMEOUT_SECONDS) as response:
+    with opener.open(url, json.dumps(body).encode() if body else None, TIMEOUT_SECONDS) as response:
         return json.load(response)
 
 
-def find_cluster(config):
-    """Returns the client URL and the member list of a running member, or None if the cluster does not exist yet."""
-    errors = []
+def ask_others(config: Json) -> tuple[dict[int, tuple[str, list[Json]]], list[object]]:
+    """Returns the client URL and the member list of a running member of each generation, and the errors of the rest."""
+    clusters, errors = {}, []
     for name, urls in config["members"].items():
         if name == config["name"]:
             continue
         try:
             # Unlike the client port, the peer port also answers without a quorum.
-            return urls["client"], request(config, urls["peer"] + "/members")
+            members = request(config, urls["peer"] + "/members")
+            generation = max((int(each.get("name", "").partition(".")[2] or 0) for each in members), default=0)
+            clusters[generation] = urls["client"], members
         except OSError as error:
             errors.append(getattr(error, "reason", error))
-    if config["has_run"] or not all(isinstance(each, ConnectionRefusedError) for each in errors):
-        raise NotYet(f"no other member answers: {errors}")
-    return None
+    return clusters, errors
 
 
-def register(config):
+def member_name(instance: str) -> str:
+    generation = read_json(process_file).get("generation")
+    return f"{instance}.{generation}" if generation else instance
+
+
+def register(config: Json) -> tuple[str, dict[str, str]]:
     """Makes the cluster expect this member. Returns etcd's initial cluster state, and the peer URLs by member name."""
-    name = config["name"]
-    planned = {each: urls["peer"] for each, urls in config["members"].items()}
+    clusters, errors = ask_others(config)
+    epoch, seed = read_json(data.with_name("epoch.json")), read_json(data.with_name("seed.json"))
+    own_generation = read_json(process_file).get("generation", 0)
+    generation = max(own_generation, epoch.get("etcd", 0), *clusters)
+    if generation > own_generation:
+        if data.exists():
+            shutil.rmtree(data)
+        write(process_file, json.dumps({"generation": generation}))
+    name = member_name(config["name"])
+    planned = {member_name(each): urls["peer"] for each, urls in config["members"].items()}
     if name not in planned:
         raise NotYet("the member's ports are not known")
     url = planned[name]
     has_data = any(data.glob("member/wal/*.wal"))
     if has_data and registered_url.read_text() == url:
         return "existing", planned
+    cluster = clusters.get(generation)
+    if cluster is None and not has_data and seed.get("is_recovery") and seed["id"] == epoch.get("id"):
+        return "new", {name: url}
     if len(planned) < MEMBERS:
         raise NotYet("the ports of the other members are not known")
-    cluster = find_cluster(config)
     if cluster is None:
+        if generation or config["has_run"] or not all(isinstance(each, ConnectionRefusedError) for each in errors):
+            raise NotYet(f"no other member answers: {errors}")
         if has_data:
             raise NotYet("no other member runs")
         return "new", planned
     client, members = cluster
 
-    def change(action, body):
+    def change(action: str, body: Json) -> None:
         print(f"etcd member {action}: {body}", flush=True)
         request(config, f"{client}/v3/cluster/member/{action}", body)
 
@@ -81,7 +106,9 @@ def register(config):
         return "existing", planned
     if own and own["peerURLs"] == [url] and not own.get("clientURLs"):
         state = "new" if own.get("name") else "existing"
-        return state, {name if each is own else each["name"]: each["peerURLs"][0] for each in members}
+        return state, {
+            name if each is own else each.get("name") or str(each["id"]): each["peerURLs"][0] for each in members
+        }
     # Raft forbids a member to return without its log, so the member gets a new identity.
     abandoned = [each for each in members if not each.get("name") and each["peerURLs"][0] not in planned.values()]
     for each in [own] if own else abandoned:
@@ -90,9 +117,15 @@ def register(config):
     raise NotYet("the member was added")
 
 
-def main():
-    # etcd inherits the ignored signal, so a reload does not stop etcd.
-    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+def convert_revocations() -> Path:
+    """etcd reads the revocation list for each connection, but only in DER format."""
+    pem = Path(read_json(Path(sys.argv[1]))["revoked"]).read_text()
+    new = Path(f"/tmp/revoked.{os.getpid()}")
+    new.write_bytes(base64.b64decode(pem.split("-----")[2]))
+    return new.replace("/tmp/revoked.der")
+
+
+def main() -> None:
     while True:
         config = json.loads(Path(sys.argv[1]).read_text())
         try:
@@ -105,13 +138,11 @@ def main():
         time.sleep(RETRY_SECONDS)
 
     urls, tls = config["members"][config["name"]], config["tls"]
-    with open(f"{registered_url}.new", "w") as file:
-        file.write(urls["peer"])
-        file.flush()
-        os.fsync(file.fileno())
-    os.replace(file.name, registered_url)
+    write(registered_url, urls["peer"])
+    write(process_file, json.dumps({**read_json(process_file), "pid": os.getpid()}))
     options = {
-        "name": config["name"],
+        "name": member_name(config["name"]),
+        "initial-cluster-token": member_name("etcd-cluster"),
         "data-dir": data,
         "initial-cluster": ",".join(f"{name}={url}" for name, url in peers.items()),
         "initial-cluster-state": state,
@@ -131,7 +162,11 @@ def main():
         options[f"{prefix}key-file"] = tls["key"]
         options[f"{prefix}trusted-ca-file"] = tls["authority"]
         options[f"{prefix}client-cert-auth"] = "true"
+    options["client-crl-file"] = options["peer-crl-file"] = convert_revocations()
     os.execvp("etcd", ["etcd", *(f"--{name}={value}" for name, value in options.items())])
 
 
-main()
+if sys.argv[2:] == ["reload"]:
+    convert_revocations()
+else:
+    main()

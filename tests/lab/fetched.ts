@@ -6,6 +6,7 @@ import { labCache } from "./laboratory.ts";
 interface CondaPackage {
   readonly wanted: string;
   readonly path: string;
+  readonly hasDependencies?: boolean;
 }
 
 /**
@@ -15,6 +16,8 @@ interface CondaPackage {
 const fetched: Readonly<Record<string, CondaPackage>> = {
   tofu: { wanted: "opentofu=1.11.5", path: "bin/tofu" },
   terraform: { wanted: "terraform=1.5.7", path: "bin/terraform" },
+  weed: { wanted: "seaweedfs=4.18", path: "bin/weed" },
+  "postgresql-18": { wanted: "postgresql=18.1", path: ".", hasDependencies: true },
   providers: { wanted: "terraform-provider-random=3.9.0", path: "plugins" },
 };
 
@@ -31,11 +34,19 @@ export async function stageFetched(shared: string, need: string): Promise<void> 
 }
 
 async function download(need: string): Promise<string> {
-  const { wanted, path } = fetched[need];
+  const { wanted, path, hasDependencies } = fetched[need];
   if (!await pathOf("micromamba")) {
     throw new Error(`${wanted} comes from conda-forge. Install micromamba and add it to PATH`);
   }
-  const argv = ["micromamba", "create", "--quiet", "--yes", "--no-deps", "-c", "conda-forge"];
+  const argv = [
+    "micromamba",
+    "create",
+    "--quiet",
+    "--yes",
+    ...hasDependencies ? [] : ["--no-deps"],
+    "-c",
+    "conda-forge",
+  ];
   const folder = await ensureEntry(cachePath(need), async (folder) => {
     await must([...argv, "--prefix", `${folder}.new`, wanted], { timeoutMs: installMsMax });
     await Deno.rename(`${folder}.new`, folder);

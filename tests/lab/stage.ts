@@ -23,6 +23,7 @@ const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
  * - `khutulun-packages`: the APT repositories `packages/1` (`khutulun`) and `packages/2` (`khutulun-next`); requires
  *   both builds
  * - `examples`: the templates of `examples/` and `tests/lab/templates/`
+ * - `weed`: an S3 server; `postgresql-18`: a newer major version than Debian has
  * - `tofu`, `terraform`: these programs; `providers`: a mirror with the provider `random`
  * - `cloud-image`: `cloud.raw`, the disk of a guest with cloud-init
  * - `node-exporter.deb`: Debian's package of the Prometheus node exporter

@@ -13,7 +13,7 @@ export interface Storage {
 export const storages: Readonly<Record<string, Storage>> = {
   bindfs: {
     packages:
-      "etcd-client etcd-server haproxy keepalived patroni podman postgresql python3-etcd python3-psycopg2 restic",
+      "etcd-client etcd-server haproxy keepalived patroni pgbackrest podman postgresql python3-etcd python3-psycopg2 restic",
     setup: hosts.map((host) => `${host}# /mnt/lab/examples/soak/mount_bindfs`),
     unit: "store",
     afterFault: [],
