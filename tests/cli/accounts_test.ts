@@ -113,3 +113,10 @@ Deno.test("a confined namespace can use an account, but only through a plain con
       /PLAN_CONFINED/,
     );
   }));
+
+Deno.test("an offer cannot name a secret by a path", () =>
+  withServer(async (it, deploy) => {
+    it.files["db.yaml"] = server.replace("shop: pw", "shop: ../default/pw");
+    await it.succeed("service deploy db db.yaml");
+    match((await deploy("shop", "db/shop")).stderr, /not the name of a secret/);
+  }));

@@ -4,7 +4,7 @@
  * The password is copied to a secret of the client, so a host reads no secret of another namespace. The address may
  * differ between hosts, so the host puts the password into the URL (see `urlVariable`).
  */
-import { didYouMean, fail, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import { didYouMean, fail, isDnsLabel, type Problem, type ServiceRef } from "../../../base/mod.ts";
 import {
   Call,
   type Clout,
@@ -69,6 +69,12 @@ export async function accountSecrets(
   for (const account of accountsIn(clout)) {
     const { owner, offered } = await findOffer(store, ref, account);
     if (offered?.secret === undefined) continue;
+    if (!isDnsLabel(offered.secret)) {
+      refuse(account, {
+        why: 'Its entry in "passwords" is not the name of a secret',
+        fix: "Correct the Offer of that service",
+      });
+    }
     const source = { namespace: owner.namespace, name: offered.secret };
     if ((await store.secret(source).newest())?.spec.only) {
       refuse(account, {
@@ -98,7 +104,7 @@ interface Lookup {
 async function findOffer(store: Store, ref: ServiceRef, account: Vertex): Promise<Lookup> {
   const owner = resolveName(externalNodeOf(account)!.service, ref);
   const name = accountNameOf(account)!;
-  const graph = /^[a-z\d-]+$/.test(owner.service) ? await store.graph(owner).newest() : undefined;
+  const graph = isDnsLabel(owner.service) ? await store.graph(owner).newest() : undefined;
   const all = offeredAccounts(graph?.spec.clout);
   const offered = all.find((each) => each.name === name);
   if (owner.namespace !== ref.namespace) {
