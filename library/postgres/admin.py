@@ -75,7 +75,12 @@ def restore() -> None:
         f"This returns all databases and roles to {to}, from {backup['name']}. The present data is set aside."
     )
     if primary := primary_of(members):
-        call(primary, "flush")
+        try:
+            call(primary, "flush")
+        except Failure:
+            # A damaged primary must not prevent its own repair. A restore to a time fails by itself if WAL is missing.
+            if to == "latest":
+                raise
     say("result", await_primary(call(seed, "restore", request=REQUEST, to=to), needs_standby=True)["origin"])
     say("kept", "Each member keeps its earlier data until you run the workflow discard")
     back_up_new_data()

@@ -21,6 +21,7 @@ from common import Failure, log, run, run_main, utc, write
 
 PARTS = ["roles.sql", "databases", "database.dump"]
 FETCHED_SECONDS_MAX = 7 * 86400
+NAME_BYTES_MAX = 63
 IDENTIFIER = r'(?:(?:"[^"]*")+|\w+)'
 
 
@@ -129,6 +130,8 @@ def files_in(folder: Path, main: str) -> dict[str, Path]:
 
 def replace(name: str, file: Path) -> str:
     """Loads a dump beside the live database, and then swaps them. Deletes nothing before the swap has succeeded."""
+    if len(f"{name}_restored".encode()) > NAME_BYTES_MAX:
+        raise Failure(f"The name {name} is too long for a suffix. Load {file} with pg_restore --create")
     live, restored, replaced, dropped = (
         identifier(name + suffix) for suffix in ["", "_restored", "_replaced", "_dropped"]
     )

@@ -48,7 +48,7 @@ def programs(version: str) -> Path:
 
 def sql(statement: str, *values: object, **server: object) -> list[Any]:
     # Commits do not wait for a standby, and the users' defaults do not apply.
-    options = "-c synchronous_commit=local -c statement_timeout=0 -c search_path=pg_catalog"
+    options = "-c synchronous_commit=local -c statement_timeout=0 -c default_transaction_read_only=off -c search_path=pg_catalog"
     login = {"host": "/tmp", "port": config()["ports"]["sql"], "user": "postgres", "dbname": "postgres", **server}
     try:
         with closing(psycopg2.connect(connect_timeout=4, options=options, **login)) as connection:

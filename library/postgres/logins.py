@@ -67,6 +67,10 @@ def main() -> None:
         & inputs["databases"].keys()
     ):
         raise Failure(f"The input databases has a name that is reserved or in use: {', '.join(sorted(names))}")
+    if any(name.endswith(("_dropped", "_replaced", "_restored")) for name in inputs["databases"]):
+        raise Failure(
+            "A name in the input databases may not end in _dropped, _replaced or _restored, which restores use"
+        )
     passwords = {role: Path(os.environ[role]).read_text() for role in inputs["logins"]}
     passwords |= {role: os.environ[role] for role in inputs["databases"]}
     applied = None
