@@ -25,6 +25,7 @@ AT_LEAST_PRIMARY = [
 ]
 STATUS_QUERY = """SELECT json_build_object(
   'is_primary', NOT pg_is_in_recovery(),
+  'is_streaming', EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'),
   'last_commit', extract(epoch FROM pg_last_xact_replay_timestamp()),
   'connections', (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'),
   'max_connections', current_setting('max_connections')::int,

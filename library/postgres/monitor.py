@@ -19,7 +19,8 @@ Members = dict[str, Json]
 
 def faults(members: Members) -> Iterator[str]:
     primary = members.get(primary_of(members) or "", {})
-    if not primary:
+    # A primary from an earlier template does not answer. If no member answers, their own health checks tell why.
+    if members and not primary and not any(each.get("is_streaming") for each in members.values()):
         yield "There is no primary"
     if any(each["is_paused"] for each in ([primary] if primary else members.values())):
         yield "Failover is paused. To enable it, run patronictl resume in a db instance"
@@ -38,6 +39,8 @@ def facts(members: Members) -> Iterator[str]:
             state = f"is the primary, with PostgreSQL {primary['version']}"
         elif replica := primary.get("replicas", {}).get(each):
             state = f"is {'the synchronous standby' if replica['is_sync'] else 'a replica'}, with a lag of {replica['lag']} bytes"
+        elif members.get(each, {}).get("is_streaming"):
+            state = "is a replica"
         else:
             state = "does not replicate" if each in members else "does not answer"
         yield f'{each} on host "{place["host"]}" {state}'

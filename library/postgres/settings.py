@@ -164,7 +164,7 @@ def main() -> None:
         for name in ["archive", "archive_group", "archive_options", "archive_secrets"]
         if inputs["archive"]
     }
-    wait_until(lambda: are_updated(archive_inputs), float("inf"), "")
+    wait_until(lambda: are_updated(archive_inputs), 300, "There is no primary, or a member lacks the update")
     primary = find_primary()
     version = call(primary, "status")["version"]
     if inputs["version"] not in [0, int(version)]:

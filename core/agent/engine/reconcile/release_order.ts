@@ -4,7 +4,7 @@
  * The pass does not wait, because the other host may be waiting for this host's status.
  */
 import { lowerFirst, problem } from "../../../base/mod.ts";
-import { type Instance, isProgram, targetsAllReplicas } from "../../../plan/mod.ts";
+import { durationMs, type Instance, isProgram, targetsAllReplicas } from "../../../plan/mod.ts";
 import {
   hasPendingChange,
   isOnceJob,
@@ -14,6 +14,8 @@ import { instanceKey, isOrdering, wire } from "../../services/state/wiring.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 import { markBusy } from "./plan_run.ts";
+import { hasType } from "../../../clout/mod.ts";
+import { reservesType } from "../../services/state/open_ports.ts";
 
 /** The poll interval for another host's first status, in case its notification is lost or the read is stale. */
 const statusPollMs = 2_000;
@@ -53,7 +55,14 @@ function findWait(pass: PassState, instance: Instance): string | undefined {
   const { graph, instances } = pass.subject.state;
   const { outgoing } = wire(graph!.spec.clout, instances);
   // A replica may wait for its load balancer to drain it, so a load balancer must not wait for the turns of replicas.
-  const isClient = graph!.spec.clout.vertexes.get(instance.vertex)!.edges.some(targetsAllReplicas);
+  const { vertexes } = graph!.spec.clout;
+  const { edges } = vertexes.get(instance.vertex)!;
+  const replicated = edges.filter(targetsAllReplicas);
+  const mayBalance = edges.some((edge) => hasType(edge, reservesType)) ||
+    replicated.some(({ target }) =>
+      durationMs(vertexes.get(target)?.properties.get("drain_timeout")) !== 0
+    );
+  const turns = replicated.length === 0 ? "remote" : mayBalance ? "none" : "all";
   const needed = new Set([instance]);
   for (const each of needed) {
     for (const link of outgoing.get(instanceKey(each)) ?? []) {
@@ -61,20 +70,25 @@ function findWait(pass: PassState, instance: Instance): string | undefined {
     }
   }
   for (const each of [...needed].slice(1).reverse()) {
-    const why = whyUnfinished(pass, each, isClient);
+    const why = whyUnfinished(pass, each, turns);
     if (why !== undefined) return `It waits for ${each.id}: ${lowerFirst(why.split("\n")[0])}`;
   }
 }
 
+/** @param turns The turns of a rolling update that the dependent waits for. */
 function whyUnfinished(
   pass: PassState,
   dependency: Instance,
-  isClient: boolean,
+  turns: "all" | "none" | "remote",
 ): string | undefined {
   const { context: { host }, records, subject: { state } } = pass;
   if (dependency.onHold || !hasPendingChange(state, dependency)) return undefined;
   const isJob = isOnceJob(state.graph!.spec.clout, dependency);
   if (dependency.host === host) {
+    if (turns === "all" && !isJob) {
+      pass.requeueAfter(statusPollMs);
+      return "It does not have the new version yet";
+    }
     // The plan orders the steps of other local programs.
     const { phase, why = "The job has not run yet" } = records.of(dependency.id).observation ?? {};
     return isJob && phase !== "ready" ? why : undefined;
@@ -86,5 +100,5 @@ function whyUnfinished(
     return "Its host has not reported the new version yet";
   }
   if (isJob) return status.busy ?? status.why ?? "The job has not run yet";
-  return isClient ? undefined : status.busy ?? status.outdated;
+  return turns === "none" ? undefined : status.busy ?? status.outdated;
 }
