@@ -168,6 +168,7 @@ const samples: Readonly<Record<string, readonly Json[]>> = {
   ],
   pull: ["always", "never"],
   secretName: ["db", "../db"],
+  service: ["default/db", "../db", "a/b/c"],
   siteSettings: [{ "shop.example.org/api": {} }, { "example.org": {} }, { "*.example.org": {} }],
   sites: [["shop.example.org/api", "a.shop.example.org"], ["example.org/a.shop.example.org"], [
     "a b.shop.example.org",

@@ -210,7 +210,7 @@ node_types:
         validation: { $matches: [ $value, "^[A-Za-z_][A-Za-z0-9_]*$" ] }
       node:
         description: The deploy sets this property to the target of the Offer.
-        default: ""
+        default: unresolved
       url:
         description: The deploy sets this property to the URL of the Offer, without the password.
         type: string
