@@ -9,7 +9,7 @@ export function boundToHost(
   instance: string,
   host: HostInventory,
   held: readonly HeldData[],
-  copiesOf: (directory: string) => Copies | undefined,
+  copiesOf: (directory: string) => Copies | undefined = () => undefined,
 ): Problem {
   const name = hostName(host);
   const isDown = isDownOrLeft(host);
