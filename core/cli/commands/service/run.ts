@@ -144,6 +144,14 @@ function taskListing(env: CliEnvironment): Listing<RunView["tasks"][number]> {
       { title: "STATE", of: (task) => task.state },
       { title: "SINCE", of: (task) => ago(task.at, env.nowMs()) },
       { title: "WHY", of: (task) => firstLine(task.why) },
+      {
+        title: "OUTPUTS",
+        sparse: true,
+        of: ({ outputs = {} }) =>
+          Object.entries(outputs).map(([name, value]) => `${name}: ${formatValue(value)}`).join(
+            "; ",
+          ),
+      },
     ],
   };
 }
