@@ -49,7 +49,7 @@ def facts(members: Members) -> Iterator[str]:
     elif "until" in primary.get("archive", {}):
         yield f"Newest restorable time: {utc(primary['archive']['until'])}. Newest backup: {utc(primary['archive']['backup'])}"
     if replaced := [each for each in members if members[each]["has_replaced"]]:
-        yield f"Data from before a restore or a recovery uses space on {', '.join(replaced)}. The workflow discard deletes it"
+        yield f"Data from before a restore or a recovery uses space on {', '.join(replaced)}. To delete it, pass the workflow discard to khutulun service run"
 
 
 def metrics(members: Members) -> Iterator[str]:
@@ -100,13 +100,16 @@ def main() -> None:
     threading.Thread(target=Server(("", config()["ports"]["metrics"]), Handler).serve_forever, daemon=True).start()
     healthy_at = time.monotonic()
     while True:
-        members = ask_all()
+        at, members = utc(time.time()), ask_all()
         found = list(faults(members))
         if not found:
             healthy_at = time.monotonic()
         Handler.page = "".join(f"{line}\n" for line in sorted(metrics(members))).encode()
         with suppress(Failure):
-            agent("PUT /v1/self/attributes", {"status_lines": [*found, *facts(members)]})
+            agent(
+                "PUT /v1/self/attributes",
+                {"status_lines": [f"The database at {at}:", *(f"  {each}" for each in [*found, *facts(members)])]},
+            )
         write(Path("/tmp/faults"), ". ".join(found) if time.monotonic() - healthy_at > GRACE_SECONDS else "")
         time.sleep(INTERVAL_SECONDS)
 

@@ -84,7 +84,10 @@ class Patroni:
             "khutulun.epoch": epochs.of_data() or "first",
             **(self.initial if managed is None else {}),
         }
-        server["parameters"]["unix_socket_directories"] = "/tmp"
+        sockets = (self.initial if managed is None else managed).get("unix_socket_directories", "")
+        server["parameters"]["unix_socket_directories"] = ",".join(
+            sorted({"/tmp", *map(str.strip, sockets.split(","))} - {""})
+        )
         if archive.is_enabled():
             push = f"pgbackrest --stanza={archive.stanzas()[-1]} archive-push %p" if has_data() else "false"
             command = f"timeout --foreground -s KILL {archive.COMMAND_SECONDS_MAX} {push} || exit 1"

@@ -78,7 +78,9 @@ def check_parameters(version: str, parameters: Json) -> Json:
         run(programs(version) / "initdb", "--no-sync", "--username=postgres", "--locale=C.UTF-8", data)
         # The real server may be using all huge pages.
         with started(data, {**parameters, "huge_pages": "off"}) as server:
-            names = [name.lower() for name in parameters if name not in [*ISOLATION, "huge_pages"]]
+            names = [
+                name.lower() for name in parameters if name not in [*ISOLATION, "huge_pages", "unix_socket_directories"]
+            ]
             query = "SELECT name, reset_val FROM pg_settings WHERE lower(name) = ANY (%s) AND source = 'command line'"
             return dict(server.sql(query, names))
     except Failure as error:

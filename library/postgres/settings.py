@@ -31,7 +31,6 @@ RESERVED = {
     "listen_addresses",
     "port",
     "synchronous_standby_names",
-    "unix_socket_directories",
 }
 DEFAULTS = {"wal_keep_size": "1GB"}
 START_SECONDS_MAX = 600
