@@ -10,7 +10,6 @@ const coreList: readonly ScenarioKey[] = [
   // Installation and upgrade
   { name: "executable", mode: "user", debian: "13" },
   { name: "debian_package", mode: "system", debian: "12" },
-  { name: "upgrade_page", mode: "system", debian: "13", release: "668a9da2" },
   // The manual
   { name: "tutorial_template", mode: "system", debian: "13" },
   // Service life cycle
