@@ -38,10 +38,11 @@ export function findListeners(): Listener[] {
   return listeners;
 }
 
-/** Whether a process that was listed as a holder of the port has exited since. */
-export function hasExitedHolder(listeners: Listener[], port: i64): bool {
+/** Whether a holder of the port may have exited or started meanwhile. `ss` scans the processes before it lists the sockets. */
+export function hasUncertainHolder(listeners: Listener[], port: i64): bool {
   for (let i = 0; i < listeners.length; i++) {
-    if (listeners[i].port != port || listeners[i].pids.length == 0) continue;
+    if (listeners[i].port != port) continue;
+    if (listeners[i].pids.length == 0) return true;
     if (readFile(`/proc/${listeners[i].pids[0]}/cgroup`) === null) return true;
   }
   return false;

@@ -15,7 +15,7 @@ import {
 } from "../../plugin-pdk/assemblyscript/mod";
 import { connect } from "./connection";
 import { holderFix } from "./holder_fix";
-import { findListeners, hasExitedHolder, isAnyAddress, Listener } from "./listeners";
+import { findListeners, hasUncertainHolder, isAnyAddress, Listener } from "./listeners";
 import { openPorts, restrictsClients } from "./open_to";
 import { isHeldByReplaced } from "./replaced";
 import { isHeldByWorkload } from "./port_holders";
@@ -95,7 +95,8 @@ function observe(request: Request): Answer[] {
       let answer = observePort(item, request, listeners);
       // A proxy's worker may exit after the listing, and pass its socket to the next worker.
       if (
-        answer.json.textOr("phase", "") == "failed" && hasExitedHolder(listeners, claimedPort(item))
+        answer.json.textOr("phase", "") == "failed" &&
+        hasUncertainHolder(listeners, claimedPort(item))
       ) {
         listeners = findListeners();
         answer = observePort(item, request, listeners);

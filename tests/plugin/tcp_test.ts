@@ -91,22 +91,24 @@ Deno.test("tcp observe accepts a listener in the control group of the workload t
   }, listening(`tcp LISTEN 0 5 [::]:9001 [::]:* users:(("python3",pid=7,fd=3))`));
 });
 
-Deno.test("tcp observe lists the sockets again if a port's holder has exited since the listing", async () => {
-  const pids = [6, 7];
-  await withTcp(
-    async (invoker, machine) => {
-      const unit = "khutulun.shop.web-0.service";
-      machine.disk.makeDirectory("/proc/7", 0o755, true);
-      machine.disk.writeNew("/proc/7/cgroup", new TextEncoder().encode(`0::/${unit}\n`), 0o444);
-      const held = port({
-        relations: [relation({ side: "target", other: { attributes: { unit } } })],
-      });
-      const { response } = await invoker.call({ name: "tcp" }, request("observe", [held]));
-      assert.deepEqual([response.items[0].phase, pids], ["ready", []]);
-    },
-    () => ({ stdout: `tcp LISTEN 0 5 *:9001 *:* users:(("haproxy",pid=${pids.shift()},fd=3))\n` }),
-  );
-});
+for (const [change, first] of [["exited", 'users:(("haproxy",pid=6,fd=3))'], ["started", ""]]) {
+  Deno.test(`tcp observe lists the sockets again if a port's holder has ${change} during the listing`, async () => {
+    const holders = [first, 'users:(("haproxy",pid=7,fd=3))'];
+    await withTcp(
+      async (invoker, machine) => {
+        const unit = "khutulun.shop.web-0.service";
+        machine.disk.makeDirectory("/proc/7", 0o755, true);
+        machine.disk.writeNew("/proc/7/cgroup", new TextEncoder().encode(`0::/${unit}\n`), 0o444);
+        const held = port({
+          relations: [relation({ side: "target", other: { attributes: { unit } } })],
+        });
+        const { response } = await invoker.call({ name: "tcp" }, request("observe", [held]));
+        assert.deepEqual([response.items[0].phase, holders], ["ready", []]);
+      },
+      () => ({ stdout: `tcp LISTEN 0 5 *:9001 *:* ${holders.shift()}\n` }),
+    );
+  });
+}
 
 Deno.test("tcp place gives a connection the port that its target reserved", async () => {
   await withTcp(async (invoker) => {

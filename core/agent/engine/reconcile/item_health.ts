@@ -49,7 +49,8 @@ export class ItemHealth {
     if (built.confinement?.violation !== undefined) provenChecks.forget(item);
     const subject = this.#checkSubject(item);
     const verdict = await provenChecks.judge(subject, signal);
-    this.#verdicts.set(item, verdict);
+    // An interrupted check says nothing about the instance.
+    if (!signal.aborted) this.#verdicts.set(item, verdict);
     // Only the periodic checks count failures, so that frequent passes cause no early restart.
     if (verdict.result?.ok) {
       checkHistory.record(item, subject.generation, true, this.context.clock.monotonicMs());
