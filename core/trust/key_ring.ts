@@ -24,7 +24,7 @@ export interface KeyRing {
 const keyBytes = 32;
 const keysMax = 8;
 /** The maximum length of a formatted keyring, with room for the full list of revocations. */
-export const ringCharactersMax = 512 * 1_024;
+export const ringCharactersMax = 2 * 1_024 * 1_024;
 
 /** Creates the keyring of a new cluster. */
 export function createRing(random: Random): KeyRing {

@@ -51,7 +51,13 @@ export {
   useNewKey,
 } from "./key_ring.ts";
 export { formatToken, hashSecret, type JoinToken, newSecret, parseToken } from "./join_token.ts";
-export { issueTimeMs, mergeRevocations, type Revocation, revokedProblem } from "./revocation.ts";
+export {
+  issueTimeMs,
+  mergeRevocations,
+  requireRoom,
+  type Revocation,
+  revokedProblem,
+} from "./revocation.ts";
 export { type Renewal, renewalOf } from "./renewal.ts";
 export {
   certifySealKey,

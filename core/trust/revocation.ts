@@ -1,4 +1,4 @@
-import { isContextRole, type Problem, problem } from "../base/mod.ts";
+import { fail, isContextRole, type Problem, problem } from "../base/mod.ts";
 import { backdatedMs } from "./authority.ts";
 import type { CertificateFacts } from "./certificate.ts";
 
@@ -17,8 +17,10 @@ export interface Revocation {
   readonly beforeMs: number;
 }
 
-/** How many revocations are kept; the oldest are dropped. */
-const revocationsMax = 1_000;
+/** The limit for revocations whose certificates may still be valid. */
+const liveRevocationsMax = 4_000;
+/** Beyond this size a list drops its oldest entries, which have expired. The margin is for hosts, and for concurrent revocations. */
+const revocationsMax = 5_000;
 
 /** A margin for X.509 timestamps, which are rounded down to whole seconds. */
 const roundedMs = 2_000;
@@ -37,6 +39,28 @@ export function mergeRevocations(
   return [...latest].sort(([x, one], [y, other]) =>
     one.beforeMs - other.beforeMs || (x < y ? -1 : 1)
   ).slice(-revocationsMax).map(([, each]) => each);
+}
+
+/** Throws if a list has no room for more contexts. Certificates that were issued before `expiredBeforeMs` are no longer valid. */
+export function requireRoom(
+  revoked: readonly Revocation[],
+  added: readonly Revocation[],
+  expiredBeforeMs: number,
+): void {
+  const live = mergeRevocations(revoked, added).filter(({ beforeMs }) =>
+    beforeMs >= expiredBeforeMs
+  );
+  if (
+    live.length <=
+      (added.some(({ role }) => role === "admin") ? liveRevocationsMax : revocationsMax - 1)
+  ) return;
+  fail("TRUST_KEYS_UNFINISHED", {
+    what: `Cannot revoke "${added[0].name}", which stays valid`,
+    why:
+      `The cluster keeps at most ${liveRevocationsMax} revocations of certificates that may not have expired`,
+    fix:
+      "Replace the certificate authority, which ends all contexts: see operate/rotate-keys.md in the manual. Give CI jobs a short --ttl instead of revoking them",
+  });
 }
 
 /** Returns a problem if the certificate is revoked, or else `undefined`. */

@@ -6,7 +6,13 @@ import { createRequest } from "./certificate_request.ts";
 import { identityOf } from "./identity.ts";
 import { createKeyPair } from "./keys.ts";
 import { createRing, formatRing, newerRing, parseRing, revokeIn } from "./key_ring.ts";
-import { issueTimeMs, mergeRevocations, type Revocation, revokedProblem } from "./revocation.ts";
+import {
+  issueTimeMs,
+  mergeRevocations,
+  requireRoom,
+  type Revocation,
+  revokedProblem,
+} from "./revocation.ts";
 
 const random = {
   next: () => 0.5,
@@ -69,4 +75,17 @@ Deno.test("newerRing() keeps all revocations of both keyrings, in either argumen
     );
     assert.equal(formatRing(parseRing(formatRing(both))), formatRing(both));
   }));
+});
+
+Deno.test("a revocation is kept until its certificates have expired, and a full list refuses more contexts", () => {
+  const many = (from, count) =>
+    Array.from(
+      { length: count },
+      (_, at) => ({ role: "admin", name: `job-${from + at}`, beforeMs: from + at }),
+    );
+  const { revoked } = parseRing(formatRing(revokeIn(createRing(random), ...many(0, 4_000))));
+  assert.equal(revoked[0].name, "job-0");
+  assert.throws(() => requireRoom(revoked, many(4_000, 1), 0), /stays valid/);
+  requireRoom(revoked, many(4_000, 1), 1);
+  requireRoom(revoked, [{ role: "host", name: "alpha", beforeMs: 4_000 }], 0);
 });

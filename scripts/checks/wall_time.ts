@@ -190,6 +190,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/features/security/trust/trust_handler.ts",
       "core/agent/features/security/trust/trusted_files.ts",
       "core/platform/tls/peer.ts",
+      "core/platform/tls/serve.ts",
       "core/trust/certificate.ts",
       "core/wiring/tls.ts",
     ],

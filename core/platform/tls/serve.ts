@@ -50,6 +50,8 @@ const connectionsMax = 512;
 const unauthenticatedMax = 64;
 /** The timeout for a handshake, and the maximum lifetime of an unauthenticated connection. */
 const unauthenticatedMsMax = 20_000;
+/** The intervals at which an open connection is checked for the expiry of its certificate. */
+const expiryCheckMs = { min: 1_000, max: 60_000 };
 /** At most this many failed handshakes are reported per `reportWindowMs`. The rest are only counted. */
 const reportsMax = 20;
 const reportWindowMs = 10_000;
@@ -171,7 +173,24 @@ class ConnectionGuard {
     this.#add(socket);
     if (!socket.authorized) return this.#limit(socket);
     this.#authenticated.add(socket);
-    socket.once("close", () => this.#authenticated.delete(socket));
+    // The clock may jump, and a timer cannot span the life of every certificate.
+    const { notAfterMs = Infinity } = peerOf(socket).certificate ?? {};
+    let timer: ReturnType<typeof setTimeout>;
+    const closeAtExpiry = (): void => {
+      const delayMs = Math.min(
+        Math.max(notAfterMs - Date.now(), expiryCheckMs.min),
+        expiryCheckMs.max,
+      );
+      timer = setTimeout(
+        () => Date.now() > notAfterMs ? socket.destroy() : closeAtExpiry(),
+        delayMs,
+      );
+    };
+    closeAtExpiry();
+    socket.once("close", () => {
+      this.#authenticated.delete(socket);
+      clearTimeout(timer);
+    });
   }
 
   refused(error: Error, socket: TLSSocket): void {

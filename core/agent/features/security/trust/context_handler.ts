@@ -31,7 +31,7 @@ import {
   statusOf,
   viewOf,
 } from "./context_records.ts";
-import type { GossipKeyHandler } from "./gossip_key_handler.ts";
+import { type GossipKeyHandler, lifeMsMax } from "./gossip_key_handler.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { TokenHandler } from "./token_handler.ts";
 import type {
@@ -44,8 +44,6 @@ import type {
   TokenOptions,
   TokenView,
 } from "./views.ts";
-
-const lifeMsMax = 4 * certificateValidityMs;
 
 export type Requester = Pick<CallContext, "by" | "context">;
 

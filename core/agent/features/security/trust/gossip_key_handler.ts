@@ -1,12 +1,14 @@
 import { assert, fail, type Problem, problem, ProblemError } from "../../../../base/mod.ts";
 import {
   addKey,
+  certificateValidityMs,
   formatRing,
   keyIdOf,
   type KeyRing,
   newerRing,
   parseRing,
   removeOldKeys,
+  requireRoom,
   type Revocation,
   revokeIn,
   rotationOf,
@@ -20,6 +22,9 @@ import {
 } from "../../../runtime/members/other_hosts.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { KeysView } from "./views.ts";
+
+/** The longest life of a context's certificate. */
+export const lifeMsMax = 4 * certificateValidityMs;
 
 /** Bounds the key ring updates of one call. A rotation needs three, and concurrent rotations add more. */
 const ringsMax = 24;
@@ -117,6 +122,14 @@ export class GossipKeyHandler {
         )
       );
       if (missing.length === 0) break;
+      const oldestAuthorityMs = Math.min(
+        ...this.#trust.authorities.map((each) => each.facts.notBeforeMs),
+      );
+      requireRoom(
+        ring.revoked ?? [],
+        missing,
+        Math.max(oldestAuthorityMs, this.#context.clock.nowMs() - lifeMsMax),
+      );
       await this.#trust.compareAndSetRing(ring, revokeIn(ring, ...missing));
     }
     await this.#distribute(without);
