@@ -30,6 +30,8 @@ export function serveDashboard(
  * 127.0.x.x, where other servers listen.
  */
 function randomLoopbackAddress(): string {
+  // macOS has no other loopback address.
+  if (Deno.build.os !== "linux") return "127.0.0.1";
   const [a, b, c] = crypto.getRandomValues(new Uint8Array(3));
   return `127.${1 + a % 254}.${b}.${1 + c % 254}`;
 }

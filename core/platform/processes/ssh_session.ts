@@ -26,7 +26,7 @@ export function sshSession(): SshSession | undefined {
   const [, , address] = (Deno.env.get("SSH_CONNECTION") ??
     above.map(connectionOf).find((each) => each !== undefined) ?? "").split(" ");
   if (!address) return undefined;
-  const isNohup = isHangupIgnored(); // check this early: Deno handles SIGHUP itself once any signal listener exists
+  const isNohup = Deno.build.os !== "linux" || isHangupIgnored(); // check this early: Deno handles SIGHUP itself once any signal listener exists
   return {
     address,
     onEnd(callback) {

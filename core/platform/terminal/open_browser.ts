@@ -6,7 +6,7 @@ export function openBrowser(url: string): boolean {
   if (!hasDesktop((name) => Deno.env.get(name), Deno.uid())) return false;
   try {
     // Use a new session, so that Ctrl-C stops the command but not the browser.
-    const program = new Deno.Command("xdg-open", {
+    const program = new Deno.Command(Deno.build.os === "darwin" ? "open" : "xdg-open", {
       args: [url],
       detached: true,
       stdin: "null",
@@ -23,6 +23,6 @@ export function openBrowser(url: string): boolean {
 
 /** Whether the environment is a local desktop session of a user other than root. */
 export function hasDesktop(env: (name: string) => string | undefined, uid: number | null): boolean {
-  const isShown = Boolean(env("DISPLAY") || env("WAYLAND_DISPLAY"));
+  const isShown = Deno.build.os === "darwin" || Boolean(env("DISPLAY") || env("WAYLAND_DISPLAY"));
   return isShown && !env("SSH_CONNECTION") && uid !== 0;
 }

@@ -1,18 +1,4 @@
-import { libc } from "../libc.ts";
-
-const standardInput = 0;
-
-/**
- * An upper bound for the size of `struct termios`, which starts with the 32-bit input, output, control and local flags.
- */
-const termiosBytes = 64;
-const outputFlags = 4;
-const lineFlags = 12;
-const postProcess = 0x1; // OPOST
-const echo = 0x8; // ECHO
-const echoLineEnds = 0x40; // ECHONL
-const afterDrain = 1; // TCSADRAIN
-const afterFlush = 2; // TCSAFLUSH
+import { prepareMode, type TerminalMode } from "./terminal_modes.ts";
 
 /** The exit code that a shell reports for each terminating signal: 128 plus the signal's number. */
 const signalExitCodes = { SIGTERM: 143, SIGHUP: 129, SIGQUIT: 131 } as const;
@@ -39,10 +25,7 @@ function lend(
   { keys, screen = false }: { readonly keys: boolean; readonly screen?: boolean },
 ): () => void {
   if (screen) show(enterAlternateScreen);
-  return changeTermios(afterDrain, (lent) => {
-    if (keys) libc().cfmakeraw(lent);
-    lent[outputFlags] &= ~postProcess;
-  }, () => screen && show(leaveAlternateScreen));
+  return changeMode(keys ? "raw" : "unprocessed", () => screen && show(leaveAlternateScreen));
 }
 
 /**
@@ -61,25 +44,19 @@ function show(sequence: string): void {
  * new line.
  */
 function hideTyping(): () => void {
-  return changeTermios(afterFlush, (hidden) => {
-    hidden[lineFlags] = hidden[lineFlags] & ~echo | echoLineEnds;
-  });
+  return changeMode("hidden");
 }
 
-/** Changes the termios settings until the returned function is called or the process exits. */
-function changeTermios(
-  when: number,
-  edit: (settings: Uint8Array<ArrayBuffer>) => void,
-  undo: () => void = () => {},
-): () => void {
-  const before = new Uint8Array(termiosBytes);
-  if (libc().tcgetattr(standardInput, before) !== 0) return () => {};
+/** Changes the terminal's mode until the returned function is called or the process exits. */
+function changeMode(mode: TerminalMode, undo: () => void = () => {}): () => void {
+  const change = prepareMode(mode);
+  if (change === undefined) return () => {};
   let isChanged = true;
   const restore = () => {
     if (!isChanged) return;
     isChanged = false;
     undo();
-    libc().tcsetattr(standardInput, when, before);
+    change.restore();
   };
   const listeners = Object.entries(signalExitCodes).map(([signal, code]) => {
     const listener = () => {
@@ -90,9 +67,7 @@ function changeTermios(
     return () => Deno.removeSignalListener(signal as Deno.Signal, listener);
   });
   globalThis.addEventListener("unload", restore);
-  const after = before.slice();
-  edit(after);
-  libc().tcsetattr(standardInput, afterDrain, after);
+  change.apply();
   return () => {
     restore();
     globalThis.removeEventListener("unload", restore);
