@@ -84,6 +84,9 @@ const env: CliEnvironment = {
   async serveDashboard(connection, options) {
     return (await import("./core/wiring/dashboard.ts")).serveDashboard(connection, options);
   },
+  async listen(port, signal) {
+    return (await import("./core/platform/mod.ts")).listenOnLoopback(port, signal);
+  },
   openBrowser,
   get contexts() {
     return userContexts();
@@ -195,6 +198,10 @@ function contextConnection(name: string): Connection {
       (message) => env.stderr.write(`${message}\n`),
     );
   });
+}
+
+if (Deno.build.os !== "linux") {
+  Object.assign(env, (await import("./core/wiring/client_only.ts")).clientOnly(env));
 }
 
 Deno.exit(await runCli(Deno.args, env));

@@ -35,6 +35,7 @@ import { createServicesContext } from "./services/services_context.ts";
 import { sitesFeature } from "./features/sites/mod.ts";
 import { WriteGate } from "../store/mod.ts";
 import { stateMoveFeature } from "./features/state_move/mod.ts";
+import { usageFeature } from "./features/usage/mod.ts";
 
 /** The agent's options, with the host's trust material and the server for mesh sockets. A simulation has neither. */
 type TrustedOptions = AgentOptions & {
@@ -101,6 +102,7 @@ async function assemble(
     security,
     hosts,
     imagesFeature(kernel),
+    usageFeature(kernel),
   ] as const;
   const stateMove = stateMoveFeature(kernel, { gate, ports: ungated, writer: entered.writer });
   const sites = sitesFeature(kernel);

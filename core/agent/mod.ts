@@ -103,3 +103,4 @@ export { copyRequest } from "./features/data/moves/requests.ts";
 export { runStep } from "./engine/execute/effects.ts";
 export { forgetClusterCommand } from "./runtime/context/forget.ts";
 export type * from "./features/state_move/views.ts";
+export type { InstanceUsage, UsageView } from "./runtime/members/usage.ts";

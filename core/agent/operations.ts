@@ -20,6 +20,7 @@ import { ownedHere } from "./runtime/members/owned_resources.ts";
 import type { PeerHandlers } from "./runtime/members/peers.ts";
 import { packageHandlers, packageOperations } from "./services/packages/operations.ts";
 import { type stateMoveHandlers, stateMoveOperations } from "./features/state_move/operations.ts";
+import { type usageHandlers, usageOperations } from "./features/usage/operations.ts";
 
 /** The schemas and the handler of every operation, by operation name. */
 export const declarations = {
@@ -33,6 +34,7 @@ export const declarations = {
   ...securityOperations,
   ...confinementOperations,
   ...statusOperations,
+  ...usageOperations,
 };
 
 /** The agent's in-process API. A handler throws a `ProblemError`, or returns `problems` if there can be several. */
@@ -48,6 +50,7 @@ export type ApiHandlers = Intersection<
     | typeof stateMoveHandlers
     | typeof securityHandlers
     | typeof statusHandlers
+    | typeof usageHandlers
   >
 >;
 

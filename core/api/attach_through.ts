@@ -1,6 +1,6 @@
 import type { LogOptions, RemoteAttachRequest } from "../agent/mod.ts";
 import type { AttachedProcess, TerminalOptions, TerminalSize } from "../ports/mod.ts";
-import type { Client } from "./client.ts";
+import type { Client, ExecStreams } from "./client.ts";
 import { formatLogPosition, formatLogPositions, parseLogPositions } from "./log_positions.ts";
 import { Output } from "./output.ts";
 import { ProblemsError, toProblems } from "./problems_error.ts";
@@ -20,7 +20,7 @@ export function attachThrough(
   const { show } = request;
   return "logs" in show
     ? showLogs(client, request, show.logs)
-    : runCommand(client, request, show.exec, terminal);
+    : runCommand(client, request, show, terminal);
 }
 
 function showLogs(
@@ -106,7 +106,7 @@ function describeStreamEnd(error: unknown, host: string): string {
 function runCommand(
   client: Client,
   { host, ref, instance }: RemoteAttachRequest,
-  argv: readonly string[],
+  show: Exclude<RemoteAttachRequest["show"], { logs: unknown }>,
   terminal: TerminalOptions | undefined,
 ): AttachedProcess {
   const stop = new AbortController();
@@ -116,11 +116,18 @@ function runCommand(
   const path = { namespace: ref.namespace, name: ref.service };
   const query = {
     instance,
-    argv: [...argv],
     here: true,
     ...(terminal && { rows: terminal.rows, columns: terminal.columns, term: terminal.type }),
   };
-  const exit = client.exec({ path, query }, {
+  const attach = (streams: ExecStreams, signal: AbortSignal): Promise<number> =>
+    "port" in show
+      ? client.attach("forward", { path, query: { ...query, port: show.port } }, streams, signal)
+      : client.exec(
+        { path, query: { ...query, argv: [...show.exec], ...(show.oneOff && { oneOff: true }) } },
+        streams,
+        signal,
+      );
+  const exit = attach({
     stdin: stdin.readable,
     stdout: (bytes) => stdout.write(bytes),
     stderr: (bytes) => stderr.write(bytes),

@@ -31,6 +31,7 @@ export type {
   HostChange,
   HostDetail,
   HostView,
+  InstanceUsage,
   InstanceView,
   IssuedContext,
   JobRunView,
@@ -61,6 +62,7 @@ export type {
   TypeKind,
   TypeSummary,
   Upload,
+  UsageView,
   ValueDefinition,
 } from "../agent/mod.ts";
 export type { TerminalSize } from "../ports/mod.ts";

@@ -76,6 +76,16 @@ export const operations = {
     path: `${service}/exec`,
     summary: "Run a command in the environment of an instance",
   },
+  forward: {
+    kind: "duplex",
+    method: "GET",
+    path: `${service}/forward`,
+    summary: "Connect to a TCP port of an instance",
+  },
+  usage: get(
+    "/v1/usage/{namespace}",
+    "Measure the CPU, memory and disk use of a namespace's instances",
+  ),
 
   folders: get("/v1/folder", "List the folders that were applied, with their services"),
   changeFolder: post("/v1/folder/{name}", "Record which services belong to a folder"),
@@ -266,6 +276,7 @@ export const operations = {
     summary: "Send the files of a directory, for another host's agent",
     isReading: true,
   },
+  localUsage: get("/v1/peer/usage", "Measure the instances on this host, for another host's agent"),
   memoryUsed: get(
     "/v1/peer/memory",
     "Report the peak memory use of instances on this host, for another host's agent",

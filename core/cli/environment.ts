@@ -259,6 +259,11 @@ export interface CliEnvironment {
   isAgentStarting(root: string | undefined): Promise<boolean>;
   /** Serves an agent's dashboard. Browsers get the same permissions as `connection`. */
   serveDashboard(connection: Connection, options: DashboardOptions): Promise<DashboardServer>;
+  /** Accepts TCP connections on the loopback address until `signal` aborts. Port 0 selects a free port. */
+  listen(
+    port: number,
+    signal: AbortSignal,
+  ): Promise<{ readonly port: number; readonly connections: AsyncIterable<LocalConnection> }>;
   /** Returns the SSH session in which the command runs, or `undefined` outside SSH. */
   sshSession(): Promise<SshSession | undefined>;
   /** Opens a URL in the user's desktop browser. Returns false if there is no browser. */
@@ -356,4 +361,10 @@ export interface RestoreOutcome {
   /** The other hosts that wait for the state, and those that did not answer. Known only for an automatic backup. */
   readonly waiting?: readonly string[];
   readonly silent?: readonly string[];
+}
+
+export interface LocalConnection {
+  readonly readable: ReadableStream<Uint8Array>;
+  readonly writable: WritableStream<Uint8Array>;
+  close(): void;
 }

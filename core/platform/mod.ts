@@ -21,3 +21,4 @@ export { systemRandom } from "./random.ts";
 export { networkTransports } from "./network/transport.ts";
 export { runProgram, withScratch } from "./terminal/local_work.ts";
 export { reexecute } from "./reexecute.ts";
+export { attachToPort, listenOnLoopback } from "./network/forwarding.ts";

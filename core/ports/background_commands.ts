@@ -9,6 +9,8 @@ export interface BackgroundCommandSpec extends Omit<Command, "outputBytesMax"> {
   readonly graceMs: number;
   /** A build yields CPU and memory to the workloads, leaves no process behind, and keeps more of its output. */
   readonly isBuild?: boolean;
+  /** The systemd slice of the command's unit. */
+  readonly slice?: string;
 }
 
 export interface BackgroundWaitOptions {

@@ -11,7 +11,7 @@ import { ApiServer, callerOnHost, MeshApp, type ReadPage } from "../api/server/m
 import type { SeedOptions } from "../cli/mod.ts";
 import { readDashboardFile, readEmbedded } from "../platform/embedded/mod.ts";
 import { InstanceSockets, serveOnSocket, upgradeToWebSocket } from "../platform/http/mod.ts";
-import { lineLogger } from "../platform/mod.ts";
+import { attachToPort, lineLogger } from "../platform/mod.ts";
 import { upgradeTlsRequest } from "../platform/tls/mod.ts";
 import { type HostPlatform, openHostPlatform } from "../platform/host/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
@@ -101,7 +101,10 @@ async function serve(
   const api = new ApiServer({
     agent: agent.handlers,
     peer: agent.peer,
-    attach: (command, terminal) => agent.attach(command, terminal),
+    attach: (command, terminal) =>
+      command.endpoints
+        ? attachToPort(command.instance, command.endpoints)
+        : agent.attach(command, terminal),
     upgrade: (request) => upgradeTlsRequest(request) ?? upgradeToWebSocket(request),
     readPage,
     version,

@@ -136,6 +136,7 @@ export function tlsPeers(trust: HostTrust, cluster: string): Peers {
             .purged,
         takeBackup: async (body) => await firstProblemOnly(client().call("takeBackup", { body })),
         copyData: (id, request) => Promise.resolve(copyThrough(client(), id, request)),
+        localUsage: (query) => firstProblemOnly(client().call("localUsage", { query })),
         owned: (query) => firstProblemOnly(client().call("owned", { query })),
         unmetRequirements: (requirements) =>
           firstProblemOnly(client().call("unmetRequirements", { body: { requirements } })),

@@ -1,7 +1,7 @@
 import { Item, panic } from "../../plugin-pdk/assemblyscript/mod";
 
 /**
- * Returns the user that the agent has chosen for a 1.1 item: `service`, `named`, `agent` or `unchanged`. Items of 1.0 are `unchanged`.
+ * Returns the user that the agent has chosen for a 1.1 item: `service`, `mapped`, `named`, `agent` or `unchanged`. Items of 1.0 are `unchanged`.
  * An agent that does not know 1.1 chooses nothing, and would run the program as root.
  */
 export function runAsOf(item: Item): string {

@@ -23,11 +23,9 @@ export class BuildCache {
   /** Reads the host, so it must be called before the first step. */
   constructor(private readonly node: string) {
     const label = labelOf(node);
-    const options = [`--label=${label}`];
-    if (podmanRelease().number >= layerLabelSince) options.push(`--layer-label=${label}`);
     const list = ["podman", "images", "--quiet", "--sort=created", "--filter=dangling=true"];
     const newestFirst = probe(list.concat([`--filter=label=${label}`])).stdout.trim();
-    this.options = options;
+    this.options = labelOptions(node);
     this.stages = newestFirst.length == 0 ? [] : newestFirst.split("\n");
   }
 
@@ -64,6 +62,13 @@ export function removeCache(item: Item, resource: string, needs: string[]): void
     .sole(resource).exec(["podman", "image", "prune", "--force", `--filter=label=${label}`]);
 }
 
-function labelOf(node: string): string {
+/** Returns the options that label all images of a node's build. */
+export function labelOptions(node: string): string[] {
+  const options = [`--label=${labelOf(node)}`];
+  if (podmanRelease().number >= layerLabelSince) options.push(`--layer-label=${labelOf(node)}`);
+  return options;
+}
+
+export function labelOf(node: string): string {
   return `org.khutulun.build=${node}`;
 }

@@ -12,6 +12,7 @@ import { published, publishedPorts } from "./published_ports";
 import { Reload } from "./reload";
 import { Variables } from "./variables";
 import { isSharedVolume } from "../_shared/shared_volume";
+import { addUserNamespace } from "./user_namespace";
 
 const uses = "org.khutulun:1.0::Uses";
 const directory = "org.khutulun:1.0::Directory";
@@ -28,6 +29,11 @@ const defaultStopSeconds: i64 = 10;
  */
 export class Volume {
   constructor(readonly name: string, readonly path: string) {}
+
+  /** The arguments of `podman volume create`. */
+  get options(): string[] {
+    return ["--opt=type=none", "--opt=o=bind", `--opt=device=${this.path}`, this.name];
+  }
 }
 
 /** The validated configuration of a container, built from its node's properties. */
@@ -115,12 +121,18 @@ export class Container {
     }
     // Pass only the names. Podman inherits the values from the unit's environment file.
     const values = properties.objectOr("secret_values").keys();
-    for (let i = 0; i < values.length; i++) this.options.add("", "--env", values[i]);
+    const literal = properties.objectOr("literal_values");
+    for (let i = 0; i < values.length; i++) {
+      if (!literal.textsOr("names", []).includes(values[i])) {
+        this.options.add("", "--env", values[i]);
+      }
+    }
     const files = properties.textsOr("environment_files", []);
     for (let i = 0; i < files.length; i++) {
       this.options.add("EnvironmentFile", "--env-file", this.pathOf("environment_files", files[i]));
     }
     this.variables.addFile(this.options, this.item, this.host);
+    if (literal.has("file")) this.options.add("", "--env-file", literal.at("file").asText());
   }
 
   private addPorts(): void {
@@ -245,6 +257,7 @@ export class Container {
     const properties = this.item.properties;
     if (!hasServiceUser(this.item)) this.addText(this.hasUserLine ? "User" : "", "--user", "user");
     addContainerPrivileges(this.options, this.item, podOf(this.item));
+    addUserNamespace(this.options, this.item, this.host, podOf(this.item) !== null);
     this.addText("", "--workdir", "working_directory");
     this.addTexts("AddDevice", "--device", "devices");
     this.addTexts("AddCapability", "--cap-add", "add_capabilities");

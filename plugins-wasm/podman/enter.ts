@@ -1,6 +1,7 @@
-import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
+import { Answer, Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { invocationVariable, stopInvocationScript } from "../_shared/stop_invocation";
 import { podmanName } from "./names";
+import { probe } from "../_shared/probe";
 
 /**
  * A command prefix that keeps rootless podman in its unit's control group. On hosts with several cgroup hierarchies,
@@ -34,4 +35,16 @@ export function cleanupCommand(host: Host): string[] {
   return host.systemd == "user"
     ? stayInUnitPrefix.concat(["podman", "unshare"]).concat(command)
     : command;
+}
+
+/** Reports the address at which the host reaches a running container. A rootless container, or one on the host's network, has none. */
+export function describeAddress(item: Item, host: Host): Answer {
+  const format = "{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}";
+  const found = probe(
+    ["podman", "container", "inspect", "--format", format, podmanName(item.name)],
+    ["no such container"],
+  );
+  if (!found.isOk) panic(`${item.id}: the container is not running`);
+  const address = host.systemd == "system" ? found.stdout.trim().split(" ")[0] : "";
+  return new Answer(item.id).data(Json.object().setText("address", address));
 }

@@ -7,8 +7,10 @@ import { buildDigest, isFolder, isReference, localName, nodeName } from "./image
 import { loadCommand, StoredImage, storedImageOf, storeStepKey } from "./image_store";
 import { ArchiveNames, restoreName, withImageLock } from "./archive_names";
 import { imagePrefix, PulledImages } from "./pulled_images";
-import { sharedSecretPath } from "./step_secrets";
-import { chooseImage, nameInUnit } from "./image_choice";
+import { sharedSecretsFolder } from "./step_secrets";
+import { chooseImage, isLocalNameOf, nameInUnit } from "./image_choice";
+import { hasUserNamespace } from "./user_namespace";
+import { Predecessor } from "./predecessor";
 
 /** Loads an archive and tags the image with a unique name, before another archive can take over the original name. */
 const loading = 'podman load --input "$1" && podman tag "$2" "$3"';
@@ -104,7 +106,9 @@ export class Image {
    */
   observeName(names: ArchiveNames, last: ImageFacts | null): string {
     if (this.isBuilt && this.stored === null) podmanRelease();
-    if (this.isBuilt && this.context !== null && this.stored === null) {
+    if (
+      this.isBuilt && this.context !== null && this.stored === null && !hasUserNamespace(this.item)
+    ) {
       this.cache = buildCacheOf(nodeName(this.item));
     }
     if (this.shipped !== null && !isFolder(this.shipped)) return names.borrow(this.given);
@@ -114,6 +118,17 @@ export class Image {
   /** Whether the image has the name from the template, so that a missing image is pulled from its registry. */
   get isPulled(): bool {
     return this.name == this.given;
+  }
+
+  /**
+   * Whether a confined container must pull an image that the host has, to prove that the registry lets it. Another namespace may have
+   * pulled the image with its own login. Images that an administrator has loaded are for all namespaces.
+   */
+  needsOwnPull(form: ContainerFile, pulled: PulledImages): bool {
+    return this.item.properties.has("namespace_slice") && this.isPulled && this.stored === null &&
+      pulled.has(this.given) &&
+      !form.runs(this.nameIn(form)) &&
+      !isLocalNameOf(this.item, this.given, new Predecessor(this.item).image);
   }
 
   /** Whether the container needs the image with this name. */
@@ -142,7 +157,7 @@ export class Image {
     const key = `pull ${this.name}`;
     const argv = ["podman", "pull"];
     if (login.length > 0) {
-      argv.push(`--authfile=${sharedSecretPath(key, login, this.item, host)}`);
+      argv.push(`--authfile=${sharedSecretsFolder(key + " " + login, this.item, host)}/${login}`);
     }
     const step = new Step(key, this.item.id, `pull the image of ${this.item.id}`).lasting().whole()
       .fix(this.pullFix(login));

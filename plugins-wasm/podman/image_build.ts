@@ -1,12 +1,21 @@
 /** The step that builds an image as `docker build` would. */
 import { Host, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { containerMap, fnvHash } from "../_shared/inline_files";
-import { BuildCache } from "./build_cache";
+import { BuildCache, labelOf, labelOptions } from "./build_cache";
 import { podmanRelease } from "./container_file";
-import { buildOptions, isFolder, nodeNameOf, rebuildOf } from "./image_names";
+import { buildOptions, isFolder, nodeName, nodeNameOf, rebuildOf } from "./image_names";
 import { storeStepKey } from "./image_store";
 import { imagePrefix } from "./pulled_images";
-import { sharedSecretPath } from "./step_secrets";
+import { sharedSecretsFolder } from "./step_secrets";
+import { hasUserNamespace } from "./user_namespace";
+import {
+  builderOf,
+  rootlessContext,
+  rootlessFile,
+  rootlessLock,
+  rootlessPrefix,
+  rootlessSecrets,
+} from "./rootless_build";
 
 /**
  * `build LOCK OTHERS FILE TAG ARGUMENT...`
@@ -47,7 +56,12 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
   );
   // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
   let options = [`--layers=${cache !== null}`];
-  if (cache === null) step.whole();
+  const isRootless = hasUserNamespace(item);
+  if (isRootless) {
+    step.owning(builderOf(item));
+    // `RUN` gets the network access of any unprivileged process, which needs no helper program.
+    options = ["--layers=true", "--network=host"].concat(labelOptions(nodeName(item)));
+  } else if (cache === null) step.whole();
   else {
     // A failed build also leaves cached layers.
     step.owning(cache.resource).needingAll(cache.trim(item));
@@ -55,7 +69,8 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
   }
   const file = item.artifacts.find("containerfile");
   const path = file === null ? "" : file.at("path").asText();
-  if (file !== null) options = options.concat(["--file", path]).concat(buildOptions(file));
+  const seenFile = isRootless ? rootlessFile : path;
+  if (file !== null) options = options.concat(["--file", seenFile]).concat(buildOptions(file));
   // A rebuild must not succeed on the old base. A later build may run on a host that still has that base, or without the registry.
   if (
     rebuildOf(item) > 0 && item.properties.textOr("pull", "") != "never" &&
@@ -69,26 +84,39 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
   const tag = name.substring(name.lastIndexOf(":"));
   const others = offer.textsOr("sameBuild", []);
   for (let i = 0; i < others.length; i++) others[i] = `localhost/${nodeNameOf(others[i])}${tag}`;
-  const lock = `${host.runtime}/build-${fnvHash(service + tag)}.lock`;
+  const lock = isRootless ? rootlessLock : `${host.runtime}/build-${fnvHash(service + tag)}.lock`;
   const isExact = podmanRelease().number >= exactCacheSince;
-  const checked = isExact ? "" : file === null ? context : path;
+  const seenContext = isRootless ? rootlessContext : context;
+  const checked = isExact ? "" : file === null ? seenContext : seenFile;
+  const secrets = sharedSecretsFolder(key, item, host);
+  const secretWords = secretOptions(isRootless ? rootlessSecrets : secrets, item);
+  const prefix: string[] = isRootless
+    ? rootlessPrefix(
+      item,
+      host,
+      secretWords.length > 0 ? secrets : "",
+      context,
+      path,
+      name,
+      labelOf(nodeName(item)),
+    )
+    : [];
   step.exec(
-    ["sh", "-ec", building, "build", lock, others.join(" "), checked, name].concat(options)
-      .concat(secretOptions(key, item, host)).concat([context]),
+    prefix.concat(["sh", "-ec", building, "build", lock, others.join(" "), checked, name]).concat(
+      options,
+    )
+      .concat(secretWords).concat([seenContext]),
   );
   return key;
 }
 
-function secretOptions(step: string, item: Item, host: Host): string[] {
+function secretOptions(folder: string, item: Item): string[] {
   const login = item.properties.textOr("registry_login", "");
-  const options: string[] = login == ""
-    ? []
-    : [`--authfile=${sharedSecretPath(step, login, item, host)}`];
+  const options: string[] = login == "" ? [] : [`--authfile=${folder}/${login}`];
   const secrets = containerMap(item, "build_secrets");
   const ids = secrets.keys();
   for (let i = 0; i < ids.length; i++) {
-    const path = sharedSecretPath(step, secrets.at(ids[i]).asText(), item, host);
-    options.push(`--secret=id=${ids[i]},src=${path}`);
+    options.push(`--secret=id=${ids[i]},src=${folder}/${secrets.at(ids[i]).asText()}`);
   }
   return options;
 }

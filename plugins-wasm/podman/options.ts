@@ -67,9 +67,13 @@ export class Options {
 
   /** Formats the options as quoted `ExecStart` arguments. */
   words(): string[] {
+    return this.unquoted().map<string>((word: string): string => quoteArgument(word));
+  }
+
+  unquoted(): string[] {
     const words: string[] = [];
     for (let i = 0; i < this.options.length; i++) {
-      if (this.isInForm(i)) words.push(quoteArgument(this.options[i]));
+      if (this.isInForm(i)) words.push(this.options[i]);
     }
     return words;
   }

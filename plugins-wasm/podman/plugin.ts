@@ -13,9 +13,8 @@ import {
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
-import { cachePrefix } from "./build_cache";
 import { Container } from "./container";
-import { cleanupCommand, unitExecPrefix, userExecPrefix } from "./enter";
+import { cleanupCommand, describeAddress, unitExecPrefix, userExecPrefix } from "./enter";
 import { ContainerFile, isPodInUnit, readContainerFiles } from "./container_file";
 import { Forwarding, forwardingPrefix, hasForwardingRules } from "./forwarding";
 import { ContainerRun } from "./container_run";
@@ -38,11 +37,21 @@ import { rejectUnusablePorts } from "./port_checks";
 import { allowPrivateLowPorts } from "./privileges";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
 import { findReplaced, Replaced, replacedName } from "./replaced";
-import { imageOf, inheritedResources, isPodmanResource, removeAll, volume } from "./resources";
+import {
+  imageOf,
+  inheritedResources,
+  isBuildCache,
+  isPodmanResource,
+  removeAll,
+  volume,
+} from "./resources";
 import { relabelOption, selinuxNotices } from "./selinux";
 import { quadletText, serviceText, withRunningPodman } from "./unit_texts";
 import { keepsUserLine, userNotices } from "./user";
 import { nameInUnit } from "./image_choice";
+import { hasUserNamespace } from "./user_namespace";
+import { oneOffCommand } from "./one_off";
+import { probeExists } from "../_shared/probe";
 
 /** Helper processes that listen on host ports on behalf of containers. */
 const fronts = ["conmon", "pasta", "pasta.avx2", "rootlessport"];
@@ -91,9 +100,11 @@ class Podman extends Plugin {
         continue;
       }
       new Container(item, host, "");
-      new Image(item);
+      const needs = new Image(item).isBuilt && hasUserNamespace(item)
+        ? ["podman", "rootless_builds"]
+        : ["podman"];
       replacedName(item);
-      const answer = new Answer(item.id).requires(["podman"])
+      const answer = new Answer(item.id).requires(needs)
         .attribute("enter", Json.texts(unitExecPrefix(item, host)))
         .attribute("leave", Json.texts(cleanupCommand(host)))
         .attribute("host", Json.text(host.id))
@@ -148,6 +159,8 @@ class Podman extends Plugin {
       else if (pods.has(item.id)) {
         unit.setText("text", pods.get(item.id))
           .set("owns", Json.texts([podPrefix + podmanName(item.name)]));
+      } else if (item.want == "stopped") {
+        unit.set("artifacts", unmountedArtifacts(item, new Container(item, request.host, label)));
       }
       adaptUnitText(unit, item, files[i], rules);
     }
@@ -248,6 +261,23 @@ class Podman extends Plugin {
           "Name one of the pod's containers",
         );
       }
+      if (request.options.has("oneOff")) {
+        answers.push(oneOffCommand(item, request));
+        continue;
+      }
+      if (request.options.has("port")) {
+        answers.push(describeAddress(item, request.host));
+        continue;
+      }
+      if (
+        isJob(item) && !request.options.has("check") &&
+        !probeExists(["podman", "container", "exists", podmanName(item.name)])
+      ) {
+        panic(
+          `${item.id}: the job is not running`,
+          "To run the command in a new container, add --one-off",
+        );
+      }
       const words = userExecPrefix(item, request.options.booleanOr("terminal", false));
       answers.push(new Answer(item.id).command(words.concat(argv), Json.object(), ""));
     }
@@ -293,10 +323,11 @@ function observeContainer(
     );
   }
   const needsFetch = facts === null || image.isSuperseded(facts) ||
+    image.needsOwnPull(form, found.pulled) ||
     (image.isAlwaysPulled && !isAsWritten);
   // A pin keeps the previous image already.
   const isPinned = image.pin.length > 0 && image.nameIn(form) != image.name;
-  const before = needsFetch && !isPinned
+  const before = needsFetch && !isPinned && !image.needsOwnPull(form, found.pulled)
     ? image.observeName(found.names, isKnown ? facts : null)
     : "";
   let borrowed: string[] = [];
@@ -356,11 +387,6 @@ function planUnit(
   for (let i = 0; i < desired.container.volumes.length; i++) {
     owns.push(volume + desired.container.volumes[i].name);
   }
-  const others: string[] = [];
-  const artifacts = item.artifacts.keys();
-  for (let i = 0; i < artifacts.length; i++) {
-    if (!desired.container.artifacts.includes(artifacts[i])) others.push(artifacts[i]);
-  }
   const textOf = form.isQuadlet ? quadletText : serviceText;
   const text = textOf(item, desired.container, desired.image.unitName, host);
   desired.container.options.form = "inline";
@@ -371,8 +397,21 @@ function planUnit(
     "owns",
     Json.texts(owns.concat(inheritedResources(item))),
   )
-    .set("image", Json.texts(fetchKeys)).set("artifacts", Json.texts(others))
+    .set("image", Json.texts(fetchKeys)).set(
+      "artifacts",
+      unmountedArtifacts(item, desired.container),
+    )
     .set("readAgain", Json.texts(desired.container.reload.files));
+}
+
+/** Returns the artifacts that the process plugin must not copy to the host, such as a build context. */
+function unmountedArtifacts(item: Item, container: Container): Json {
+  const others: string[] = [];
+  const artifacts = item.artifacts.keys();
+  for (let i = 0; i < artifacts.length; i++) {
+    if (!container.artifacts.includes(artifacts[i])) others.push(artifacts[i]);
+  }
+  return Json.texts(others);
 }
 
 /** Appends `[Service]` lines to both forms of a unit's text, and keeps the podman of a running container. */
@@ -406,7 +445,7 @@ function removeUnused(
     const isImage = image.length > 0 && !form.runs(nameInUnit(item, image, form)) &&
       !desired.image.uses(image);
     if (
-      isImage || (each.startsWith(cachePrefix) && !desired.image.isBuilt) ||
+      isImage || (isBuildCache(each) && !desired.image.isBuilt) ||
       (each.startsWith(volume) && !desired.container.hasVolume(each.substring(volume.length)))
     ) {
       unused.push(each);

@@ -34,6 +34,18 @@ commands:
       "/[^-].*/",
       "**",
     ]
+  - change: [
+      sh,
+      -ec,
+      'exec >&2; top=/var/lib/containers/khutulun-builds/$3 context=$7 file=$8 tag=$9; mkdir -p "$top"; chmod 700 "${top%/*}"; chmod 755 "$top"; cd "$top"; exec 8> lock; flock 8; trap "rm -rf $top/work" EXIT; trap "kill -9 \$!; wait; exit 143" TERM; rm -rf work; mkdir -p home run work; cp -a --reflink=auto "$context/." work/context; [ -z "$file" ] || cp "$file" work/Containerfile; chown -Rh "$3:$3" work; chown "$3:$3" home; unshare --pid --kill-child --mount-proc --propagation=slave sh -ec "$@" 8>&- & wait $!; test "$(find work/image ! -type f -printf %y)" = d; link=$(echo "${tag#*/}" | tr : .); ln -sfT work/image "$link"; id=$(podman pull --quiet "dir:$link"); rm "$link"; podman tag "$id" "$tag"; podman untag "$id" "localhost/$link" 2> /dev/null || :',
+      build,
+      'user=$1 root=$2 data=$3 secrets=$4; shift 6; mount -t tmpfs -o "mode=700,uid=$user,gid=$user" tmpfs run; [ ! -d "$secrets" ] || cp -r "$secrets" run/secrets; chown -R "$user:$user" run; echo "$user:$((root + 1)):65535" > ids; chmod 644 ids; for file in /etc/subuid /etc/subgid; do [ -e $file ] || install -m 644 /dev/null $file; mount --bind ids $file; done; for folder in "$data" /home /tmp /var/tmp /dev/shm; do [ ! -d "$folder" ] || mount -t tmpfs tmpfs "$folder"; done; mkdir /tmp/build; mount --no-canonicalize --rbind . /tmp/build; cd /tmp/build; mount --make-rshared /; setpriv "--reuid=$user" "--regid=$user" --clear-groups sh -ec "$0" "$@"; exit',
+      'export HOME=/tmp/build/home XDG_RUNTIME_DIR=/tmp/build/run TMPDIR=/tmp/build/home/tmp STORAGE_DRIVER=overlay; label=$1; shift; mkdir -p ~/tmp ~/.config/containers; printf "%s\n" "[engine]" "cgroup_manager=\"cgroupfs\"" "events_logger=\"none\"" > ~/.config/containers/containers.conf; podman --log-level=error ps --all --external --quiet | xargs -r podman rm --force > /dev/null; podman images --quiet --sort=created "--filter=label=$label" | uniq | tail -n +8 | xargs -r podman image rm --force > /dev/null 2>&1 || :; "$@"; podman push --quiet --remove-signatures "$0" dir:/tmp/build/work/image',
+      "/[1-9]\\d+/",
+      "/[1-9]\\d+/",
+      "**",
+    ]
+  - change: [rm, -rf, --one-file-system, "/\\/var\\/lib\\/containers\\/khutulun-builds\\/\\d+/"]
   - observe: [
       podman,
       images,
@@ -197,6 +209,12 @@ commands:
   - observe: [ip, -brief, link, show, type, vxlan]
   - observe: [ufw, show, added]
   - observe: [firewall-cmd, --list-all-zones]
+  - attach: [
+      sh,
+      -ec,
+      '(umask 077; printf %s "$SCRIPT" > "$0.sh"; printf %s "$VARIABLES" > "$0.list"); unset SCRIPT VARIABLES; exec systemd-run "$@"',
+      "**",
+    ]
   - attach: [podman, exec, "**"]
   - attach: [journalctl, "**"]
 reads:
@@ -224,6 +242,12 @@ host_checks:
   checkDrift: { resources: "rule:iptables:", probe: [iptables, -w, -S] }
   requirements:
     podman: { programs: [podman], version: "4.3", apt: podman, dnf: podman }
+    rootless_builds:
+      feature: builds with user_namespace
+      optional: true
+      programs: [newuidmap]
+      apt: uidmap
+      dnf: shadow-utils
     across_hosts:
       feature: networks with across_hosts
       optional: true

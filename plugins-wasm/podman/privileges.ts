@@ -14,7 +14,7 @@ const lowPorts = "net.ipv4.ip_unprivileged_port_start";
 const lowPortsEnd: i64 = 1024;
 
 export function hasServiceUser(item: Item): bool {
-  return runAsOf(item) != "unchanged";
+  return runAsOf(item) != "unchanged" && runAsOf(item) != "mapped";
 }
 
 export function addContainerPrivileges(options: Options, item: Item, pod: Relation | null): void {
@@ -25,7 +25,7 @@ export function addContainerPrivileges(options: Options, item: Item, pod: Relati
     panic(`${item.id}: set ${optOut} on pod ${pod.other.at("id").asText()} too`);
   }
   const runAs = runAsOf(item);
-  if (runAs == "unchanged") return;
+  if (!hasServiceUser(item)) return;
   if (runAs == "named") panic(`${item.id}: user conflicts with service_user`);
   // In a rootless container, id 0 is the agent's user.
   const id = runAs == "service" ? item.properties.at("user_id").asInteger() : 0;

@@ -6,6 +6,7 @@ import { isLocalNameOf } from "./image_choice";
 import { podPrefix } from "./pod";
 import { Predecessor } from "./predecessor";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
+import { builderPrefix, removeBuilder } from "./rootless_build";
 
 /**
  * Resource prefix for the podman volume of a directory. Removing the volume does not remove the directory's contents.
@@ -27,6 +28,10 @@ export function removeAll(
   for (let i = 0; i < resources.length; i++) {
     const each = resources[i];
     if (!isPodmanResource(each) || isBorrowed(each)) continue;
+    if (each.startsWith(builderPrefix)) {
+      removeBuilder(item, each, needs);
+      continue;
+    }
     if (each.startsWith(cachePrefix)) {
       removeCache(item, each, needs.concat(imageRemovals(resources)));
       continue;
@@ -71,7 +76,7 @@ export function imageOf(resource: string): string {
 /** Whether a resource is a podman image, image name, build cache, volume or pod. */
 export function isPodmanResource(resource: string): bool {
   return imageOf(resource).length > 0 || isBorrowed(resource) || resource.startsWith(volume) ||
-    resource.startsWith(podPrefix) || resource.startsWith(cachePrefix);
+    resource.startsWith(podPrefix) || isBuildCache(resource);
 }
 
 /** Returns the resources that an item takes over from the replica that it replaces: the running image, for a rollback, and the build cache. */
@@ -82,7 +87,11 @@ export function inheritedResources(item: Item): string[] {
     const image = imageOf(old.owned[i]);
     const isRunning = image.length > 0 &&
       (old.image == "" || old.image == image || isLocalNameOf(item, image, old.image));
-    if (isRunning || old.owned[i].startsWith(cachePrefix)) inherited.push(old.owned[i]);
+    if (isRunning || isBuildCache(old.owned[i])) inherited.push(old.owned[i]);
   }
   return inherited;
+}
+
+export function isBuildCache(resource: string): bool {
+  return resource.startsWith(cachePrefix) || resource.startsWith(builderPrefix);
 }

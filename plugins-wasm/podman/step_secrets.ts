@@ -1,11 +1,10 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
 
-/** The paths that this plugin call has chosen, by step and secret. */
-const paths = new Map<string, string>();
+/** The folders that this plugin call has chosen. */
+const folders = new Map<string, string>();
 
-/** Returns the file of a secret for a step that several items share. Their commands must be equal, so all use the first item's file. */
-export function sharedSecretPath(step: string, secret: string, item: Item, host: Host): string {
-  const key = `${step} ${secret}`;
-  if (!paths.has(key)) paths.set(key, `${host.runtime}/secrets/${item.name}/${secret}`);
-  return paths.get(key);
+/** Returns the folder of the secrets for a step that several items share. Their commands must be equal, so all use the first item's folder. */
+export function sharedSecretsFolder(key: string, item: Item, host: Host): string {
+  if (!folders.has(key)) folders.set(key, `${host.runtime}/secrets/${item.name}`);
+  return folders.get(key);
 }

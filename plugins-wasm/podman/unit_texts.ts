@@ -122,7 +122,7 @@ function agentLines(item: Item, container: Container): string[] {
 function createVolumeCommand(volume: Volume, options: string[]): string {
   return quoteAll(
     [podmanPath(), "volume", "create"].concat(options)
-      .concat(["--opt=type=none", "--opt=o=bind", `--opt=device=${volume.path}`, volume.name]),
+      .concat(volume.options),
   );
 }
 

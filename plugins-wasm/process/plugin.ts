@@ -169,6 +169,7 @@ class Process extends Plugin {
         .set("before", Json.texts(before));
       const sandbox = sandboxOf(request.items[i], request.host);
       if (sandbox !== null) {
+        setLimits(properties, request.items[i]);
         const bindsLowPorts = program.user.length > 0 && hasLowPort(request.items[i]);
         properties.set("sandbox", sandbox).set("settings", program.settings)
           .set("bindsLowPorts", Json.boolean(bindsLowPorts));

@@ -1,5 +1,6 @@
 import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { Job } from "./job";
+import { nextStartLines } from "./next_start";
 
 /** The stop timeout of units that are not programs, such as mounts. This is systemd's default. */
 const defaultStopMs: i64 = 90_000;
@@ -10,7 +11,7 @@ const defaultStopMs: i64 = 90_000;
  *     {description, command, environment, environmentFiles?, settings?, secretValues?, secretValuesFile?,
  *      workingDirectory?, user?, group?, restart, restartMs, stopMs, bindsLowPorts?, afterStop?, sandbox?,
  *      inlineCommand?, podmanVariables?,
- *      fenced?, unwell?, startLimit?, startLimitMs?, memoryMax?, cpusMax?, replaces?, replacedUnit?,
+ *      fenced?, unwell?, startLimit?, startLimitMs?, memoryMax?, cpusMax?, slice?, replaces?, replacedUnit?,
  *      content: {name: digest}, needs: [step key], after: [unit], boundTo?: [unit],
  *      reload?: {signal, files, needs: [step key]}, job?: see `Job`}
  *
@@ -73,6 +74,8 @@ export class Definition {
 
   /** The schedule and pending requests, if the program is a job. */
   readonly job: Job;
+  /** See `next_start.ts`. */
+  nextStart: string[];
 
   /**
    * @param launcher A command prefix for programs that systemd may not execute directly.
@@ -123,6 +126,7 @@ export class Definition {
     this.reloadNeeds = reload.textsOr("needs", []);
     this.after = json.textsOr("after", []);
     this.job = new Job(json);
+    this.nextStart = nextStartLines(json);
     this.boundTo = json.textsOr("boundTo", []);
   }
 }

@@ -1,4 +1,5 @@
 import { replacedMark } from "./replaced_unit";
+import { nextStartLinesIn } from "./next_start";
 
 /**
  * Directives whose change needs no restart: systemd applies them on daemon-reload, or they affect only the next start.
@@ -35,7 +36,7 @@ const throughEnv = "ExecStart=/usr/bin/env ";
  * without a restart.
  */
 export function programText(text: string): string {
-  const lines = text.split("\n");
+  const lines = text.replace(nextStartLinesIn(text).join("\n"), "").split("\n");
   const kept: string[] = [];
   for (let i = 0; i < lines.length; i++) {
     const line = lines[i];

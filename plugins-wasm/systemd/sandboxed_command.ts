@@ -5,6 +5,7 @@ import { ExecRequest } from "./exec_request";
 import { lowPorts } from "./program_text";
 import { accessSettings, sandboxLines } from "./sandbox";
 import { managerVersion } from "./version";
+import { namespaceLines } from "./next_start";
 
 /**
  * Runs the client in a scope that the service is bound to, so that the service stops if the client is killed. $0 holds the options
@@ -33,7 +34,7 @@ export function sandboxedCommand(
   if (request.group.length > 0) properties.push(`Group=${request.group}`);
   if (bindsLowPorts) properties.push(lowPorts);
   properties = properties.concat(sandboxLines(json.at("sandbox"), settings, bindsLowPorts, "%"))
-    .concat(accessSettings(settings));
+    .concat(accessSettings(settings)).concat(namespaceLines(json));
   const user: string[] = host.systemd == "user" ? ["--user"] : [];
   let argv = ["systemd-run"].concat(user).concat(["--quiet", "--collect", "--wait", "--pipe"]);
   if (request.isCheck) {

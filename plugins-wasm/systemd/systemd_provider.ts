@@ -45,6 +45,7 @@ import { unitText } from "./unit_text";
 import { anyNeedsWrite, readVariableFiles, VariableFile } from "./variable_files";
 import { managerVersion } from "./version";
 import { ExecRequest } from "./exec_request";
+import { nextStartLines, nextStartLinesIn } from "./next_start";
 
 /** A little more than systemd's default timeout for `ExecReload`. */
 const reloadTimeoutMs: i32 = 100_000;
@@ -411,6 +412,7 @@ export class SystemdProvider extends Provider {
     const known = this.textOf(item);
     const inline = this.runningInline(item);
     const current = inline === null ? definition : inline;
+    if (state.isLive) current.nextStart = nextStartLinesIn(known);
     const asked = unitText(item, current, this.request.host);
     const hasOtherVariables = inline === null && anyNeedsWrite(this.variableFiles.get(item.id));
     if (this.generatorErrors.has(item.id) && known == asked && !hasOtherVariables) return;
@@ -420,6 +422,7 @@ export class SystemdProvider extends Provider {
       (state.isLive
         ? definition.isUnhealthy || this.isOutdated(item)
         : this.needsStart(item, definition));
+    if (isStarted) definition.nextStart = nextStartLines(item.properties);
     // Inline variables move to their file only with a start that is due anyway.
     const written = isStarted ? definition : current;
     const text = isStarted

@@ -62,7 +62,7 @@ export function unitText(
     "[Service]",
     isGiven ? variables.concat(secretValueLines(definition)) : programLines(definition, variables),
   );
-  file.add("[Service]", restartLines(item, definition, restartMs));
+  file.add("[Service]", restartLines(item, definition, restartMs).concat(definition.nextStart));
   // A fenced unit does not start at boot, because another host may have taken it over.
   const target = host.systemd == "user" ? "default.target" : "multi-user.target";
   if (!definition.fenced && !definition.job.isJob) file.add("[Install]", [`WantedBy=${target}`]);

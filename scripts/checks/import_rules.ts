@@ -73,6 +73,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     "features/mesh": agentKernel,
     "features/users": agentKernel,
     "features/security": agentKernel,
+    "features/usage": agentKernel,
     "features/confinement": [...agentKernel, "features/security"],
     "features/hosts": [...agentKernel, "features/data", "features/security"],
     "features/recovery": [...agentKernel, "features/data", "features/hosts"],

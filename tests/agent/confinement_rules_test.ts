@@ -124,6 +124,41 @@ const samples: Readonly<Record<string, readonly Json[]>> = {
   certificateNames: [["Shop.example.org", "a.shop.example.org"], ["myshop.example.org"], [
     "*.example.org",
   ]],
+  boolean: [false, "true"],
+  buildSecrets: [{ npmrc: "npm" }, { npmrc: "../other/db" }, { "a,src=/etc/shadow": "db" }],
+  capabilities: [["CHOWN", "cap_kill"], ["NET_RAW"], ["ALL"], ["CHOWN,SYS_ADMIN"]],
+  containerUser: ["www-data:33", "a b"],
+  engineArguments: [
+    [
+      "--init",
+      "--pids-limit",
+      "-1",
+      "--tmpfs=/tmp:size=1m,noexec",
+      "--publish",
+      "127.0.0.1:8000:80",
+    ],
+    ...[
+      "--privileged",
+      "--userns=host",
+      "--uidmap=0:0:1",
+      "-v /:/host",
+      "--hostname --privileged",
+      "--init docker.io/other",
+      "--network host",
+      "--publish 8000:80",
+      "--publish 127.0.0.1:22:22",
+      "--tmpfs /a/../proc",
+      "--tmpfs /a:dev",
+      "--sysctl net.ipv4.ip_nonlocal_bind=1",
+      "--ulimit rtprio=99",
+      "--security-opt seccomp=unconfined",
+      "--group-add keep-groups",
+    ].map((each) => each.split(" ")),
+  ],
+  mountOptions: [{ "/a": ["nocopy"] }, { "/a": ["idmap"] }, { "/a": ["rshared"] }, {
+    "/a": ["rw"],
+  }],
+  serviceUser: [true, false, "true"],
   challengePort: [80, 443, 7947],
   checkCommand: [["true"]],
   clients: [["cluster", "10.0.0.0/8"], ["10.0.0.1; flush ruleset"]],
@@ -196,6 +231,7 @@ Deno.test("every type and property of the profiles is classified, and the allow-
       const each = rules[name];
       ok(each, `classify ${id}.${name} in profiles/confinement.json`);
       if (typeof each === "object" && "restricted" in each) usedChecks.add(each.restricted);
+      if (each.inUserNamespace) usedChecks.add(each.inUserNamespace);
     }
   }
   deepEqual(Object.values(allowList).flatMap(Object.keys).sort(), types.map(({ id }) => id).sort());
@@ -331,7 +367,7 @@ const refused: readonly (readonly [string, RegExp, string, Record<string, string
   ["a process of 1.0", /Import org.khutulun:1.1/, head.replace("1.1", "1.0") + nodes(process())],
   [
     "a container that keeps the image's user",
-    /"service_user".*must be true/,
+    /"user_namespace" or "service_user" to true/,
     nodes("box: { type: Container, properties: { image: docker.io/web } }"),
   ],
   [
@@ -484,4 +520,20 @@ Deno.test("a confined namespace refuses a derived type that another plugin imple
   deepEqual(check(clout, [gates]).map(({ what }) => what), [
     'Node "web" cannot have the plugin "gates" in the confined namespace "shop"',
   ]);
+});
+
+Deno.test("a user namespace allows more properties, each with its own check", () => {
+  const lineage = lineageOf("Container");
+  const rules = Object.entries(ruleFor("node", lineage).properties).filter(([, rule]) =>
+    rule.inUserNamespace
+  );
+  equal(rules.length, 6);
+  for (const [name, { inUserNamespace }] of rules) {
+    samples[inUserNamespace].forEach((value, at) => {
+      const found = check(
+        graphWith("node", lineage, { service_user: false, user_namespace: true, [name]: value }),
+      );
+      equal(found.length > 0, at > 0, `${name}: ${JSON.stringify(value)}`);
+    });
+  }
 });

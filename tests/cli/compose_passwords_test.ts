@@ -117,10 +117,11 @@ Deno.test("compose: a refused role or a confined namespace stores no password", 
     const open = await cluster.run("service deploy team/shop .", { caller });
     match(open.stderr, /TRUST_ROLE_REFUSED[^]*khutulun namespace confine team/);
     await cluster.succeed("namespace confine team");
+    cluster.files["compose.yaml"] = compose.replace("  db:\n", "  db:\n    privileged: true\n");
     const { code, stderr } = await cluster.run("service deploy team/shop .", { caller });
     equal(code, 3);
-    match(stderr, /^compose.yaml:2:3: db: PLAN_CONFINED\n {2}2 \| {3}db:\n/m);
-    match(stderr, /edit the compose file. To see the generated template: khutulun import/);
+    match(stderr, /^compose.yaml:3:5: db: PLAN_CONFINED\n {2}3 \| +privileged: true\n/m);
+    match(stderr, /Change or remove the setting/);
     doesNotMatch(stderr, /generated-template/);
     deepEqual(await generations(cluster), []);
     await assertNoLeak(cluster);

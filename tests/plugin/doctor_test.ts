@@ -177,6 +177,7 @@ Deno.test("doctor prints the usermod command with a free id range if the user ha
   assert.deepEqual(await findings({ lacksNewuidmap: true }), [
     "podman warning podman cannot run rootless containers: the command newuidmap is missing > " +
     "Install the package uidmap, or shadow-utils on Fedora and RHEL",
+    'builds with user_namespace ok Unavailable, because command "newuidmap" is not installed: run "apt-get install uidmap" as root',
   ]);
 });
 

@@ -324,6 +324,9 @@ export function fakeAgent(
             ports: ["tcp/8080"],
           }],
         }),
+      forward: (_, { instance }) => Promise.resolve({ instance, argv: [], env: {} }),
+      hasPrivateValues: () => Promise.resolve(false),
+      nameHolders: (problems) => Promise.resolve([...problems]),
       history: () =>
         Promise.resolve([
           {
@@ -561,6 +564,7 @@ export function fakeAgent(
       list: () => Promise.resolve([{ name: "home", services: { "default/hello": at } }]),
       change: (name) => Promise.resolve({ name, services: {} }),
     },
+    usage: () => Promise.resolve({ instances: [], problems: [] }),
     confinement: {
       show: (namespace) => Promise.resolve({ ...unconfined, namespace }),
       confine: (namespace) => Promise.resolve({ ...unconfined, namespace, stage: "confined" }),
@@ -775,6 +779,7 @@ export function serveInMemory(
       copyData: (id) => Promise.resolve(new Response(id).body!),
       owned: () => Promise.resolve([{ ref, instance: "web-0", owned: ["unit:web.service"] }]),
       unmetRequirements: () => Promise.resolve([]),
+      localUsage: () => Promise.resolve([]),
       memoryUsed: () => Promise.resolve([{ ref, instance: "web-0", bytes: 1_000 }]),
       upkeep: () => Promise.resolve({}),
       ring: () => Promise.resolve("{}"),

@@ -1,7 +1,7 @@
 /** API operations that plan and change services, and the kernel's peer operations. */
 
 import * as z from "zod";
-import { coversNamespace, ProblemError, type ServiceRef } from "../../base/mod.ts";
+import { coversNamespace, type Problem, ProblemError, type ServiceRef } from "../../base/mod.ts";
 import type { ServicePlan } from "../../plan/mod.ts";
 import {
   bindMethods,
@@ -9,7 +9,13 @@ import {
   operationFactory,
   refOf,
 } from "../runtime/api/operation.ts";
-import { namePath, namespaceQuery, servicePath, serviceQuery } from "../runtime/api/schemas.ts";
+import {
+  dnsLabel,
+  namePath,
+  namespaceQuery,
+  servicePath,
+  serviceQuery,
+} from "../runtime/api/schemas.ts";
 import type { RequestedBy } from "../runtime/context/progress.ts";
 import { hostPlanRequest, ownedThere } from "../runtime/members/peers.ts";
 import { upkeepAnswer, upkeepRequest } from "../runtime/members/maintenance_requests.ts";
@@ -55,6 +61,7 @@ import {
 import { rollBackTo } from "./deploy/rollbacks.ts";
 import { renderScript } from "./deploy/script.ts";
 import type { Kernel } from "./mod.ts";
+import { lacksResources, nameHolders } from "./deploy/reservation_holders.ts";
 
 export function engineHandlers(kernel: Kernel) {
   const { deployer, isolation, store, summaries } = kernel;
@@ -81,6 +88,15 @@ export function engineHandlers(kernel: Kernel) {
       eject: (ref: ServiceRef, options: EjectOptions & RequestedBy) =>
         ejectService(kernel, deployer, ref, options),
       compare: (ref: ServiceRef, request: CompareRequest) => compareRequest(store, ref, request),
+      nameHolders: (problems: readonly Problem[], namespaces?: readonly string[]) =>
+        nameHolders(kernel, problems, namespaces),
+      /** Returns `undefined` if there is no such service. */
+      hasPrivateValues: async (ref: ServiceRef): Promise<boolean | undefined> =>
+        dnsLabel.safeParse(ref.service).success
+          ? (await store.graph(ref).newest())?.spec.clout.service.metadata.has(
+            "khutulun.private_values",
+          )
+          : undefined,
       history: (ref: ServiceRef) => readHistory(store, ref),
       rollback: (ref: ServiceRef, options: RollbackOptions & RequestedBy) =>
         rollBackTo(kernel, deployer, ref, options),
@@ -116,6 +132,16 @@ function withoutValues(plan: ServicePlan): ServicePlan {
   return { ...plan, changes };
 }
 
+async function withHolders<Answer extends { readonly problems: readonly Problem[] }>(
+  { services }: ReturnType<typeof engineHandlers>,
+  { namespaces }: CallContext,
+  answer: Answer,
+): Promise<Answer> {
+  return answer.problems.some(lacksResources)
+    ? { ...answer, problems: await services.nameHolders(answer.problems, namespaces) }
+    : answer;
+}
+
 /** Returns a folder without the services of other namespaces. */
 function visibleFolder({ name, services, files }: FolderView, call: CallContext): FolderView {
   const visible = (entries: FolderView["services"]) =>
@@ -143,7 +169,11 @@ export const engineOperations = {
     ...changesService,
     async handle(agent, { path, body }, call) {
       await checkUpload(agent.packages, (body.plan?.request ?? body).template, call);
-      return await agent.services.deploy({ ref: refOf(path), ...body, by: call.by });
+      return await withHolders(
+        agent,
+        call,
+        await agent.services.deploy({ ref: refOf(path), ...body, by: call.by }),
+      );
     },
   }),
   delete: operation({
@@ -170,7 +200,11 @@ export const engineOperations = {
     async handle(agent, { path, body }, call) {
       await checkPlanAccess(body, "deployer", call);
       await checkUpload(agent.packages, body.template, call);
-      return await agent.services.plan({ ref: refOf(path), ...body });
+      return await withHolders(
+        agent,
+        call,
+        await agent.services.plan({ ref: refOf(path), ...body }),
+      );
     },
   }),
   script: operation({

@@ -18,6 +18,7 @@ const dashboardOperations: readonly OperationName[] = [
     "connections",
   ],
   ...["service", "options", "history", "logs", "follow"],
+  ...["usage", "jobs", "runJob", "backups", "certificates"],
   ...["plan", "deploy", "restart", "stop", "start", "rollback", "delete"],
   ...["host", "changeHost", "loseHost", "rehearse"],
 ] as OperationName[];

@@ -159,7 +159,9 @@ export class ApiServer {
       const families = await agent.metrics({ ...query, ...(namespaces && { namespaces }) });
       return metricsResponse(families, context.req.header("accept"));
     }
-    if (name === "exec") return this.#exec(input as never, context.req.raw, audit);
+    if (name === "exec" || name === "forward") {
+      return this.#exec(input as never, context.req.raw, audit);
+    }
     if (name === "exportData") {
       const { path, query } = input as InputOf<"exportData">;
       const options = {
@@ -194,11 +196,11 @@ export class ApiServer {
 
   #callContext(
     caller: Caller,
-    { contextRole, namespaces, may, require }: CallerPermissions,
+    { contextRole, namespaces, may, require, seesValues }: CallerPermissions,
     audit: RequestAudit,
   ): CallContext {
     return {
-      ...{ contextRole, namespaces, may, require },
+      ...{ contextRole, namespaces, may, require, seesValues },
       by: formatCaller(caller),
       role: roleOf(caller),
       context: contextOf(caller),
@@ -229,14 +231,22 @@ export class ApiServer {
       fail("API_NOT_FOUND", { what: "This agent does not accept requests from other agents" });
   }
 
-  #exec({ path, query }: InputOf<"exec">, request: Request, audit: RequestAudit): Response {
+  #exec(
+    { path, query }: InputOf<"exec"> | InputOf<"forward">,
+    request: Request,
+    audit: RequestAudit,
+  ): Response {
     return this.#attach(request, async () => {
-      const terminal = terminalOf(query);
+      const { services } = this.options.agent;
+      const terminal = "port" in query ? undefined : terminalOf(query);
       const command = await audit.recordAfter(() =>
-        this.options.agent.services.exec(refOf(path), query.instance, query.argv, {
-          here: query.here,
-          terminal: terminal !== undefined,
-        })
+        "port" in query
+          ? services.forward(refOf(path), query)
+          : services.exec(refOf(path), query.instance, query.argv, {
+            here: query.here,
+            ...(query.oneOff && { oneOff: true }),
+            terminal: terminal !== undefined,
+          })
       );
       const elsewhere = command.elsewhere && { ...command.elsewhere, by: audit.who };
       return this.options.attach({ ...command, ...(elsewhere && { elsewhere }) }, terminal);

@@ -11,7 +11,17 @@ const recordedFields: readonly string[] = [
   ...["namespace", "service", "name", "instance", "instances", "node", "hosts", "only"],
   ...["directory", "copy", "copies", "backup", "policy", "to", "olderThanMs", "empty", "purge"],
   ...["scale", "forget", "cancel", "labels", "cordoned", "drained", "run", "schedule", "keep"],
-  ...["ref", "step", "isSingleUse", "cascade", "ports", "certificateNames"],
+  ...[
+    "ref",
+    "step",
+    "isSingleUse",
+    "cascade",
+    "ports",
+    "certificateNames",
+    "quotas",
+    "port",
+    "oneOff",
+  ],
 ];
 
 /** The length of all values of an entry. This keeps an escaped entry below journald's line limit of 48 KiB. */

@@ -52,6 +52,7 @@ export function checkRole({ role, scope }: Access, summary: string, caller: Call
 /** A part of a validated request: its path, query or body. */
 interface RequestPart {
   readonly namespace?: string;
+  readonly name?: string;
   readonly plan?: { readonly ref: ServiceRef; readonly request: { readonly ref: ServiceRef } };
 }
 
@@ -78,6 +79,14 @@ export class CallerPermissions implements Permissions {
       if (access.readsCommon && namespace === commonNamespace) continue;
       await this.require(access.role, summary, namespace);
     }
+    if (
+      access.role !== "reader" || !await this.#hasPrivateValues((input as ValidatedRequest).path!)
+    ) return;
+    fail("TRUST_ROLE_REFUSED", {
+      what: `Access denied for "${this.caller.name}": ${summary.toLowerCase()}`,
+      why: "The service has values from env files, which only roles that may deploy can read",
+      fix: "Use the context of a deployer or an administrator",
+    });
   }
 
   readonly may = async (role: ContextRole, namespace: string): Promise<boolean> =>
@@ -112,6 +121,17 @@ export class CallerPermissions implements Permissions {
     });
   };
 
+  readonly seesValues = async (path: RequestPart): Promise<boolean> =>
+    await this.may("reader", path.namespace!) && await this.#hasPrivateValues(path) === false;
+
+  /** Whether a service has values that a reader must not see. Returns `undefined` if the path names no service. */
+  async #hasPrivateValues(
+    { namespace = "", name: service = "" }: RequestPart,
+  ): Promise<boolean | undefined> {
+    return this.contextRole === "reader" &&
+      await this.agent.services.hasPrivateValues({ namespace, service });
+  }
+
   /** Calls an operation's handler, and returns the part of the response that the caller may see. */
   async handle(
     { access, hideInputs }: AnyOperation,
@@ -120,7 +140,7 @@ export class CallerPermissions implements Permissions {
   ): Promise<unknown> {
     const request = input as ValidatedRequest;
     if (access.scope === "list") return await this.#list(access.role, request, handle);
-    const isHidden = hideInputs && !await this.may("reader", request.path!.namespace!);
+    const isHidden = hideInputs && !await this.seesValues(request.path!);
     const response = await handle(request);
     return isHidden ? hideInputs(response as never) : response;
   }

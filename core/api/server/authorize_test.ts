@@ -34,7 +34,7 @@ const table: readonly Expectation[] = [
   {
     allowed: viewers,
     limited: "own",
-    operations: `confinement
+    operations: `confinement usage
       why services service compare history runs runOf followRun outputs follow logs data dataFolder backups jobs jobRuns
       instances connections events watchEvents stories certificates packages package profiles types type`,
   },
@@ -54,7 +54,7 @@ const table: readonly Expectation[] = [
     allowed: "deployer admin host",
     limited: "own",
     operations:
-      `deploy delete rollback exec restoreData exportData purgeData tryBackup restoreBackup run changeRun
+      `deploy delete rollback exec forward restoreData exportData purgeData tryBackup restoreBackup run changeRun
       checkBuilds missingChunks sendChunks continueUpdate
       changeFolder register removePackage secrets setSecret revealSecret removeSecret`,
   },
@@ -69,7 +69,7 @@ const table: readonly Expectation[] = [
   {
     allowed: "host",
     operations:
-      "hostPlan unmetRequirements purgeCopies takeBackup moveStep copyData memoryUsed owned upkeep ring offerRing",
+      "hostPlan unmetRequirements purgeCopies takeBackup moveStep copyData localUsage memoryUsed owned upkeep ring offerRing",
   },
 ];
 
@@ -92,6 +92,7 @@ function validParts(namespace: string): Partial<Record<OperationName, Parts>> {
   return {
     follow: { query: { generation: 1 } },
     exec: { query: { instance: "web-0", argv: "id" } },
+    forward: { query: { instance: "web-0", port: 80 } },
     compare: { body: { template: { name: "hello" } } },
     run: { body: { name: "admin.backup" } },
     ...{ makeBackup: backup, tryBackup: backup, restoreBackup: backup },

@@ -49,10 +49,12 @@ Deno.test("readers may plan deployed services, but not their own templates or in
   ];
   for (const plan of ways) {
     assert.equal(await plan({}), 200);
-    const { length } = agent.calls;
+    const handled = () =>
+      agent.calls.filter(([name]) => !["trust.audit", "services.hasPrivateValues"].includes(name));
+    const { length } = handled();
     assert.equal(await plan({ inputs: { path: "/etc/shadow" } }), 403);
     assert.equal(await plan({ template: { name: "hello" } }), 403);
-    assert.equal(agent.calls.filter(([name]) => name !== "trust.audit").length, length);
+    assert.equal(handled().length, length);
   }
 });
 

@@ -86,6 +86,7 @@ export const agentCodes = {
   AGENT_REBOOT_CONFLICT: "A rolling reboot is already in progress",
   AGENT_REBOOT_UNKNOWN: "No rolling reboot is in progress",
   AGENT_PACKED_IMAGE: "An image that came with a template does not fit the inputs or a host",
+  AGENT_FORWARD: "A forwarded connection did not reach its instance",
   AGENT_HOST_OLDER: "A host's agent is too old for this request",
   AGENT_HOST_USED: "The host cannot be removed while it has instances",
   AGENT_CONFINEMENT: "A namespace cannot be confined, or its confinement refuses a command",

@@ -21,6 +21,7 @@ export const planCodes = {
   PLAN_NO_PLUGIN: "No plugin is registered for a node type",
   PLAN_COUNT_TWICE: "A node template has both a count and a Redundancy policy",
   PLAN_FOLLOWS: "A node does not belong to exactly one suitable node",
+  PLAN_QUOTA: "A change would exceed a quota of its namespace",
   PLAN_CONFINED: "A template uses a type or value that its confined namespace does not allow",
   PLAN_CONNECTIONS: "A service has too many relationships",
   PLAN_LIMIT: "A node requests more memory or CPU than its limit allows",

@@ -75,11 +75,11 @@ async function requestWithoutImages(
   const inputs = await readInputs(env, flags);
   const inputFiles = inputFilesOf(flags);
   if (template !== undefined && await isCompose(env, template)) {
-    const { composeRequest, dataFolderOf } = await import("../compose/upload_compose.ts");
-    const askFolder = () => withAgent(env, flags, (client) => dataFolderOf(client, ref));
+    const { composeRequest, targetOf } = await import("../compose/upload_compose.ts");
+    const askTarget = () => withAgent(env, flags, (client) => targetOf(client, ref));
     return await composeRequest(env, ref, template, {
       ...flags,
-      askFolder,
+      askTarget,
       variables: inputs,
       inputFiles,
     });

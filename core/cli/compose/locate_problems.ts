@@ -32,7 +32,17 @@ export function locateInSources(
       (original.fix && inComposeTerms(original.fix));
     const problem = { ...original, ...(fix !== undefined && { fix }) };
     const cause = problem.cause && { cause: locate(problem.cause, file) };
-    const { position, path: _, ...where } = problem.where ?? {};
+    const { position, path, ...where } = problem.where ?? {};
+    const part = path?.match(/[^.[\]]+/g)?.map((each) => /^\d+$/.test(each) ? Number(each) : each);
+    const refused = problem.code === "PLAN_CONFINED" &&
+      result.sourceOfNode(where.subject ?? "", part);
+    if (refused) {
+      return {
+        ...problem,
+        what: "A confined namespace does not allow this setting",
+        where: at(where, refused),
+      };
+    }
     if (position === undefined) {
       const source = sourceOfSubject(result, where.subject);
       if (source === undefined) return { ...problem, ...cause };
@@ -58,6 +68,8 @@ export function locateInSources(
 const composeFixes: Partial<Record<Problem["code"], string>> = {
   AGENT_DATA_UNKEPT:
     'Mount a named volume at that path: add NAME:PATH to the service\'s "volumes", and NAME to the top-level "volumes"',
+  PLAN_CONFINED:
+    'Change or remove the setting, or ask an administrator. The command "namespace show" lists the grants',
   PLAN_DATA_EMPTY: [
     "To keep the data, keep the names of the service and of its volume, and the volume's mount path",
     "If you added a service, volume or folder with a name like that of an existing mount, choose another name for the addition",

@@ -13,6 +13,13 @@ import type { ComposeFlags } from "../parser/compose_flags.ts";
 import { convertCompose } from "./convert.ts";
 import { type ComposeReview, type IgnoreSyntax, reviewNotes } from "./differences.ts";
 
+/** The facts about a cluster on which the conversion depends. */
+interface Target {
+  /** The name of the service's folder below `/srv`. */
+  readonly name: string;
+  readonly isConfined?: boolean;
+}
+
 interface ComposeRequest {
   readonly ref: ServiceRef;
   readonly body: Omit<DeployRequest, "ref">;
@@ -26,25 +33,20 @@ export async function composeRequest(
   { namespace, service }: { readonly namespace: string; readonly service?: string },
   path: string,
   options: ComposeFlags & {
-    /** Returns `dataFolderOf()` for the service. Absent if the request is for no particular cluster. */
-    readonly askFolder?: () => Promise<string>;
+    /** Returns `targetOf()` for the service. Absent if the request is for no particular cluster. */
+    readonly askTarget?: () => Promise<Target>;
     readonly variables: JsonObject;
     readonly inputFiles: readonly string[];
   },
   syntax?: IgnoreSyntax,
 ): Promise<ComposeRequest> {
-  const convert = (dataFolder?: () => string) =>
-    convertCompose(env, path, { ...options, project: service, dataFolder });
-  const askFolder = namespace === defaultNamespace ? undefined : options.askFolder;
-  const qualified = `${namespace}.${service}`;
-  let hasPaths = false;
-  let project = await convert(
-    askFolder && (() => {
-      hasPaths = true;
-      return qualified;
-    }),
-  );
-  if (hasPaths && await askFolder!() !== qualified) project = await convert();
+  const target = namespace === defaultNamespace ? undefined : await options.askTarget?.();
+  const project = await convertCompose(env, path, {
+    ...options,
+    project: service,
+    dataFolder: target && target.name !== service ? () => target.name : undefined,
+    isConfined: target?.isConfined,
+  });
   const { folder, locate, result } = project;
   const entry = normalPath(joinPath(folder, generatedName));
   const source = await uploadGenerated(env, entry, result.template, options.inputFiles);
@@ -64,16 +66,16 @@ export async function composeRequest(
   };
 }
 
-/** Returns the name of a service's folder below `/srv`. An agent of version 0.1.0 knows only folders without a namespace. */
-export async function dataFolderOf(
+/** An agent of version 0.1.0 knows only folders without a namespace. */
+export async function targetOf(
   client: Client,
   { namespace, service }: ServiceRef,
-): Promise<string> {
+): Promise<Target> {
   try {
-    return (await client.call("dataFolder", { path: { namespace, name: service } })).name;
+    return await client.call("dataFolder", { path: { namespace, name: service } });
   } catch (error) {
     if (toProblems(error, "find the folder of the service")[0].code === "API_NOT_FOUND") {
-      return service;
+      return { name: service };
     }
     throw error;
   }

@@ -190,3 +190,9 @@ export const imageFlags = {
 export const verboseFlag = switchFlag(
   "Print each step, instead of one line for each build, job and replica",
 );
+
+export function parseCpus(text: string): number {
+  const cpus = /^\d{1,6}(\.\d+)?$/.test(text) ? Number(text) : 0;
+  if (cpus > 0) return cpus;
+  throw new SyntaxError(`"${text}" is not a number of processors: use 8 or 0.5`);
+}

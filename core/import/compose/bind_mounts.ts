@@ -103,14 +103,29 @@ function hostDirectory(service: ServiceImport, mount: BindMount, path: string): 
     preferred: parts.findLast((part) => !/^[.~]*$/.test(part)) ?? "files",
     fallback: `${service.name}-${inside}`,
   });
+  const isVolume = becomesVolume(service, mount);
   let node = directories.get(`path ${path}`);
   if (!node) {
     node = draft.node(name, "Directory");
-    node.properties.set("path", literal(path)).set("keep", true);
+    if (!isVolume) node.properties.set("path", literal(path));
+    node.properties.set("keep", true);
     directories.set(`path ${path}`, node);
   }
   if (!mount.isReadOnly) node.properties.set("single_copy", true);
-  return mountDirectory(service, mount, node);
+  return mountDirectory(
+    service,
+    isVolume ? { ...mount, options: [...mount.options, "nocopy"] } : mount,
+    node,
+  );
+}
+
+/** A confined namespace has no host paths, so a folder of the project becomes a volume. Two volumes could not share nested folders. */
+function becomesVolume({ context }: ServiceImport, { source }: BindMount): boolean {
+  const path = localPath(context, source);
+  return context.options.isConfined === true && hostPath(context, source) !== path &&
+    !bindMountsOf(context).map((each) => localPath(context, each.source)).some((other) =>
+      other !== path && contains(other, path)
+    );
 }
 
 /** Returns the text from which a directory's node name is derived. In an absolute path, variables appear by name. */
@@ -161,6 +176,8 @@ async function projectFolder(
   const { source, target, isReadOnly } = mount;
   const item = writtenPath(source);
   const there = hostPath(service.context, source);
+  const isVolume = becomesVolume(service, mount);
+  const home = (): string => isVolume ? "in a volume" : `under /srv/${dataFolder(service.context)}`;
   const hasProject = contains(path, folder);
   const names = hasProject ? undefined : await listSmallFolder(files, path);
   const isShipped = names !== undefined && names.length > 0 &&
@@ -177,9 +194,7 @@ async function projectFolder(
     }
     const what = isReadOnly
       ? "is copied to the host, so changes take effect at the next deploy"
-      : `is copied to the host with read-only files, and new files are stored under /srv/${
-        dataFolder(service.context)
-      }`;
+      : `is copied to the host with read-only files, and new files are stored ${home()}`;
     const fix = isReadOnly ? undefined : "If the program changes these files, use --in-place";
     service.addNote("differs", source, what, { place, item, fix, key: "copied-folder" });
     return place;
@@ -189,10 +204,17 @@ async function projectFolder(
     const what = "is not copied: the container mounts the same path on its host";
     service.addNote("differs", source, what, { place, item, key: "host-folder" });
   } else if (names?.length === 0) {
-    const what = `is now under /srv/${
-      dataFolder(service.context)
-    }; --in-place keeps the current path`;
+    const what = `is now ${home()}${isVolume ? "" : "; --in-place keeps the current path"}`;
     service.addNote("differs", source, what, { place, item, key: "moved-folder" });
+  } else if (isVolume) {
+    const fix =
+      "Copy code into the image. Import data after the deploy, with: khutulun service exec --one-off";
+    service.addNote(
+      "lost",
+      source,
+      `${item} is not copied: the container gets an empty volume instead`,
+      { place, fix, key: "local-data" },
+    );
   } else {
     const [from, to] = [shellQuote(`${service.shown(path)}/.`), shellQuote(there)];
     noteHostData(service, mount, place, there, `mkdir -p ${to}; cp -a ${from} ${to}`);

@@ -62,6 +62,7 @@ const containerKeys: Readonly<Record<string, ValueType>> = {
   retry_delay: duration,
   time_limit: duration,
   exclusive: boolean,
+  user_namespace: boolean,
   drain_timeout: duration,
   registry_login: text,
   replaces: text,

@@ -144,6 +144,9 @@ export async function importProject(
       fix: "To convert the service, select its profile with --profile",
     });
   }
+  const sealed = new Set(context.secrets.values.values());
+  draft.hasPrivateValues = isCompose &&
+    settings.some(({ node }) => passwords.dependsOnEnvFile(node) && !sealed.has(peek(node) ?? ""));
   addPrivilegeOptOuts(context);
   if (isCompose) {
     allowLowPorts(context);
@@ -177,6 +180,16 @@ async function importServices(
 ): Promise<void> {
   const { draft } = context;
   for (const { name, value, at } of services) {
+    const mode = get(value, "network_mode");
+    if (context.options.isConfined && mode && context.pods.has(name)) {
+      const fix = "Remove network_mode, and connect to the other service by its name";
+      draft.addNote("lost", {
+        at: mode,
+        service: name,
+        what: "containers cannot share a network stack in a confined namespace",
+        fix,
+      });
+    }
     const service = new ServiceImport(context, name, value, draft.node(name, "Container"));
     draft.recordOrigin(at, service.node.at());
     await importService(service, keys);
@@ -195,6 +208,7 @@ async function importService(service: ServiceImport, keys: KeyImports): Promise<
       if (network) service.networkOwner.require("network", network.name);
     }
   }
+  if (service.context.options.isConfined) service.set("user_namespace", true);
   if (jobs.has(name)) service.set("schedule", "once");
   const entries = entriesOf(definition);
   const order = [...earlyKeys.flatMap((key) => entries.filter((each) => each.name === key))]

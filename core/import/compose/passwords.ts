@@ -58,6 +58,12 @@ export class Passwords {
     return !this.composeFiles.has(node.source.file);
   }
 
+  /** The origin of a nested variable is not recorded, so it counts too. */
+  dependsOnEnvFile(node: YamlNode): boolean {
+    return this.isFromEnvFile(node) ||
+      usesOf(node).some(({ origin, dependsOn }) => origin === "file" || dependsOn.length > 0);
+  }
+
   /** Returns the variable uses that put a likely password into a scalar. */
   usesIn(node: YamlNode): readonly VariableUse[] {
     return usesOf(node).filter((use) => this.#secrecies(use, node).includes("likely"));

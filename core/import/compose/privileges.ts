@@ -46,8 +46,9 @@ export function addDockerCapabilities({ draft, services }: ProjectContext): void
       .map((item) => peek(item)?.toUpperCase().replace(/^CAP_/, ""));
     const missing = dockerCapabilities.filter((each) => !listed.includes(each));
     const hasAll = listed.includes("ALL") || peek(get(service, "privileged")) === "true";
-    if (hasAll || missing.length === 0) continue;
     const { properties } = draft.nodes.get(name)!;
+    // The kernel ignores two of them in a user namespace, and a confined namespace refuses the third.
+    if (hasAll || missing.length === 0 || properties.get("user_namespace") === true) continue;
     const added = properties.get("add_capabilities") as Writable[] | undefined ?? [];
     properties.set("add_capabilities", [...added, ...missing]);
   }
@@ -60,6 +61,8 @@ function removeNoNewPrivileges({ properties }: NodeDraft): boolean {
     words[at - 1] === "--security-opt" && /^no-new-privileges([:=]true)?$/.test(String(word))
   );
   if (at < 0) return false;
+  // The errors of a confined namespace find their source lines by the index of an option.
+  if (properties.has("user_namespace")) return true;
   if (words.length === 2) properties.delete("podman_arguments");
   else properties.set("podman_arguments", words.toSpliced(at - 1, 2));
   return true;

@@ -17,6 +17,9 @@ export const runtimeKeys: KeyImports = {
   labels(service, value) {
     const { draft, inputs } = service.context;
     const labels = entriesOf(value);
+    if (service.context.options.isConfined) {
+      return service.addNote("differs", value, "containers have no labels in a confined namespace");
+    }
     for (const { name, value: given, at } of labels) {
       service.node.map("labels").set(literal(name), inputs.text(given));
       draft.recordOrigin(at, service.node.at("properties", "labels", literal(name)));

@@ -85,6 +85,8 @@ export class Draft {
   readonly sources = new Map<string, SourceLine>();
   /** Explanatory end-of-line comments for the generated template. */
   readonly remarks: (readonly [TemplatePath, string])[] = [];
+  /** Whether the template may have values from env files. */
+  hasPrivateValues = false;
   readonly #taken = new Set<string>();
 
   /** Reserves node names, so that `freeName()` does not return them. */
@@ -157,6 +159,12 @@ export class Draft {
     if (!lines) this.origins.set(file, lines = new Map());
     if (!lines.has(line)) lines.set(line, place);
     if (!this.sources.has(pathKey(place))) this.sources.set(pathKey(place), { file, line });
+    // Many settings add to one list of arguments. The new arguments come from this line.
+    const words = place.at(-1) === "podman_arguments" &&
+      this.nodes.get(String(place[1]))?.properties.get("podman_arguments");
+    for (const index of Array.isArray(words) ? words.keys() : []) {
+      this.sources.getOrInsert(pathKey([...place, index]), { file, line });
+    }
   }
 }
 

@@ -6,7 +6,8 @@ import type { SourceLine } from "./notes.ts";
 export interface SourceMap {
   /** Returns the source of a template position. `column` defaults to the first value on the line. */
   sourceOf(templateLine: number, column?: number): SourceLine | undefined;
-  sourceOfNode(name: string): SourceLine | undefined;
+  /** `part` is a path below the node, such as `["properties", "user"]`. */
+  sourceOfNode(name: string, part?: TemplatePath): SourceLine | undefined;
 }
 
 /** Creates the source map of a template that was written from `draft`. The template is parsed on first use. */
@@ -18,11 +19,11 @@ export function createSourceMap(draft: Draft, template: string): SourceMap {
       const [section, ...path] = root ? pathAt(root, line, column) : [];
       return section === "service_template" ? sourceOfPath(draft, path) : undefined;
     },
-    sourceOfNode(name) {
+    sourceOfNode(name, part = []) {
       const path = ["node_templates", name];
       // All services share the default network, so no single service is its source.
       if (draft.nodes.get(name)?.type === "Network") return draft.sources.get(pathKey(path));
-      return sourceOfPath(draft, path);
+      return sourceOfPath(draft, [...path, ...part]);
     },
   };
 }

@@ -31,5 +31,5 @@ Deno.test("the source map finds the line of a value, of its ancestor, or of the 
     undefined,
   ]);
   equal(sourceOf(lines.findIndex((line) => line.includes("- port:")) + 1)?.line, 6);
-  deepEqual(["http", "other"].map(sourceOfNode), [at(6), undefined]);
+  deepEqual(["http", "other"].map((name) => sourceOfNode(name)), [at(6), undefined]);
 });

@@ -53,6 +53,8 @@ export interface ImportOptions {
   readonly secrets: ReadonlyMap<string, string>;
   /** Returns the name of the folder below `/srv` and `/mnt`. Called only if a path needs it. The default is the project's name. */
   readonly dataFolder?: () => string;
+  /** Choose the settings that a confined namespace allows. */
+  readonly isConfined?: boolean;
   /** Keep data directories at their current paths instead of moving them to `/srv`. */
   readonly inPlace: boolean;
 }

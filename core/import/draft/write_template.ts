@@ -21,6 +21,7 @@ export function writeTemplate(
   const nodes = [...draft.nodes.values()];
   const policies = [...draft.policies].map(([name, policy]) => new Map([[name, policy]]));
   const service = {
+    metadata: draft.hasPrivateValues ? { "khutulun.private_values": true } : undefined,
     inputs: draft.inputs.size > 0 ? new Map([...draft.inputs].map(inputOf)) : undefined,
     node_templates: new Map(nodes.map((node) => [node.name, nodeOf(node, nodes)])),
     policies: policies.length > 0 ? policies : undefined,

@@ -8,10 +8,17 @@ import type { HostReason, PlacementUnit, UnplacedUnit } from "./types.ts";
 /** Returns the problem for a unit that cannot be placed, with the reason for each host. */
 export function placementFailure({ unit, reasons }: UnplacedUnit): Problem {
   const only = reasons.length === 1 ? ` on host "${nameOf(reasons[0].host)}"` : "";
+  const lacking = reasons.map(({ lack }) => lack?.kind).find((kind) =>
+    kind === "memory" || kind === "cpus"
+  );
   return problem("PLAN_REFUSED", {
     severity: unit.isOptional ? "warning" : "error",
     what: `Cannot place ${namesOf(unit)}${only}`,
-    where: { ...subjectsOf(unit), ...(unit.source && { position: unit.source }) },
+    where: {
+      ...subjectsOf(unit),
+      ...(unit.source && { position: unit.source }),
+      ...(lacking && { path: `properties.${lacking}` }),
+    },
     ...causeOf(reasons),
   });
 }

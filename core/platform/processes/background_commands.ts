@@ -122,7 +122,7 @@ export class SystemBackgroundCommands implements BackgroundCommands {
   async #launch(
     name: string,
     directory: CommandDirectory,
-    { description, graceMs, isBuild }: BackgroundCommandSpec,
+    { description, graceMs, isBuild, slice }: BackgroundCommandSpec,
   ): Promise<void> {
     const { systemd } = this.#options;
     const script = `${directory.path}/supervisor`;
@@ -135,6 +135,7 @@ export class SystemBackgroundCommands implements BackgroundCommands {
         ...isBuild ? buildProperties() : ["KillMode=process"],
         `TimeoutStopSec=${Math.ceil(graceMs / 1_000) + 10}`,
         "IgnoreSIGPIPE=no",
+        ...slice ? [`Slice=${slice}`] : [],
         // A command that is stopped at a shutdown may have to save its state on shared storage.
         ...systemd === "system" ? ["After=network-online.target remote-fs.target"] : [],
       ];

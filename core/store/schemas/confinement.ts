@@ -1,5 +1,13 @@
 /** The schema of a namespace's confinement. See `docs/design/confinement.md`. */
 
+/** Each quota limits the reservations in the whole cluster, and the real use on each host. */
+export interface Quotas {
+  readonly memoryBytes?: number;
+  readonly cpus?: number;
+  /** Processes and threads. */
+  readonly tasks?: number;
+}
+
 /** The host resources that the services of a confined namespace may use. */
 export interface ConfinementGrants {
   /** The host ports that a template may name, inclusive. If absent, templates get only allocated ports. */
@@ -8,6 +16,7 @@ export interface ConfinementGrants {
   readonly backupPlaces: readonly string[];
   /** The DNS names that a Certificate may have. `*.example.org` grants all names below `example.org`. */
   readonly certificateNames: readonly string[];
+  readonly quotas?: Quotas;
 }
 
 export interface ConfinementSpec extends ConfinementGrants {

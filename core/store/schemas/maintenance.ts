@@ -20,6 +20,8 @@ export interface ReceiversSpec {
 /** An alert receiver. One of `command`, `mail`, `webhook` and `webhookSecret` selects the delivery method. */
 export interface ReceiverSpec {
   readonly name: string;
+  /** Limits the alerts to those that a viewer of this namespace sees. */
+  readonly namespace?: string;
   /** A shell command line. */
   readonly command?: string;
   readonly mail?: readonly string[];
@@ -89,7 +91,15 @@ export interface FailuresSpec {
 }
 
 export interface FailureSpec {
-  readonly kind: "backup" | "certificate" | "reboot" | "site" | "disk" | "memory" | "heal";
+  readonly kind:
+    | "backup"
+    | "certificate"
+    | "reboot"
+    | "site"
+    | "disk"
+    | "memory"
+    | "heal"
+    | "tasks";
   /** The host that has observed the failure. The failure applies only while that host is up. */
   readonly host?: string;
   /** A sentence about services of any namespace, which a caller with limited namespaces may not read. */

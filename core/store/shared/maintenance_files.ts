@@ -55,6 +55,11 @@ export class MaintenanceFiles {
     return this.#generations(this.#layout.upkeep("folders"), name, "folder");
   }
 
+  /** Lists the namespaces that are or were confined. */
+  confinedNamespaces(): Promise<string[]> {
+    return this.#namesIn(this.#layout.upkeep("confinement"));
+  }
+
   confinement(namespace: string): Generations<ConfinementSpec> {
     return this.#generations(this.#layout.upkeep("confinement"), namespace, "confinement");
   }

@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Account, Offer, Replication, Warning, Container, Container.allow_new_privileges, Container.auto_environment, Container.build_secrets, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
+  khutulun.added: [ Account, Offer, Replication, Warning, Container, Container.allow_new_privileges, Container.auto_environment, Container.build_secrets, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Container.user_namespace, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -94,6 +94,13 @@ node_types:
           belong to that user. The image must be able to start as an arbitrary user.
         type: boolean
         default: false
+      user_namespace:
+        description: >-
+          Whether the container's users, including root, are unprivileged ids on the host. Each service has its own ids,
+          which are the same on all hosts. The image is then built without root's rights, and gets its base images from a
+          registry. Not for a container in a pod, or with `service_user`. Defaults to false.
+        type: boolean
+        required: false
       allow_new_privileges:
         description: >-
           Whether programs in the container may gain privileges through setuid bits or file capabilities, as sudo does.

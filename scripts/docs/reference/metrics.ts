@@ -10,8 +10,12 @@ const suffixes: Partial<Record<MetricFamily["kind"], string>> = {
   info: "_info",
 };
 
-/** The labels of the metrics for which the simulated service, without backups or certificates, has no samples. */
+/** The labels of the metrics for which the simulated service, without units, backups or certificates, has no samples. */
 const unsampledLabels: Readonly<Record<string, readonly string[]>> = {
+  khutulun_program_cpu_seconds: ["namespace", "service", "replica"],
+  khutulun_program_memory_bytes: ["namespace", "service", "replica"],
+  khutulun_program_restarts: ["namespace", "service", "replica"],
+  khutulun_directory_size_bytes: ["namespace", "service", "replica"],
   khutulun_backup_age_seconds: ["namespace", "service", "directory", "policy"],
   khutulun_service_certificate_expiry_timestamp_seconds: ["namespace", "service", "node"],
 };

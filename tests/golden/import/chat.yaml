@@ -4,6 +4,7 @@ imports:
   - profile: org.khutulun:1.1
 
 service_template:
+  metadata: { khutulun.private_values: true }
   inputs:
     ROOT_URL: { type: string, default: "http://localhost:3000" }
 

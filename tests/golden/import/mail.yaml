@@ -4,6 +4,7 @@ imports:
   - profile: org.khutulun:1.1
 
 service_template:
+  metadata: { khutulun.private_values: true }
   node_templates:
     net: { type: Network, properties: { elastic: true, isolated: true } }
 

@@ -4,6 +4,7 @@ imports:
   - profile: org.khutulun:1.1
 
 service_template:
+  metadata: { khutulun.private_values: true }
   inputs:
     PUID: { type: string, default: "1000" }
     PGID: { type: string, default: "1000" }

@@ -6,6 +6,7 @@ imports:
   - profile: org.khutulun:1.1
 
 service_template:
+  metadata: { khutulun.private_values: true }
   inputs:
     PHOTOS_VERSION: { type: string, default: release }
     DB_USERNAME: { type: string, default: postgres }

@@ -4,6 +4,7 @@ imports:
   - profile: org.khutulun:1.1
 
 service_template:
+  metadata: { khutulun.private_values: true }
   inputs:
     STACK_VERSION: { type: string, default: "8.19.0" }
     ELASTIC_PASSWORD: { type: string, default: "", metadata: { khutulun.secret: true } }

@@ -4,6 +4,7 @@ imports:
   - profile: org.khutulun:1.1
 
 service_template:
+  metadata: { khutulun.private_values: true }
   inputs:
     TRACKER_BIND: { type: integer, default: 9000 }
 

@@ -64,6 +64,21 @@ export class ComposeHost {
       const host = await seeded(program);
       new ContainerLifecycle(host, "pull").podman.imageFetchMs = 0;
       const embedded = await readEmbedded(new URL("../../../", import.meta.url));
+      const succeed = () => ({});
+      host.surroundings = {
+        ...host.surroundings,
+        commands: {
+          ...host.surroundings.commands,
+          getent: succeed,
+          groupadd: succeed,
+          useradd: succeed,
+          chown: (argv, { disk }) => {
+            const [uid, gid] = argv.at(-3)!.split(":").map(Number);
+            disk.change(argv.at(-1)!, { uid, gid });
+            return {};
+          },
+        },
+      };
       host.language = toscaLanguage();
       host.builtIn = { digest: "test", read: () => Promise.resolve(embedded) };
       const restoreCrypto = holdDuringCrypto(host.clock);

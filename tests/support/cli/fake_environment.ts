@@ -189,6 +189,7 @@ export async function runInMemory(
       if (!world.serveDashboard) throw new Error("no dashboard in this test");
       return world.serveDashboard(connection, options);
     },
+    listen: () => Promise.reject(new Error("A fake environment has no sockets")),
     sshSession: () => Promise.resolve(world.sshSession),
     openBrowser: (url) => world.openBrowser?.(url) ?? false,
     makeContextKey: (name) => Promise.resolve({ request: `request of ${name}`, privateKey: "key" }),

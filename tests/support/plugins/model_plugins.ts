@@ -43,7 +43,8 @@ async function answerProcess(
   host: ModelHost,
 ): Promise<ItemResponse> {
   const { id } = item;
-  const { unwell, ...properties } = item.properties;
+  // As with the real plugin, a slice causes no restart.
+  const { unwell, namespace_slice: _, ...properties } = item.properties;
   const facts = { host: request.host.id, address: request.host.address, unit: item.name };
   const command = (properties.command ?? []) as string[];
   const { isRunning, revision: found } = looks.get(id)!;

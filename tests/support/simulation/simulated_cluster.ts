@@ -292,6 +292,7 @@ export class SimulatedCluster {
           copyData: (id, request) => ask((peer) => peer.copyData(id, request)),
           owned: (wanted) => ask((peer) => peer.owned(wanted)),
           unmetRequirements: (all) => ask((peer) => peer.unmetRequirements(all)),
+          localUsage: (wanted) => ask((peer) => peer.localUsage(wanted)),
           memoryUsed: () => ask((peer) => peer.memoryUsed()),
           upkeep: (request) => ask((peer) => peer.upkeep(request)),
           ring: () => ask((peer) => peer.ring()),

@@ -2,9 +2,11 @@ import { didYouMean, fail, formatServiceRef, type ServiceRef } from "../../../ba
 import { type Instance, isProgram, type Stopped, stoppedBy } from "../../../plan/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { ServiceChange } from "./draft.ts";
+import { expandNodeNames } from "../../services/state/named_instances.ts";
 
 /** Restarts the named instances, or else all running programs. A named instance that is stopped is started. */
-export function restartChange(state: ServiceState, names: readonly string[]): ServiceChange {
+export function restartChange(state: ServiceState, given: readonly string[]): ServiceChange {
+  const names = expandNodeNames(state, given);
   const existing = state.instances.filter(({ want }) => want !== "absent");
   const ids = existing.map(({ id }) => id);
   const unknown = names.find((each) => !ids.includes(each));
@@ -56,9 +58,10 @@ function programsOf({ graph, instances }: ServiceState): Instance[] {
 /** Returns the named programs, or all programs if `names` is empty. */
 function choosePrograms(
   state: ServiceState,
-  names: readonly string[],
+  given: readonly string[],
   verb: "stop" | "start",
 ): readonly Instance[] {
+  const names = expandNodeNames(state, given);
   const programs = programsOf(state).filter(({ surge }) => surge === undefined);
   const ids = programs.map(({ id }) => id);
   const other = names.find((each) => !ids.includes(each));

@@ -22,8 +22,14 @@ import type { Recorder } from "../../runtime/context/recorder.ts";
 import { foldersNamedIn } from "../../services/items/artifact_names.ts";
 import type { PluginResponseCache } from "../host_plan/response_cache.ts";
 import { BuildLog } from "./build_log.ts";
-import { type BuildOutputPorts, isBuildStep, storeBuildOutput } from "./build_output.ts";
+import {
+  type BuildOutputPorts,
+  isBuildStep,
+  isRootlessBuild,
+  storeBuildOutput,
+} from "./build_output.ts";
 import type { HostFolders } from "./host_folders.ts";
+import { sliceOf } from "../../services/confinement/slices.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
 const foregroundWaitMs = 3_000;
@@ -232,6 +238,7 @@ export class BackgroundCommandTracker {
         note,
         graceMs,
         ...(isBuildStep(step) && { isBuild: true }),
+        ...(isRootlessBuild(step) && { slice: sliceOf(ref.namespace) }),
       });
     // Unpacking a large folder is part of the wait that the reconcile pass can leave.
     const started = folders && foldersNamedIn(step.do).length > 0

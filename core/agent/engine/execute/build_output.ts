@@ -21,6 +21,11 @@ export function isBuildStep({ key, owns }: Step): boolean {
   return key.startsWith("build ") && owns.some((each) => each.startsWith("other:image:"));
 }
 
+/** Whether a step builds as the user of its service. Such a build counts against the quotas of its namespace. */
+export function isRootlessBuild(step: Step): boolean {
+  return isBuildStep(step) && step.owns.some((each) => each.startsWith("other:builder:"));
+}
+
 /** Replaces the node's build log in shared storage. Ignores other steps and cancelled builds. */
 export async function storeBuildOutput(
   { clock, logger, redactors, store }: BuildOutputPorts,

@@ -30,7 +30,7 @@ import {
 import { readPieces } from "../../../store/mod.ts";
 import { describeFailure, readPidFile, redactOutput } from "../../runtime/context/commands.ts";
 import { foldersNamedIn } from "../../services/items/artifact_names.ts";
-import { describeFailedBuild, isBuildStep } from "./build_output.ts";
+import { describeFailedBuild, isBuildStep, isRootlessBuild } from "./build_output.ts";
 
 export type AsideEffect = RemoveEffect & { readonly aside: string };
 
@@ -121,7 +121,9 @@ async function exec(
     why: isBuildStep(step)
       ? describeFailedBuild(redactOutput(result, ports.redactor ?? Redactor.none), ports.ref)
       : describeFailure(effect.argv, result, step.timeoutMs, ports.redactor),
-    fix: knownErrors.find(([pattern]) => pattern.test(result.stderr))?.[1] ??
+    fix: [...isRootlessBuild(step) ? rootlessBuildErrors : [], ...knownErrors].find(([pattern]) =>
+      pattern.test(result.stderr)
+    )?.[1] ??
       (result.exit === undefined ? undefined : step.fix) ??
       `Run the command on host "${ports.host}" to see the error; the agent tries again automatically`,
   });
@@ -359,6 +361,12 @@ function directoryOf(path: string): string {
 }
 
 const fullFix = "Free space on that file system; the agent tries again automatically";
+
+const rootlessBuildErrors: typeof knownErrors = [[
+  /creating build container: (?!.*no space left)/,
+  "Check the name of the base image, and registry_login. A build in a user namespace cannot use the host's images: " +
+  "push the base image to a registry, or deploy with --with-images",
+]];
 
 /** Fixes for known errors in a command's stderr. */
 const knownErrors: readonly (readonly [pattern: RegExp, fix: string])[] = [

@@ -55,7 +55,8 @@ export class HostFolders {
     const { files } = this.#ports;
     for (const digest of foldersNamedIn(step.do)) {
       const path = `${this.#cache}/${hexOf(digest)}`;
-      const marker = `${path}.${this.#boot}`;
+      // Only a build context may have links that leave the folder, so other steps do not reuse its copy.
+      const marker = `${path}.${this.#boot}${isBuildStep(step) ? ".context" : ""}`;
       await this.#mutex.run(async () => {
         // A private file in a build context must not become readable for the host's users.
         await files.makeDirectory(this.#cache, { parents: true, mode: 0o700 });

@@ -25,6 +25,8 @@ import type { DoctorFinding } from "../../services/overview/views.ts";
 import { readServiceState, serviceProgress } from "../../services/state/service_state.ts";
 import { reconcileOnAllHosts } from "../security/reconcile_on_all_hosts.ts";
 import type { ConfinementView, ConfineRequest } from "./views.ts";
+import { readReservations, total } from "./reservations.ts";
+import { overlapWarnings } from "./overlapping_grants.ts";
 
 const noGrants: ConfinementGrants = { backupPlaces: [], certificateNames: [] };
 
@@ -43,10 +45,16 @@ export class ConfinementHandler {
     const spec = (await this.#document(namespace).newest())?.spec;
     if (spec === undefined || spec.stage === "unconfined") return viewOf(namespace, spec, []);
     const what = `Namespace "${namespace}" is not fully confined`;
-    return viewOf(namespace, spec, [
-      ...await unenforcingHosts(this.kernel.store, what),
+    const view = viewOf(namespace, spec, [
+      ...await unenforcingHosts(this.kernel.store, what, spec),
       ...await this.#serviceProblems(namespace, spec, { mustBeSettled: false }),
     ]);
+    return spec.quotas
+      ? {
+        ...view,
+        reserved: total([...(await readReservations(this.kernel.store, namespace)).values()]),
+      }
+      : view;
   }
 
   /** If the response has errors, the confinement is unchanged. */
@@ -60,7 +68,7 @@ export class ConfinementHandler {
     const options = { mustBeSettled: before?.spec.stage !== "confined" };
     // The first check spares the services a period with rules that they break.
     const problems = [
-      ...await this.#clusterProblems(namespace),
+      ...await this.#clusterProblems(namespace, grants),
       ...await this.#serviceProblems(namespace, grants, options),
     ];
     if (hasErrors(problems)) return viewOf(namespace, before?.spec, problems);
@@ -72,7 +80,14 @@ export class ConfinementHandler {
       : before?.spec ?? { ...askedNow(this.kernel, by), ...noGrants, stage: "unconfined" };
     await document.write(after, checking.generation);
     await this.#notifyHosts(namespace);
-    return viewOf(namespace, after, late.length > 0 ? late : await this.#guardWarnings());
+    return viewOf(
+      namespace,
+      after,
+      late.length > 0 ? late : [
+        ...await this.#guardWarnings(),
+        ...await overlapWarnings(this.kernel.store, namespace, grants),
+      ],
+    );
   }
 
   async unconfine(namespace: string, { by }: RequestedBy = {}): Promise<ConfinementView> {
@@ -100,7 +115,7 @@ export class ConfinementHandler {
     }
   }
 
-  async #clusterProblems(namespace: string): Promise<Problem[]> {
+  async #clusterProblems(namespace: string, grants: ConfinementGrants): Promise<Problem[]> {
     const { catalog, store } = this.kernel;
     const what = `Cannot confine namespace "${namespace}"`;
     const reasons = [reservedNamespaces.get(namespace)];
@@ -114,7 +129,7 @@ export class ConfinementHandler {
     const fix = "Give the team a namespace of its own";
     return [
       ...reasons.flatMap((why) => why ? [problem("AGENT_CONFINEMENT", { what, why, fix })] : []),
-      ...await unenforcingHosts(store, what),
+      ...await unenforcingHosts(store, what, grants),
     ];
   }
 

@@ -9,7 +9,14 @@ const port = z.number().int().min(1_024).max(65_535);
 const portRange = z.strictObject({ from: port, to: port })
   .refine(({ from, to }) => from <= to, "starts after its end");
 
+const quotas = z.strictObject({
+  memoryBytes: z.number().int().min(16 * 1024 * 1024, "is less than 16 MiB").optional(),
+  cpus: z.number().min(0.01).max(100_000).optional(),
+  tasks: z.number().int().min(1).optional(),
+});
+
 export const confineRequest = z.strictObject({
+  quotas: quotas.optional(),
   ports: portRange.optional(),
   backupPlaces: z.array(z.string().min(1).max(1_024)).max(grantsMax).optional(),
   certificateNames: z.array(
@@ -25,6 +32,10 @@ export const confinementView = z.strictObject({
   ports: portRange.optional(),
   backupPlaces: texts,
   certificateNames: texts,
+  quotas: quotas.optional(),
+  /** The reservations that count against the quotas. */
+  reserved: z.strictObject({ memoryBytes: z.number(), cpus: z.number(), tasks: z.number() })
+    .optional(),
   at: z.string().optional(),
   by: z.string().optional(),
   /** The services that break the rules, and the hosts that would not enforce the rules. */

@@ -34,6 +34,7 @@ import {
   restoreDataOptions,
 } from "./moves/requests.ts";
 import { dataFolderOf } from "./deploy/data_folder.ts";
+import { readConfinement } from "../../services/confinement/read_confinement.ts";
 
 export function dataHandlers(context: DataContext, { data, moves, exports, backups }: {
   readonly data: DataHandler;
@@ -49,6 +50,7 @@ export function dataHandlers(context: DataContext, { data, moves, exports, backu
         ...bindMethods(data, "restore", "purge"),
         dataFolder: async (ref: ServiceRef) => ({
           name: await dataFolderOf(context.store, ref),
+          ...await readConfinement(context.store, ref.namespace) && { isConfined: true },
         }),
         list: async (filter: ServiceFilter) =>
           data.list(await readServices(context, filter), filter),
@@ -106,7 +108,7 @@ export const dataOperations = {
   dataFolder: operation({
     access: { role: "viewer", scope: "namespace" },
     path: servicePath,
-    response: z.strictObject({ name: z.string() }),
+    response: z.strictObject({ name: z.string(), isConfined: z.boolean().optional() }),
     handle: (agent, { path }) => agent.data.dataFolder(refOf(path)),
   }),
   purgeData: operation({

@@ -24,7 +24,8 @@ export function statusFeature(kernel: Kernel, dependencies: StatusDependencies) 
     pressure: () => pressure.failures,
     refusals: (ref) => deployer.placementFailures(ref),
   });
-  const causes = async () => withoutRebooting(kernel, await overview.causes());
+  const causes = async (namespaces?: readonly string[]) =>
+    withoutRebooting(kernel, await overview.causes(namespaces));
   const alerts = new AlertController(kernel, causes, dependencies.security.openSecret);
   return {
     controllers: [alerts.controller(), ...pressure.controllers()],

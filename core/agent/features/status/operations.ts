@@ -79,6 +79,8 @@ import { findTargets, metricsTargets, type TargetKind } from "./metrics/targets.
 import type { OverviewHandler } from "./overview/overview_handler.ts";
 import { findBuildLogs } from "./inspect/build_logs.ts";
 import { findSiteLogs } from "./inspect/site_logs.ts";
+import { findForward, type ForwardRequest } from "./inspect/forward_target.ts";
+import { pressureNotes } from "./pressure/pressure_notes.ts";
 
 export interface StatusDependencies {
   readonly data: DataFeature;
@@ -125,6 +127,7 @@ export function statusHandlers(
           ),
         exec: (ref: ServiceRef, instance: string, argv: readonly string[], options?: ExecOptions) =>
           findExec(kernel, ref, instance, argv, options),
+        forward: (ref: ServiceRef, request: ForwardRequest) => findForward(kernel, ref, request),
       }),
     },
     alerts: isolation.guardAll(bindMethods(alerts, "list", "add", "remove", "test")),
@@ -154,7 +157,7 @@ export function statusHandlers(
           placementFailures: (ref) => deployer.placementFailures(ref),
           data: data.locate,
           externalNodes: (state) => findRemoteNodes(kernel, state),
-          features: sources,
+          features: [...sources, pressureNotes(kernel)],
         }),
       events: (filter: EventFilter) => readEvents(kernel, filter),
       stories: (filter: EventSummaryFilter) => eventSummaries.read(filter),
@@ -200,10 +203,10 @@ function toFilter<Query extends ServiceFilter>(
   { namespace, service, ...query }: Query,
   { contextRole, namespaces }: CallContext,
 ) {
-  // Deployers read values from the history, which checks the namespace's confinement.
+  // Deployers and readers get values from the history, which checks their rights for each service.
   const rest = {
     ...query,
-    ...(isLimitable(contextRole) && { hidesValues: true }),
+    ...(contextRole !== "admin" && { hidesValues: true }),
     ...(namespaces && { namespaces }),
   };
   return service !== undefined
@@ -277,7 +280,7 @@ export const statusOperations = {
     path: servicePath,
     response: jsonObject,
     handle: async (agent, { path }, call) =>
-      await call.may("reader", path.namespace)
+      await call.seesValues(path)
         ? await agent.services.outputs(refOf(path))
         : hideServiceInputs(await agent.services.get(refOf(path))).outputs,
   }),
@@ -319,10 +322,22 @@ export const statusOperations = {
     query: z.strictObject({
       instance: z.string(),
       argv: repeatable,
+      /** Runs the command in a new container or process with the settings of the instance. */
+      oneOff: z.stringbool().optional(),
       here: z.stringbool().optional(),
       rows: terminalSize.optional(),
       columns: terminalSize.optional(),
       term: z.string().regex(/^[\w+.-]{1,64}$/, "is not the name of a terminal").optional(),
+    }),
+    response: z.never(),
+  }),
+  forward: operation({
+    access: { role: "deployer", scope: "namespace" },
+    path: servicePath,
+    query: z.strictObject({
+      instance: z.string(),
+      port: z.coerce.number().int().min(1).max(65_535),
+      here: z.stringbool().optional(),
     }),
     response: z.never(),
   }),

@@ -1,12 +1,12 @@
 /** Service users: their accounts on this host, and the owners of their directories. See `docs/design/service-users.md`. */
 
 import { type Problem, ProblemError } from "../../../base/mod.ts";
-import type { Item } from "../../../plugin/mod.ts";
+import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import { emptyFiles } from "../../engine/execute/empty_host.ts";
 import type { Feature } from "../../engine/feature.ts";
 import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { runAsOf } from "../../services/users/run_as.ts";
+import { hasServiceIds } from "../../services/users/run_as.ts";
 import { findUnsafeFolders } from "../../services/users/program_folders.ts";
 import { serviceUserOf } from "../../services/users/service_user.ts";
 import { Accounts, creationSteps } from "./accounts.ts";
@@ -29,7 +29,12 @@ function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): Rec
   const provide = async (items: readonly Item[]): Promise<ReadonlyMap<string, Problem>> => {
     try {
       await ensure(items);
-      return await findUnsafeFolders(kernel, items.filter(usesServiceUser));
+      return await findUnsafeFolders(
+        kernel,
+        items.filter((each) =>
+          usesServiceUser(each) || each.want !== "absent" && hasTrait(each, "groupsWorkloads")
+        ),
+      );
     } catch (error) {
       if (!(error instanceof ProblemError)) throw error;
       return new Map(items.filter(usesServiceUser).map(({ id }) => [id, error.problem]));
@@ -73,7 +78,7 @@ function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): Rec
 }
 
 function usesServiceUser(item: Item): boolean {
-  return item.want !== "absent" && runAsOf(item) === "service";
+  return item.want !== "absent" && hasServiceIds(item);
 }
 
 /** Returns the service, its user, and the first item that runs as that user. */

@@ -5,6 +5,9 @@ import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { findUser } from "../../runtime/context/find_user.ts";
 import type { DirectoryUse } from "../../services/users/directory_owners.ts";
 import type { UserIds } from "../../services/users/user_ids.ts";
+import { shiftMarker, shiftTo } from "./shift_owners.ts";
+import { rangeOf, userIdOf } from "../../services/users/id_ranges.ts";
+import { hasServiceIds } from "../../services/users/run_as.ts";
 
 export interface OwnerParts extends Pick<AgentContext, "options" | "processes"> {
   readonly files: Pick<Files, "readText">;
@@ -15,6 +18,8 @@ export interface OwnerParts extends Pick<AgentContext, "options" | "processes"> 
 export interface OwnerChange {
   readonly owner: string;
   readonly label: string;
+  /** Set if the files keep their different owners. See `shift_owners.ts`. */
+  readonly rootId?: number;
   /** The host does not have the user yet. */
   readonly isUnknown?: boolean;
   /** The mode to restore. */
@@ -35,7 +40,8 @@ export async function takeOver(
   steps: readonly Step[],
   isInterrupted: boolean,
 ): Promise<OwnerChange | undefined> {
-  const { run_as: runAs, user, user_id: id } = owners[0].properties;
+  const { run_as: runAs, user, user_id: id, root_id: rootId } = owners[0].properties;
+  if (runAs === "mapped") return shiftTo(Number(rootId), found, isInterrupted);
   const label = String(user);
   const isService = runAs === "service";
   const isNumber = /^\d+$/.test(label);
@@ -65,6 +71,12 @@ export async function giveBack(
   found: FileInfo,
 ): Promise<OwnerChange | undefined> {
   const { owner } = directory.properties;
+  if (rangeOf(found.uid) !== undefined) {
+    // The same ids may belong to a user namespace that the template configures itself.
+    const isLeft = !owner && !programs.some(hasServiceIds) &&
+      await userIds.isServiceUser(userIdOf(found.uid));
+    return isLeft ? shiftTo(0, found, false) : undefined;
+  }
   if (!await userIds.isServiceUser(found.uid)) return undefined;
   // The template may name a service user as the owner, or share the directory between that user and others.
   if (new RegExp(`^(khutulun-)?${found.uid}(:|$)`).test(String(owner))) return undefined;
@@ -85,6 +97,7 @@ export async function giveBack(
 }
 
 /** Undoes an interrupted change. The directory itself still has the owner that its contents had. */
-export function undo({ uid, gid }: FileInfo): OwnerChange {
+export function undo({ uid, gid }: FileInfo, marker: string): OwnerChange | undefined {
+  if (marker === shiftMarker) return shiftTo(rangeOf(uid) ?? 0, undefined, true);
   return { owner: `${uid}:${gid}`, label: `${uid}:${gid}` };
 }

@@ -28,6 +28,8 @@ import {
   takeOver,
   undo,
 } from "./owner_changes.ts";
+import { shiftMarker, shiftScript } from "./shift_owners.ts";
+import { runAsOf } from "../../services/users/run_as.ts";
 
 interface Parts extends NestedPathParts, OwnerParts {
   readonly files: Pick<Files, "readText" | "realPath" | "stat">;
@@ -83,7 +85,9 @@ export async function withOwnershipSteps(
     if (found ? found.kind !== "directory" || !isManaged(use) : !creation) continue;
     const change = use.owners.length > 0
       ? await takeOver(parts, use, found, planned, isInterrupted)
-      : found && (await giveBack(parts, use, found) ?? (isInterrupted ? undo(found) : undefined));
+      : found &&
+        (await giveBack(parts, use, found) ??
+          (isInterrupted ? undo(found, await parts.files.readText(marker)) : undefined));
     const actor = acting.find((each) => use.owners.length === 0 || use.owners.includes(each));
     // If a script has yet to create the user, the next round of the pass changes the owner.
     if (change && (!actor || change.isUnknown && packageSteps(actor, steps).length === 0)) continue;
@@ -154,7 +158,7 @@ async function withChange(
   steps: readonly Step[],
   { directory, isInterrupted, nested, path, programs }: ChangingDirectory,
   actor: Item,
-  { owner, label, isUnknown, mode = "", record }: OwnerChange,
+  { owner, label, isUnknown, mode = "", record, rootId }: OwnerChange,
 ): Promise<Step[]> {
   const key = chownKey(path);
   const ids = new Set(programs.map(({ id }) => id));
@@ -174,7 +178,7 @@ async function withChange(
   const marking: Step = {
     ...{ ...common, key: `write ${marker}`, needs: stops.flatMap(({ needs }) => needs) },
     why: `record that the owner of "${path}" is changing`,
-    do: { write: { path: marker, mode: "0600", text: "" } },
+    do: { write: { path: marker, mode: "0600", text: rootId === undefined ? "" : shiftMarker } },
   };
   const starts = steps.filter(({ gate, item }) => gate === "start" && ids.has(item));
   const unmarking: Step = {
@@ -207,6 +211,8 @@ async function withChange(
       exec: {
         argv: creation.length > 0
           ? ["chown", "--no-dereference", owner, "--", path]
+          : rootId !== undefined
+          ? ["sh", "-ec", shiftScript, String(rootId), path, ...skipped]
           : ["sh", "-c", chownScript, owner, path, mode, ...skipped],
       },
     },
@@ -268,7 +274,9 @@ function stopStep(
 }
 
 function isToClose({ directory, hasOtherUsers, owners }: DirectoryUse, found?: FileInfo): boolean {
-  return directory.properties.is_closed === true && owners.length > 0 && !hasOtherUsers &&
+  // The users of one container share its volumes.
+  return directory.properties.is_closed === true &&
+    !owners.some((each) => runAsOf(each) === "mapped") && owners.length > 0 && !hasOtherUsers &&
     (found === undefined || (found.mode & 0o007) !== 0);
 }
 

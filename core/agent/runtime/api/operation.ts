@@ -15,6 +15,8 @@ export interface CallContext extends Permissions {
   readonly context?: CallingContext;
   /** Adds facts to the request's audit entry. `name` completes a subject that the path does not name. */
   audit(facts: { readonly name?: string; readonly [key: string]: unknown }): void;
+  /** Whether the caller may see the input values of the service in a request's path. */
+  seesValues(path: { readonly namespace: string; readonly name: string }): Promise<boolean>;
   /** The request arrived on the agent's Unix socket. */
   readonly isLocal: boolean;
   /** Returns the handlers for requests from other agents. */

@@ -1,6 +1,7 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { TimedLines } from "../../../plugin/mod.ts";
 import type { PeerAddress } from "./membership.ts";
+import type { Endpoint } from "../../../ports/mod.ts";
 
 export interface LogOptions extends ReachOptions {
   /** The number of trailing lines per instance. The default is all lines after `since`, or else 100. */
@@ -53,6 +54,8 @@ interface ReachOptions {
 export interface ExecOptions extends ReachOptions {
   /** Whether the command gets a terminal. */
   readonly terminal?: boolean;
+  /** Runs the command in a new container or process, so that the instance need not be running. */
+  readonly oneOff?: boolean;
 }
 
 export interface AttachCommand {
@@ -68,6 +71,8 @@ export interface AttachCommand {
   readonly log?: { readonly name: string; readonly after?: LogPosition };
   /** For a log file: the start offset, and the file size at that time. */
   readonly file?: { readonly fromBytes: number; readonly sizeBytes: number };
+  /** Replaces the command with a TCP connection to the first of these endpoints that accepts it. */
+  readonly endpoints?: readonly Endpoint[];
   /** Set if the instance is remote. The remote agent builds and runs the command. */
   readonly elsewhere?: RemoteAttachRequest;
 }
@@ -77,7 +82,10 @@ export interface RemoteAttachRequest {
   readonly host: PeerAddress;
   readonly ref: ServiceRef;
   readonly instance: string;
-  readonly show: { readonly logs: LogOptions } | { readonly exec: readonly string[] };
+  readonly show: { readonly logs: LogOptions } | {
+    readonly exec: readonly string[];
+    readonly oneOff?: boolean;
+  } | { readonly port: number };
   /** The original caller, for the audit log of the other host. */
   readonly by?: string;
 }

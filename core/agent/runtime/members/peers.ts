@@ -16,6 +16,7 @@ import {
 import type { RemoteAttachRequest } from "./attach.ts";
 import type { PeerAddress } from "./membership.ts";
 import type { UpkeepAnswer, UpkeepRequest } from "./maintenance_requests.ts";
+import type { InstanceUsage } from "./usage.ts";
 
 /** Clients for the agents of other hosts. */
 export interface Peers {
@@ -40,6 +41,7 @@ export interface PeerHandlers {
   moveStep(request: MoveStep): Promise<MoveAnswer>;
   /** Returns the peak memory use of the host's instances. */
   memoryUsed(): Promise<readonly UsedMemory[]>;
+  localUsage(wanted: OwnedWanted): Promise<readonly InstanceUsage[]>;
   /** Returns the resources that instances own on the host, such as units and files. */
   owned(wanted: OwnedWanted): Promise<readonly OwnedThere[]>;
   upkeep(request: UpkeepRequest): Promise<UpkeepAnswer>;
@@ -67,6 +69,7 @@ export const unreachablePeers: Peers = {
       takeBackup: refuse,
       moveStep: refuse,
       memoryUsed: refuse,
+      localUsage: refuse,
       owned: refuse,
       upkeep: refuse,
       ring: refuse,

@@ -5,7 +5,11 @@ import declared from "../../../../profiles/confinement.json" with { type: "json"
 export type ClassifiedKind = keyof typeof declared;
 
 /** `refused` gives the reason. `restricted` names one of the `valueChecks`. */
-export type PropertyRule = "allowed" | { readonly refused: string } | {
+export type PropertyRule = "allowed" | {
+  readonly refused: string;
+  /** The check that replaces the refusal for a container with a user namespace. */
+  readonly inUserNamespace?: string;
+} | {
   readonly restricted: string;
   /** The check does not depend on the value, so the value may come from attributes. */
   readonly mayBeUnknown?: boolean;
@@ -23,10 +27,6 @@ export interface TypeRule {
   readonly plugin?: string;
   /** Restricted properties may depend on attributes, because the host checks their final values. */
   readonly isCheckedOnHost?: boolean;
-  /** Artifact names that have a special meaning for the plugin. */
-  readonly refusedArtifacts?: readonly string[];
-  /** Artifact names that are refused only for the type Folder. */
-  readonly refusedFolders?: readonly string[];
   /** The node types that a relationship may start at and lead to. By default, all allowed types. */
   readonly sources?: readonly string[];
   readonly targets?: readonly string[];

@@ -25,7 +25,11 @@ export function confineItems(items: BuiltItem[], snapshot: ServiceSnapshot): Bui
       : undefined;
     // An item that waits has placeholders for unknown values, and is not reconciled anyway.
     const isProblem = violation !== undefined && (first !== undefined || waitsFor === undefined);
-    return { ...built, confinement: { violation }, ...(isProblem && { problem: violation }) };
+    return {
+      ...built,
+      confinement: { violation, quotas: grants.quotas },
+      ...(isProblem && { problem: violation }),
+    };
   });
 }
 

@@ -7,6 +7,8 @@ import { parseSite } from "../../../base/mod.ts";
 import { Call, hasType, type Value, type ValueMap, type Vertex } from "../../../clout/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
+import { inheritableVariable, inheritableVariableText } from "../state/secret_values.ts";
+import { refusedArguments, safeCapabilities } from "./container_options.ts";
 
 export interface CheckContext {
   readonly grants: ConfinementGrants;
@@ -37,17 +39,22 @@ const loaderVariable = new RegExp(
     "MALLOC_TRACE|NIS_PATH|NLSPATH|PS4|RESOLV_HOST_CONF|RES_OPTIONS|SHELLOPTS|TZDIR)$",
 );
 
-/** The names that podman, which runs as root, may have in its own environment. Podman and its helpers read many other names. */
-const podmanVariable = /^([A-Z0-9]+_)*(PASSWORD|PASS|SECRET|TOKEN|KEY|CERTIFICATE|DSN|URL|URI)$/;
-const podmanVariableText =
-  "a name whose last word is PASSWORD, PASS, SECRET, TOKEN, KEY, CERTIFICATE, DSN, URL or URI";
-
 /** Other variables of restic and borg name commands and files. */
 const backupVariable =
   /^(AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY|DEFAULT_REGION)|B2_ACCOUNT_(ID|KEY)|RESTIC_REST_(USERNAME|PASSWORD))$/;
 
 /** The first part must look like a host, so that it is neither a transport such as `dir:` nor the local store, `localhost/`. */
 const registryImage = /^([a-z0-9][a-z0-9-]*(\.[a-z0-9-]+)+(:\d+)?|localhost:\d+)\/\w[\w./:@-]*$/;
+
+export function hasUserNamespace({ properties }: Pick<CheckContext, "properties">): boolean {
+  return properties.get("user_namespace") === true;
+}
+
+/** A container with an uploaded image uses its `image` and `pull` only as documentation. */
+function unlessShipped(check: ValueCheck): ValueCheck {
+  return (value, context) =>
+    context.artifacts?.includes("image") ? undefined : check(value, context);
+}
 
 function known(check: ValueCheck): ValueCheck {
   return (value, context) => value instanceof Call ? undefined : check(value, context);
@@ -102,9 +109,9 @@ function containerVariable(name: string, value: Value): string | undefined {
   const isOneLine = typeof value !== "string" ||
     name.length + value.length <= containerVariableLengthMax && !/[\r\n]/.test(value);
   return variableName(name, /^[A-Za-z_][\w.-]*$/) ??
-    (isOneLine || podmanVariable.test(name)
+    (isOneLine || inheritableVariable.test(name)
       ? undefined
-      : `Podman, which runs as root, would inherit the long or multi-line variable "${name}". Use a file, or ${podmanVariableText}`);
+      : `Podman, which runs as root, would inherit the long or multi-line variable "${name}". Use a file, or ${inheritableVariableText}`);
 }
 
 function port(value: Value, { grants: { ports } }: CheckContext): string | undefined {
@@ -124,11 +131,14 @@ function portRange(value: Value, context: CheckContext): string | undefined {
     : 'A range needs both "from" and "to"';
 }
 
+/** `*.example.org` covers all names below `example.org`. */
+export function coversName(granted: string, name: string): boolean {
+  return granted === name || granted.startsWith("*.") && name.endsWith(granted.slice(1));
+}
+
 function certificateName(value: Value, { grants }: CheckContext): string | undefined {
   const name = String(value).toLowerCase();
-  const isGranted = grants.certificateNames.some((each) =>
-    each === name || each.startsWith("*.") && name.endsWith(each.slice(1))
-  );
+  const isGranted = grants.certificateNames.some((each) => coversName(each, name));
   return isGranted ? undefined : describeGrant("certificate names", grants.certificateNames);
 }
 
@@ -142,6 +152,14 @@ function backupPlace(value: Value, { grants }: CheckContext): string | undefined
   return grants.backupPlaces.some((each) => each === value)
     ? undefined
     : `The destination is not one of the namespace's backup places`;
+}
+
+/** Any program may read the host's time zone, but a mount option could change the file's SELinux label. */
+function isTimeZone(path: string, { properties }: CheckContext): boolean {
+  const [files, options] = [properties.get("files"), properties.get("mount_options") ?? new Map()];
+  return /^\/etc\/(localtime|timezone)$/.test(path) && files instanceof Map &&
+    options instanceof Map &&
+    ![...files].some(([inside, source]) => source === path && options.has(inside));
 }
 
 function describeGrant(plural: string, granted: readonly string[]): string {
@@ -160,6 +178,26 @@ function checkCommand(_: Value, { targets = [] }: CheckContext): string | undefi
 /** The checks by the names that `profiles/confinement.json` uses. */
 export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   backupPlace,
+  boolean: (value) => typeof value === "boolean" ? undefined : "The value must be true or false",
+  buildSecrets: map((id, name, context) => word(id, context) ?? word(name, context)),
+  capabilities: list(
+    text(
+      (each) => safeCapabilities.includes(each.toUpperCase().replace(/^CAP_/, "")),
+      `one of ${safeCapabilities.join(", ")}`,
+    ),
+  ),
+  containerUser: text(/^(\w[\w.-]*(:\w[\w.-]*)?)?$/, "USER or USER:GROUP"),
+  engineArguments: (value, { grants }) => refusedArguments(value, grants)[0]?.why,
+  mountOptions: map((_, options, context) =>
+    list(text(/^(z|Z|nocopy|noexec|nosuid|nodev)$/, "z, Z, nocopy, noexec, nosuid or nodev"))(
+      options,
+      context,
+    )
+  ),
+  serviceUser: (value, context) =>
+    value === true || value === false && hasUserNamespace(context)
+      ? undefined
+      : 'Set "user_namespace" or "service_user" to true',
   backupVariables: map((name) =>
     backupVariable.test(name)
       ? undefined
@@ -183,21 +221,26 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
     mountPoint(inside, context) ?? word(name, context)
   ),
   containerSecretValues: map((name, value, context) =>
-    podmanVariable.test(name)
+    inheritableVariable.test(name) || hasUserNamespace(context) && /^[A-Za-z_]\w*$/.test(name)
       ? word(value, context)
-      : `Podman, which runs as root, would inherit the variable "${name}". Use "secrets", or ${podmanVariableText}`
+      : `Podman, which runs as root, would inherit the variable "${name}". Use "secrets", or ${inheritableVariableText}`
   ),
   containerVariables: map(containerVariable),
   content: text(/^(data|scratch)$/, '"data" or "scratch"'),
   files: map((inside, name, context) =>
     mountPoint(inside, context) ??
-      text((each) => context.artifacts?.includes(each) ?? false, "the name of an artifact")(
+      text(
+        (each) => context.artifacts?.includes(each) || isTimeZone(each, context),
+        "the name of an artifact",
+      )(
         name,
         context,
       )
   ),
   httpsUrl: text(/^https:\/\/\S+$/, "an HTTPS URL"),
-  image: text(registryImage, "an image with its registry, such as docker.io/library/redis:7"),
+  image: unlessShipped(
+    text(registryImage, "an image with its registry, such as docker.io/library/redis:7"),
+  ),
   inlineFiles: map((inside, _, context) => mountPoint(inside, context)),
   mode: text(/^0?[0-7]{3}$/, "a mode without setuid, setgid and sticky bits"),
   mountPoint,
@@ -206,7 +249,7 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   portRange,
   processSecrets: map((name, value, context) => processVariable(name, "/") ?? word(value, context)),
   processVariables: map(processVariable),
-  pull: text(/^(missing|always)$/, '"missing" or "always"'),
+  pull: unlessShipped(text(/^(missing|always)$/, '"missing" or "always"')),
   secretName: word,
   siteSettings: map((key, _, context) => site(key, context)),
   sites: list(site),

@@ -31,9 +31,17 @@ import type { PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.t
 import { profileFile } from "../packages/profile_files.ts";
 import { substituteFile } from "../packages/substitutes.ts";
 import { jsonToValue } from "../state/values.ts";
-import { runAsOf } from "../users/run_as.ts";
-import { type ClassifiedKind, isBuiltIn, ruleFor, type TypeRule } from "./allow_list.ts";
-import { type CheckContext, valueChecks } from "./value_checks.ts";
+import { hasServiceIds } from "../users/run_as.ts";
+import {
+  type ClassifiedKind,
+  isBuiltIn,
+  type PropertyRule,
+  ruleFor,
+  type TypeRule,
+} from "./allow_list.ts";
+import { type CheckContext, hasUserNamespace, valueChecks } from "./value_checks.ts";
+import { refusedArguments } from "./container_options.ts";
+import { imageTraitOf } from "../../../plugin/mod.ts";
 
 export interface Confined {
   readonly namespace: string;
@@ -41,8 +49,8 @@ export interface Confined {
   readonly resolver: Pick<PluginResolver, "forNode" | "forEdge">;
 }
 
-/** A refused part of an element, such as `the property "user"`, with the reason. */
-type Violation = readonly [part: string, why: string];
+/** A refused part of an element, such as `the property "user"`, with the reason, and the part's path in the element. */
+type Violation = readonly [part: string, why: string, path?: string];
 
 interface Element {
   readonly types: readonly string[];
@@ -54,11 +62,13 @@ interface Element {
 /** Names become parts of paths, unit names and arguments. */
 const plainName = /^\w[\w.-]*$/;
 
-/** The metadata keys that affect only placement. */
-const placementMetadata = ["follows", "content", "hosts", "leads_to"].map((each) =>
-  `khutulun.${each}`
-);
+/** The metadata keys that affect only placement and messages. */
+const harmlessMetadata = ["follows", "content", "hosts", "leads_to", "secret_commands"].map((
+  each,
+) => `khutulun.${each}`);
 
+/** The agent adds these properties for `--rebuild` and `--with-images`. */
+const addedArtifactProperties = ["khutulun.rebuild", "architecture"];
 const privateFileType = "org.khutulun:1.0::PrivateFile";
 
 /** Returns one problem for each violation in a graph. */
@@ -71,13 +81,13 @@ export function confinementProblems(clout: Clout, confined: Confined): Problem[]
     { name, source }: { readonly name: string; readonly source?: SourcePosition },
     violations: Iterable<Violation>,
   ): void => {
-    for (const [part, why] of violations) {
+    for (const [part, why, path] of violations) {
       const what = `${kind} "${name}" cannot have ${part} in the confined namespace "${namespace}"`;
-      const where = { subject: name, ...(source && { position: source }) };
+      const where = { subject: name, ...(source && { position: source }), ...(path && { path }) };
       const fix =
         `Change the template. To see the namespace's limits: khutulun namespace show ${namespace}`;
       // The vertexes of one node template have the same violations.
-      found.set(`${what} ${why}`, problem("PLAN_CONFINED", { what, where, why, fix }));
+      found.set(`${what} ${why} ${path}`, problem("PLAN_CONFINED", { what, where, why, fix }));
     }
   };
   for (const vertex of clout.vertexes.values()) {
@@ -112,13 +122,13 @@ export function finalValueViolation(
 ): string | undefined {
   const { isCheckedOnHost, properties: rules = {} } = ruleFor("node", types);
   if (!isCheckedOnHost) return undefined;
-  if (runAsOf({ types, properties: values }) !== "service") {
+  if (!hasServiceIds({ types, properties: values })) {
     return "The namespace is confined, and this host cannot run the program as the user of its service";
   }
   const properties = jsonToValue(values) as ValueMap;
   const context = { grants, properties, artifacts: Object.keys(artifacts) };
   for (const [name, value] of properties) {
-    const rule = rules[name];
+    const rule = effectiveRule(rules[name], context);
     if (typeof rule !== "object" || !("restricted" in rule)) continue;
     const why = valueChecks[rule.restricted](value, context);
     if (why !== undefined) return `The namespace is confined, and refuses "${name}": ${why}`;
@@ -141,11 +151,22 @@ function* nodeViolations(vertex: Vertex, confined: Confined): Iterable<Violation
     yield* within(`capability "${name}"`, elementViolations("capability", capability, { grants }));
   }
   for (const [name, artifact] of vertex.artifacts) {
-    const isRefusedFolder = isFolder(artifact) && rule.refusedFolders?.includes(name);
-    if (rule.refusedArtifacts?.includes(name) || isRefusedFolder) {
-      yield [`the artifact "${name}"`, "Root would load or build the image. Use a registry"];
+    const why = imageViolation(vertex, name, artifact);
+    if (why !== undefined) {
+      yield [`the artifact "${name}"`, why, `artifacts.${name}`];
     } else yield* within(`artifact "${name}"`, artifactViolations(artifact, confined));
   }
+}
+
+function imageViolation(vertex: Vertex, name: string, artifact: Artifact): string | undefined {
+  const { context, recipe, shipped } = imageTraitOf(vertex) ?? {};
+  if (name === shipped && !isFolder(artifact)) {
+    return "An archive could replace images of other services. Use --with-images";
+  }
+  const isBuild = name === recipe || name === context && isFolder(artifact);
+  return isBuild && !hasUserNamespace(vertex)
+    ? 'Root would build the image. Set "user_namespace" to true'
+    : undefined;
 }
 
 function* edgeViolations(
@@ -185,7 +206,10 @@ function* artifactViolations(
   const rule = declared && declared.refused === undefined
     ? { properties: { ...declared.properties, mode: { restricted: "mode" } } }
     : declared;
-  yield* elementViolations("artifact", artifact, { grants }, rule);
+  const properties = new Map(
+    [...artifact.properties].filter(([name]) => !addedArtifactProperties.includes(name)),
+  );
+  yield* elementViolations("artifact", { ...artifact, properties }, { grants }, rule);
   const owner = (substituteFile(artifact.file) ?? profileFile(artifact.file))?.ref.namespace;
   if (owner !== undefined && owner !== namespace && owner !== commonNamespace) {
     yield ["this file", "The path names a package of another namespace"];
@@ -208,7 +232,16 @@ function* elementViolations(
   }
   for (const [name, value] of properties) {
     const why = propertyViolation(rule, name, value, { ...given, properties });
-    if (why !== undefined) yield [`this value of "${name}"`, why];
+    if (why === undefined) continue;
+    const [part, path] = [`this value of "${name}"`, `properties.${name}`];
+    // Each option comes from another line of a compose file.
+    if (
+      sameJson(effectiveRule(rule.properties?.[name], element), { restricted: "engineArguments" })
+    ) {
+      for (const each of refusedArguments(value, given.grants)) {
+        yield [part, each.why, `${path}[${each.index}]`];
+      }
+    } else yield [part, why, path];
   }
   for (const name of ownNames(element)) yield [`this value of "${name}"`, unclassified];
   // Plugins trust attributes such as `path`, `unit` and `enter`. Each property has an attribute with the same value.
@@ -227,7 +260,9 @@ function propertyViolation(
   value: Value,
   context: CheckContext,
 ): string | undefined {
-  const rule = Object.hasOwn(properties, name) ? properties[name] : undefined;
+  const rule = Object.hasOwn(properties, name)
+    ? effectiveRule(properties[name], context)
+    : undefined;
   if (rule === undefined) return unclassified;
   if (rule === "allowed") return undefined;
   if ("refused" in rule) return isEmpty(value) ? undefined : rule.refused;
@@ -235,6 +270,14 @@ function propertyViolation(
     return "The value must be known before the service runs: use a literal value or an input";
   }
   return valueChecks[rule.restricted](value, context);
+}
+
+function effectiveRule(
+  rule: PropertyRule | undefined,
+  element: Pick<Element, "properties">,
+): PropertyRule | undefined {
+  const restricted = typeof rule === "object" && "refused" in rule && rule.inUserNamespace;
+  return restricted && hasUserNamespace(element) ? { restricted } : rule;
 }
 
 /** The defaults of refused properties are empty, and have no effect. */
@@ -263,7 +306,7 @@ function* scriptViolations({ interfaces }: Pick<Vertex, "interfaces">): Iterable
 
 function* metadataViolations({ metadata }: Pick<Vertex, "metadata">): Iterable<Violation> {
   for (const key of metadata.keys()) {
-    if (!key.startsWith("khutulun.") || placementMetadata.includes(key)) continue;
+    if (!key.startsWith("khutulun.") || harmlessMetadata.includes(key)) continue;
     yield [`the metadata "${key}"`, "The key is not on the allow-list"];
   }
 }

@@ -51,7 +51,7 @@ export interface BuiltItem {
   /** `problem` may resolve when other instances appear, so it does not block changes such as a failover. */
   readonly mayPass?: boolean;
   /** Set in a confined namespace. With a `violation`, no command may run in the instance. */
-  readonly confinement?: { readonly violation?: string };
+  readonly confinement?: { readonly violation?: string } & Pick<ConfinementGrants, "quotas">;
 }
 
 export type Obstacle = Pick<BuiltItem, "waitsFor" | "problem">;

@@ -3,6 +3,7 @@ import {
   type Instance,
   isInside,
   isVisibleTo,
+  isWorkload,
   type ResourceId,
   ruledProperties,
   runsAtDeploy,
@@ -20,8 +21,8 @@ import {
 } from "../../../plugin/mod.ts";
 import { confineItems } from "../confinement/confined_items.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
-import { valuesFile } from "../state/secret_values.ts";
-import { secretPath, secretsOf } from "../state/secrets_read.ts";
+import { literalValuesFile, valuesFile } from "../state/secret_values.ts";
+import { secretPath, secretsOf, secretValuesOf } from "../state/secrets_read.ts";
 import { trustedDirectory } from "../state/trusted_ends.ts";
 import { isSandboxed, runAsOf, withRunAs } from "../users/run_as.ts";
 import type { BuiltItem, Obstacle, ServiceSnapshot } from "./built_item.ts";
@@ -44,6 +45,7 @@ import {
 import { previewOf } from "./module_files.ts";
 import { overlayProperties } from "./overlay_members.ts";
 import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
+import { sliceOf } from "../confinement/slices.ts";
 
 /**
  * Items: the instances and relationship ends of one host, in the form that plugins receive.
@@ -103,6 +105,8 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
       ...(isSandboxed(described) &&
         { visible_paths: visiblePaths(known, instance, declared, trusted !== undefined) }),
       ...(vertex && ruledProperties(snapshot.clout, vertex.name)),
+      ...(snapshot.confinement && snapshot.serviceUser && isWorkload(of) &&
+        { namespace_slice: sliceOf(snapshot.ref.namespace) }),
       ...(callers && { callers }),
       ...(trusted && tlsMountProperties(known, instance)),
       ...(snapshot.unwell?.has(instance.id) && { unwell: true }),
@@ -188,6 +192,7 @@ function withSecrets(
   if (wanted.length === 0 && !hasValues) return properties;
   const pathOf = (file: string) =>
     secretPath(known.host.paths.runtime, known.snapshot.nameOf(slotOf(instance)), file);
+  const literalNames = secretValuesOf(item).literalValues.map(([name]) => name);
   const paths = wanted.map(([variable, name]) => [variable, pathOf(name)]);
   const environment = properties.environment as JsonObject | undefined;
   return {
@@ -196,6 +201,8 @@ function withSecrets(
       environment: { ...environment, ...Object.fromEntries(paths) },
     }),
     ...(hasValues && { secret_values_file: pathOf(valuesFile) }),
+    ...(literalNames.length > 0 &&
+      { literal_values: { file: pathOf(literalValuesFile), names: literalNames } }),
   };
 }
 

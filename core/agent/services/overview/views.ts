@@ -21,6 +21,7 @@ export const causeView = z.strictObject({
     "disk",
     "heal",
     "memory",
+    "tasks",
   ]),
   title: z.string(),
   since: z.string().optional(),

@@ -3,6 +3,7 @@ import {
   type Instance,
   isProgram,
   nodesOnEachHost,
+  scheduleOf,
   siteUrlsIn,
   type Stopped,
   stoppedBy,
@@ -19,6 +20,7 @@ import {
 } from "./service_state.ts";
 import type { EachHostView, InstanceView, ServiceView, State } from "./views.ts";
 import { whyNotReady, whyServiceWaits } from "./why_not_ready.ts";
+import { imageTraitOf } from "../../../plugin/mod.ts";
 
 export function viewService(state: ServiceState): ServiceView {
   const { done } = serviceProgress(state);
@@ -96,11 +98,15 @@ function viewInstance(
   const why = whyNotReady(state, instance) ?? (stopped && whyStopped(stopped));
   const code = phaseOf(state, instance) === "lost" ? undefined : seen?.code;
   const vertex = state.graph?.spec.clout.vertexes.get(instance.vertex);
+  const trait = vertex && imageTraitOf(vertex);
+  const image = trait && (vertex.properties.get(trait.property) ?? seen?.attributes.podman_image);
   return {
     ref: state.ref,
     id: instance.id,
     ...(vertex && { node: vertex.name }),
     ...(isProgram(vertex) && { runs: true }),
+    ...(scheduleOf(vertex) !== undefined && { isJob: true }),
+    ...(typeof image === "string" && { image }),
     ...(instance.surge !== undefined && { isSurge: true }),
     type: shortType(vertex?.types[0]),
     host: instance.host,

@@ -5,6 +5,15 @@ import { fail, type JsonObject } from "../../../base/mod.ts";
  */
 export const valuesFile = "values.env";
 
+/** The file for the variables that the container engine must not inherit. Each line is `NAME=value`, without quotes. */
+export const literalValuesFile = ".values.list";
+
+/** The names that a container engine, which runs as root, may have in its own environment. It and its helpers read many other names. */
+export const inheritableVariable =
+  /^([A-Z0-9]+_)*(PASSWORD|PASS|SECRET|TOKEN|KEY|CERTIFICATE|DSN|URL|URI)$/;
+export const inheritableVariableText =
+  "a name whose last word is PASSWORD, PASS, SECRET, TOKEN, KEY, CERTIFICATE, DSN, URL or URI";
+
 /** The kernel's limit for one variable, including its name and `=` (`MAX_ARG_STRLEN`). */
 const variableBytesMax = 128 * 1024 - 1;
 
@@ -22,10 +31,16 @@ export function urlVariable(name: string): string {
 }
 
 /** Returns the text before and after the secret in a variable, escaped for the environment file, or else an empty list. */
-export function textAround({ environment }: JsonObject, name: string): readonly string[] {
+export function textAround(
+  { environment }: JsonObject,
+  name: string,
+  isLiteral = false,
+): readonly string[] {
   const url = (environment as JsonObject | undefined)?.[urlVariable(name)];
   return typeof url === "string"
-    ? /^(.*?)\{password\}(.*)$/.exec(url)?.slice(1).map(escapeQuoted) ?? []
+    ? /^(.*?)\{password\}(.*)$/.exec(url)?.slice(1).map((text) =>
+      isLiteral ? text : escapeQuoted(text)
+    ) ?? []
     : [];
 }
 
@@ -56,6 +71,19 @@ export function valuesText(variables: readonly SecretVariable[]): string {
       what: `Cannot set variable "${name}" to the value of secret "${secret}"`,
       why,
       fix: `Name it in "secrets", not in "secret_values": the variable then has the path of a file`,
+    });
+  }).join("");
+}
+
+/** Formats variables for `literalValuesFile`. Throws `TRUST_SECRET_INVALID` for a value that does not fit into one line. */
+export function literalValuesText(variables: readonly SecretVariable[]): string {
+  return variables.map(({ name, secret, value, around: [before = "", after = ""] = [] }) => {
+    const text = textOf(value);
+    if (text !== undefined && !/[\0\r\n]/.test(text)) return `${name}=${before}${text}${after}\n`;
+    return fail("TRUST_SECRET_INVALID", {
+      what: `Cannot set variable "${name}" to the value of secret "${secret}"`,
+      why: "The container has a user namespace, and the value is not one line of text",
+      fix: `Mount the secret as a file, or give the variable ${inheritableVariableText}`,
     });
   }).join("");
 }

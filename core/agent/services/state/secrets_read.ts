@@ -4,6 +4,7 @@ import { isCertificate, isWorkload, readBackups, sitesIn } from "../../../plan/m
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
 import { runAsOf } from "../users/run_as.ts";
+import { inheritableVariable, textAround } from "./secret_values.ts";
 
 /**
  * In a workload's variables, `secrets` passes the paths of secret files, and `secret_values` passes the values.
@@ -30,6 +31,22 @@ export function secretsOf(
   return Object.entries(secrets).filter((each): each is [string, string] =>
     typeof each[1] === "string"
   );
+}
+
+/** A variable, its secret, and the text before and after the secret's value. */
+export type SecretValue = readonly [variable: string, secret: string, ...around: string[]];
+
+/** Splits `secret_values` into the variables for `valuesFile` and for `literalValuesFile`. */
+export function secretValuesOf(
+  item: Pick<Item, "types" | "properties" | "own">,
+): Record<"values" | "literalValues", SecretValue[]> {
+  const select = (isLiteral: boolean): SecretValue[] =>
+    secretsOf(item, "secret_values")
+      .filter(([name]) =>
+        (runAsOf(item) === "mapped" && !inheritableVariable.test(name)) === isLiteral
+      )
+      .map(([name, secret]) => [name, secret, ...textAround(item.properties, name, isLiteral)]);
+  return { values: select(false), literalValues: select(true) };
 }
 
 export function secretNamesOf(item: Pick<Item, "types" | "properties" | "own">): readonly string[] {

@@ -43,6 +43,9 @@ export const instanceView = z.strictObject({
   runs: z.literal(true).optional(),
   /** The instance is the temporary replica of a start-first update, or belongs to that replica. */
   isSurge: z.literal(true).optional(),
+  isJob: z.literal(true).optional(),
+  /** The image that the template names, or the name of the built image. */
+  image: z.string().optional(),
   type: z.string(),
   host: z.string(),
   want: z.string(),

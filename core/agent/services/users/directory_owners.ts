@@ -48,6 +48,7 @@ export function directoryUses(items: readonly Item[]): DirectoryUse[] {
 /** Returns the user of a 1.1 program that gets its directories. */
 function managedUserOf(item: Item): string | undefined {
   const runAs = runAsOf(item);
+  if (runAs === "mapped") return `range ${item.properties.root_id}`;
   return runAs === "service" || runAs === "named" ? String(item.properties.user) : undefined;
 }
 

@@ -8,6 +8,7 @@ import { type Problem, problem } from "../../../base/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { serviceUserIds } from "./service_user.ts";
+import { rangeOf } from "./id_ranges.ts";
 
 type Context = Pick<AgentContext, "files" | "options">;
 
@@ -18,7 +19,8 @@ export async function checkProgramFolder(
   path: string,
 ): Promise<Problem | undefined> {
   const { uid = 0 } = await files.stat(path) ?? {};
-  if (uid < serviceUserIds.min || uid > serviceUserIds.max) return undefined;
+  const isServiceUser = uid >= serviceUserIds.min && uid <= serviceUserIds.max;
+  if (!isServiceUser && rangeOf(uid) === undefined) return undefined;
   return problem("AGENT_SERVICE_USER", {
     what: `Cannot use "${path}" for the files of ${id}`,
     where: { host: options.hostName, subject: id },

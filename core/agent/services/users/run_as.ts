@@ -4,6 +4,7 @@ import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
 import { isInside } from "../../../plan/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import type { ServiceUser } from "./service_user.ts";
+import { rootIdOf } from "./id_ranges.ts";
 
 const processType = "org.khutulun:1.1::Process";
 const directoryType = "org.khutulun:1.1::Directory";
@@ -12,11 +13,12 @@ const directoryType = "org.khutulun:1.1::Directory";
  * The value of the property `run_as`. The plugins refuse a 1.1 item without it, because an earlier agent would run the item as root.
  *
  * - `service`: the service's user. `user` holds its name, and `user_id` its id.
+ * - `mapped`: the users of the image, in the service's user namespace. `root_id` is the host id of its root.
  * - `named`: the account that the template names.
  * - `agent`: the agent's user instead of the service's user, because this agent creates no accounts.
  * - `unchanged`: as in 1.0. The program runs as root, inside another instance, or as the user of its image.
  */
-export type RunAs = "service" | "named" | "agent" | "unchanged";
+export type RunAs = "service" | "mapped" | "named" | "agent" | "unchanged";
 
 export function runAsOf(item: Pick<Item, "types" | "properties">): RunAs | undefined {
   const isCurrent = hasType(item, processType) || hasTrait(item, "offersServiceUser");
@@ -35,7 +37,9 @@ export function needsServiceUser({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some((vertex) =>
     hasType(vertex, processType) ||
     hasTrait(vertex, "offersServiceUser") &&
-      (vertex.properties.get("service_user") ?? false) !== false
+      ["service_user", "user_namespace"].some((name) =>
+        (vertex.properties.get(name) ?? false) !== false
+      )
   );
 }
 
@@ -50,6 +54,9 @@ export function withRunAs(
   const isProcess = hasType(vertex, processType);
   if (!isProcess && !hasTrait(vertex, "offersServiceUser")) return properties;
   const as = (run_as: RunAs, more?: JsonObject): JsonObject => ({ ...properties, ...more, run_as });
+  if (!isProcess && user && properties.user_namespace === true) {
+    return as("mapped", { user_id: user.id, root_id: rootIdOf(user.id) });
+  }
   if (isProcess ? vertex.edges.some(isInside) : properties.service_user !== true) {
     return as("unchanged");
   }
@@ -70,4 +77,9 @@ function withDirectoryMode(properties: JsonObject): JsonObject {
     mode: isDefault ? "0755" : mode === "0755" ? "755" : mode,
     is_closed: isDefault,
   };
+}
+
+/** Whether a program needs the account of its service. A build in a user namespace runs as that account. */
+export function hasServiceIds(item: Pick<Item, "types" | "properties">): boolean {
+  return runAsOf(item) === "service" || runAsOf(item) === "mapped";
 }

@@ -2,7 +2,7 @@ import { type Client, type FolderView, type PlanView, toProblems } from "../../.
 import { fail, mapConcurrently, type Problem, type ServiceRef } from "../../../base/mod.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
 import { type GitState, gitStateOf } from "../../client/release_note.ts";
-import { composeRequest, dataFolderOf } from "../../compose/upload_compose.ts";
+import { composeRequest, targetOf } from "../../compose/upload_compose.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type SourceUpload, uploadLibraryTemplate, uploadTemplate } from "../../files/upload.ts";
 import { sendPreUploads } from "../../client/with_upload.ts";
@@ -146,7 +146,7 @@ async function buildRequests(
         ...compose,
         variables,
         inputFiles,
-        askFolder: () => dataFolderOf(client, ref),
+        askTarget: () => targetOf(client, ref),
       };
       const request = await composeRequest(env, ref, template, options, "key");
       if (sendsFiles) await sendPreUploads(env, client, request.source, ref.namespace);

@@ -1,4 +1,10 @@
-import { fail, formatDurationMs, formatServiceRef, livenessText } from "../../../base/mod.ts";
+import {
+  fail,
+  formatBytes,
+  formatDurationMs,
+  formatServiceRef,
+  livenessText,
+} from "../../../base/mod.ts";
 import type { HostAnswer, HostChange, HostDetail } from "../../../api/mod.ts";
 import { printHostDryRun } from "../service/dry_run.ts";
 import { formatFacts, instanceListing, percent } from "../status/inventory.ts";
@@ -49,6 +55,9 @@ export async function showHost(env: CliEnvironment, flags: HostFlags, host: stri
         `fullest disk ${percent(load.disk)}`,
       ]
       : []),
+    ...(detail.reservations ?? []).map(({ cpus, holder, memoryBytes }) =>
+      `  reserved ${formatBytes(memoryBytes)} and ${+cpus.toFixed(2)} CPUs for ${holder}`
+    ),
     ...(Object.keys(labels).length > 0 ? [`  labels   ${formatFacts(labels)}`] : []),
     ...(Object.keys(facts).length > 0 ? [`  facts    ${formatFacts(facts)}`] : []),
   ];

@@ -10,6 +10,7 @@ import {
   namespaceFlag,
   outputFlag,
   parseBytes,
+  parseCpus,
   parseLabel,
   rootFlag,
   switchFlag,
@@ -90,9 +91,3 @@ function parseAdded(text: string): AddedHost {
 }
 
 const form = "use NAME:cpus=8,memory=32GiB,LABEL=VALUE";
-
-function parseCpus(text: string): number {
-  const cpus = /^\d{1,6}(\.\d+)?$/.test(text) ? Number(text) : 0;
-  if (cpus > 0) return cpus;
-  throw new SyntaxError(`"${text}" is not a number of processors: use cpus=8`);
-}

@@ -1,12 +1,19 @@
-import type { ConfinementView } from "../../../api/mod.ts";
+import { type ConfinementView, toProblems } from "../../../api/mod.ts";
 import { explainOldAgent, withAgent } from "../../client/with_agent.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import type { QueryFlags } from "../../parser/flags.ts";
 import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
+import { formatBytes } from "../../../base/mod.ts";
+import { table } from "../../render/table/table.ts";
+import { painter, tableColumnsMax } from "../../render/terminal/style.ts";
+import { usageColumns } from "../../render/usage.ts";
 
 export type ConfineFlags = QueryFlags & {
   readonly ports?: ConfinementView["ports"];
+  readonly memory?: number;
+  readonly cpus?: number;
+  readonly tasks?: number;
   readonly backupTo?: readonly string[];
   readonly certificateName?: readonly string[];
 };
@@ -22,6 +29,7 @@ export async function showNamespace(
   const view = await withAgent(env, flags, (client) => client.call("confinement", { path }))
     .catch(refuseOlder);
   await printView(env, flags, view);
+  if (view.stage !== "unconfined") await printUsage(env, flags, namespace);
 }
 
 export async function confineNamespace(
@@ -29,7 +37,9 @@ export async function confineNamespace(
   flags: ConfineFlags,
   namespace: string,
 ): Promise<void> {
+  const { memory: memoryBytes, cpus, tasks } = flags;
   const body = {
+    ...((memoryBytes ?? cpus ?? tasks) !== undefined && { quotas: { memoryBytes, cpus, tasks } }),
     ports: flags.ports,
     backupPlaces: flags.backupTo,
     certificateNames: flags.certificateName?.map((name) => name.toLowerCase()),
@@ -38,6 +48,7 @@ export async function confineNamespace(
   const view = await withAgent(env, flags, (client) => client.call("confine", request))
     .catch(refuseOlder);
   await printView(env, flags, view);
+  if (view.quotas) await printUsage(env, flags, namespace);
 }
 
 export async function unconfineNamespace(
@@ -65,8 +76,48 @@ async function printView(
   await printProblems(env, view.problems);
 }
 
+/** The warnings name the services and hosts on which the quotas have no effect. */
+async function printUsage(
+  env: CliEnvironment,
+  flags: QueryFlags,
+  namespace: string,
+): Promise<void> {
+  if (flags.output === "json" || flags.output === "yaml" || flags.output === "name") return;
+  const { instances, problems } = await withAgent(
+    env,
+    flags,
+    (client) => client.call("usage", { path: { namespace }, query: {} }),
+  )
+    .catch((error) => ({
+      instances: [],
+      problems: toProblems(error, "measure the instances").map((each) => ({
+        ...each,
+        severity: "warning" as const,
+      })),
+    }));
+  if (instances.length > 0) {
+    env.stdout.write(
+      `\n${table(instances, usageColumns, painter(env, env.stdout), tableColumnsMax(env))}`,
+    );
+  }
+  await printProblems(env, problems.filter(({ code }) => code !== "API_NOT_FOUND"));
+}
+
 function describe(view: ConfinementView, program: string): string {
   const { backupPlaces, certificateNames, namespace, ports, stage } = view;
+  const quota = (
+    name: string,
+    key: "memoryBytes" | "cpus" | "tasks",
+    format: (amount: number) => string,
+  ): string[] => {
+    const [limit, reserved] = [
+      view.quotas?.[key],
+      view.reserved ? ` (${format(view.reserved[key])} reserved)` : "",
+    ];
+    return limit === undefined
+      ? []
+      : [`  ${`${name} quota:`.padEnd(19)}${format(limit)}${reserved}`];
+  };
   if (stage === "unconfined") return `Namespace "${namespace}" is not confined`;
   return [
     stage === "confined"
@@ -75,5 +126,8 @@ function describe(view: ConfinementView, program: string): string {
     `  Fixed ports:       ${ports ? `${ports.from}-${ports.to}` : "none"}`,
     `  Backup places:     ${backupPlaces.join(", ") || "none"}`,
     `  Certificate names: ${certificateNames.join(", ") || "none"}`,
+    ...quota("Memory", "memoryBytes", formatBytes),
+    ...quota("CPU", "cpus", String),
+    ...quota("Task", "tasks", String),
   ].join("\n");
 }

@@ -1,5 +1,14 @@
 import { command } from "../../parser/command.ts";
-import { argument, outputFlag, type QueryFlags, rootFlag, textFlag } from "../../parser/flags.ts";
+import {
+  argument,
+  outputFlag,
+  parseBytes,
+  parseCpus,
+  parsePositive,
+  type QueryFlags,
+  rootFlag,
+  textFlag,
+} from "../../parser/flags.ts";
 import type { ConfineFlags } from "./confinement.ts";
 
 const parameters = {
@@ -26,6 +35,12 @@ export const confinementCommands = {
         ports: {
           ...textFlag("FROM-TO", "Allow these fixed ports, besides automatically chosen ports"),
           parse: parsePorts,
+        },
+        memory: { ...textFlag("SIZE", "Set a memory quota, such as 4GiB"), parse: parseBytes },
+        cpus: { ...textFlag("NUMBER", "Set a CPU quota, in cores"), parse: parseCpus },
+        tasks: {
+          ...textFlag("COUNT", "Set a quota for processes and threads"),
+          parse: parsePositive,
         },
         backupTo: {
           ...textFlag("PLACE", "Allow backups to this folder or repository (repeatable)"),

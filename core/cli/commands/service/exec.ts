@@ -4,8 +4,13 @@ import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
+import { explainLostAccess } from "../../client/lost_access.ts";
 
-export type ExecFlags = ServiceFlags & { readonly interactive?: boolean; readonly tty?: boolean };
+export type ExecFlags = ServiceFlags & {
+  readonly interactive?: boolean;
+  readonly tty?: boolean;
+  readonly oneOff?: boolean;
+};
 
 /** The remote terminal's size if stdin is not a terminal. */
 const defaultSize = { rows: 24, columns: 80 };
@@ -22,7 +27,7 @@ export async function execInstance(
     : {};
   const input = {
     path: { namespace: ref.namespace, name: ref.service },
-    query: { instance, argv, ...terminal },
+    query: { instance, argv, ...terminal, ...(flags.oneOff && { oneOff: true }) },
   };
   const interrupted = new AbortController();
   const unsubscribe = env.onInterrupt(() => interrupted.abort());
@@ -33,7 +38,10 @@ export async function execInstance(
     return await withAgent(
       env,
       flags,
-      (client) => client.exec(input, execStreams(env, flags), interrupted.signal),
+      (client) =>
+        client.exec(input, execStreams(env, flags), interrupted.signal).catch((error) =>
+          explainLostAccess(client, error)
+        ),
     );
   } catch (error) {
     if (interrupted.signal.aborted) return exitCodes.interrupted;

@@ -54,7 +54,8 @@ export async function showLogs(
     ...(site !== undefined && { site }),
   };
   const print = linePrinter(env, {
-    isNamed: instance === undefined,
+    isNamed: (id) =>
+      id !== instance && (instance === undefined || !run && !flags.build && site === undefined),
     isTimed: flags.times ?? (instance === undefined || env.stdout.isTerminal),
     isSince: since !== undefined,
   });
@@ -83,7 +84,7 @@ export async function showLogs(
 function linePrinter(
   env: CliEnvironment,
   { isNamed, isTimed, isSince }: {
-    readonly isNamed: boolean;
+    readonly isNamed: (instance: string) => boolean;
     readonly isTimed: boolean;
     readonly isSince: boolean;
   },
@@ -96,7 +97,7 @@ function linePrinter(
       env.stderr.write(`The log of ${instance} has no times: showing its last lines\n`);
     }
     const time = isTimed && at !== undefined ? `${paint("dim", at)} ` : "";
-    env.stdout.write(`${time}${isNamed ? `${instance} | ` : ""}${text}\n`);
+    env.stdout.write(`${time}${isNamed(instance) ? `${instance} | ` : ""}${text}\n`);
   };
 }
 

@@ -58,6 +58,7 @@ import {
   watchedService,
 } from "../../parser/service_flags.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
+import type { PortPair } from "./forward.ts";
 
 const plan = command<PlanFlags, [string, string?]>({
   brief: "Show the steps of a deploy on each host, without running them",
@@ -363,7 +364,7 @@ const logs = command<LogFlags, [string, string?]>({
         proposeCompletions: instanceNames,
         optional: true,
         placeholder: "INSTANCE",
-        brief: "Show only this instance",
+        brief: "Show only this instance, or the output of this node's programs",
       }],
     },
   },
@@ -373,7 +374,7 @@ const exec = command<ExecFlags, string[]>({
   brief: "Run a command in the environment of an instance",
   details: [
     "The command has the user, environment and directory of the instance. Its output and exit code are",
-    "passed on. For a shell: khutulun service exec -it NAME INSTANCE -- sh",
+    "passed on. The name of a node selects a ready replica. For a shell: khutulun service exec -it NAME INSTANCE -- sh",
   ].join(" "),
   usage: ["[-it] NAME INSTANCE -- COMMAND [ARGUMENT...]"],
   load: async () => (await import("./exec.ts")).execInstance,
@@ -381,6 +382,7 @@ const exec = command<ExecFlags, string[]>({
     flags: {
       ...serviceFlags,
       interactive: switchFlag("Pass standard input to the command"),
+      oneOff: switchFlag("Start a new container or process, as compose run --rm does"),
       tty: switchFlag("Give the command a terminal of the same size as this one"),
     },
     aliases: { ...serviceAliases, i: "interactive", t: "tty" },
@@ -396,6 +398,40 @@ const exec = command<ExecFlags, string[]>({
     },
   },
 });
+
+const forward = command<ServiceFlags, [string, string, PortPair]>({
+  brief: "Forward a local port to an instance, until Ctrl-C",
+  details: "The local port is on 127.0.0.1. The port of a container need not be published.",
+  load: async () => (await import("./forward.ts")).forwardPort,
+  parameters: {
+    flags: serviceFlags,
+    aliases: serviceAliases,
+    positional: {
+      kind: "tuple",
+      parameters: [
+        serviceParameter,
+        {
+          parse: String,
+          proposeCompletions: instanceNames,
+          placeholder: "INSTANCE",
+          brief: "Instance or node",
+        },
+        {
+          parse: parsePortPair,
+          placeholder: "PORT",
+          brief: "The program's port, or LOCAL:PORT for another local port",
+        },
+      ],
+    },
+  },
+});
+
+function parsePortPair(text: string): PortPair {
+  const [, first, second = first] = /^(\d+)(?::(\d+))?$/.exec(text) ?? [];
+  const [local, remote] = [Number(first), Number(second)];
+  if (local <= 65_535 && remote >= 1 && remote <= 65_535) return { local, remote };
+  throw new SyntaxError(`"${text}" is not a port: use 5432 or 15432:5432`);
+}
 
 const forgetFlag = {
   kind: "parsed",
@@ -535,6 +571,7 @@ export const serviceRoutes = group({
     }),
     logs,
     exec,
+    forward,
     script,
     delete: remove,
   },

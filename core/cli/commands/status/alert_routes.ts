@@ -31,6 +31,10 @@ const add = command<AddAlertFlags, [string]>({
     ...listParameters,
     flags: {
       ...listParameters.flags,
+      namespace: {
+        ...textFlag("NAME", "Send only the alerts that this namespace may see"),
+        parse: parseLabel,
+      },
       command: textFlag("COMMAND", "Run this shell command"),
       mail: { ...textFlag("ADDRESS", "Send mail with sendmail (repeatable)"), variadic: true },
       from: textFlag("ADDRESS", "With --mail: use this sender"),

@@ -17,6 +17,7 @@ export async function addReceiver(
   const { command, mail, from, webhook, webhookSecret, form, quiet, output } = flags;
   const { tokenSecret, tokenHeader } = flags;
   const body = {
+    namespace: flags.namespace,
     command,
     mail,
     from,
@@ -49,6 +50,7 @@ export async function listReceivers(
     columns: [
       { title: "NAME", of: (row) => row.name },
       { title: "BY", of: describeChannel },
+      { title: "NAMESPACE", sparse: true, of: (row) => row.namespace ?? "" },
       { title: "QUIET", sparse: true, of: formatQuietHours },
       { title: "LAST", of: (row) => row.sent ? `${ago(row.sent, env.nowMs())} ago` : "never" },
       { title: "WAITING", of: (row) => String(row.waiting) },

@@ -53,7 +53,11 @@ export function instanceListing(env: CliEnvironment): Listing<InstanceView> {
       { title: "CLAIMS", of: (row) => row.claims.join(", ") },
       { title: "WANT", wide: true, of: (row) => row.want },
       { title: "PLUGIN", wide: true, of: (row) => row.plugin },
-      { title: "ATTRIBUTES", wide: true, of: (row) => formatFacts(row.attributes) },
+      {
+        title: "ATTRIBUTES",
+        wide: true,
+        of: ({ attributes: { enter: _e, leave: _l, fronts: _f, ...shown } }) => formatFacts(shown),
+      },
       { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
     ],
   };
@@ -93,7 +97,13 @@ export const hostListing: Listing<HostView> = {
     { title: "MODE", of: (row) => row.mode },
     { title: "SUPERVISION", of: (row) => row.systemd === "none" ? "agent" : "systemd" },
     { title: "INSTANCES", of: (row) => String(row.instances) },
-    { title: "CLAIMS", of: (row) => row.claims.map((each) => each.claim).join(", ") },
+    {
+      title: "CLAIMS",
+      of: (row) =>
+        row.claims.map((each) => each.claim).filter((each) => !each.startsWith("network-")).join(
+          ", ",
+        ),
+    },
     { title: "CPU", wide: true, of: ({ load }) => percent(load?.cpu) },
     { title: "MEMORY", wide: true, of: ({ load }) => percent(load?.memory) },
     { title: "DISK", wide: true, of: ({ load }) => percent(load?.disk) },

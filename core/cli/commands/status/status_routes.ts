@@ -11,7 +11,14 @@ import {
   watchFlag,
   type WatchFlags,
 } from "../../parser/flags.ts";
-import { optionalService, watchedService } from "../../parser/service_flags.ts";
+import {
+  optionalService,
+  serviceAliases,
+  type ServiceFlags,
+  serviceFlags,
+  serviceParameter,
+  watchedService,
+} from "../../parser/service_flags.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
 const listFlags = {
@@ -91,10 +98,18 @@ export const doctorCommand = command<QueryFlags, []>({
   parameters: listFlags,
 });
 
-export const topCommand = command<AgentFlags, []>({
+export const topCommand = command<ServiceFlags, [string?]>({
   brief: "Show hosts, problems and services in this terminal, until q or Ctrl-C",
   details:
-    "j and k or the arrow keys select a row, Enter explains it, and / filters by name, phase or host.",
+    "j and k or the arrow keys select a row, Enter explains it, and / filters by name, phase or host. " +
+    "With NAME, prints the CPU, memory, restarts and volume sizes of that service's instances once.",
   load: async () => (await import("../top/top.ts")).top,
-  parameters: { flags: { root: rootFlag } },
+  parameters: {
+    flags: {
+      ...serviceFlags,
+      namespace: { ...serviceFlags.namespace, brief: "Namespace of NAME" },
+    },
+    aliases: serviceAliases,
+    positional: { kind: "tuple", parameters: [{ ...serviceParameter, optional: true }] },
+  },
 });

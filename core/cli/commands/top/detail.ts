@@ -3,15 +3,19 @@ import { type CauseView, type Client, toProblems } from "../../../api/mod.ts";
 import { fetchExplanation, formatExplanation } from "../status/why.ts";
 import { wrapText } from "../../render/terminal/wrap.ts";
 import type { TopRow } from "./rows.ts";
+import { usageLines } from "./usage.ts";
 
-/** Returns the detail view of a row: the output of `why`, or the problem's own text if it concerns no instance. */
+/** Returns the detail view of a row: a service's usage and the output of `why`, or the problem's own text if it concerns no instance. */
 export async function fetchDetail(
   client: Client,
   row: TopRow,
   columns: number,
 ): Promise<readonly string[]> {
-  const lines = await linesOf(client, row);
-  return lines.flatMap((line) => wrapText(visibleLine(line), columns).split("\n"));
+  const [usage, lines] = await Promise.all([
+    "service" in row ? usageLines(client, row.service.ref, columns) : [],
+    linesOf(client, row),
+  ]);
+  return [...usage, ...lines].flatMap((line) => wrapText(visibleLine(line), columns).split("\n"));
 }
 
 async function linesOf(client: Client, row: TopRow): Promise<readonly string[]> {

@@ -9,6 +9,9 @@ import { RefreshScheduler } from "./refresh_scheduler.ts";
 import { TopScreen } from "./screen.ts";
 import { initialView } from "./view.ts";
 import { type AgentFlags, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+import { printUsage } from "./usage.ts";
+import { parseRef } from "../../parser/service_ref.ts";
+import type { NamespaceFlags } from "../../parser/flags.ts";
 
 /**
  * Debounces refreshes after events. With a slow agent the delay grows, so that requests take at most 10% of the time.
@@ -17,7 +20,12 @@ const debounceMs = 500;
 const idleFactor = 9;
 
 /** Shows the interactive cluster overview until the user quits. Without a terminal, prints the overview once. */
-export async function top(env: CliEnvironment, flags: AgentFlags): Promise<void> {
+export async function top(
+  env: CliEnvironment,
+  flags: AgentFlags & NamespaceFlags,
+  name?: string,
+): Promise<void> {
+  if (name !== undefined) return await printUsage(env, flags, parseRef(name, flags.namespace));
   const board = await withAgent(env, flags, (client) => client.call("board", {}));
   const { terminal } = env;
   if (!env.stdout.isTerminal || terminal === undefined || terminal.type === "dumb") {

@@ -1,5 +1,12 @@
 # The usual cause and the fix of each problem code in core/base/codes/agent.ts.
 
+AGENT_FORWARD:
+  cause: >-
+    The agent on the instance's host could not open a TCP connection to the port that you named.
+  fix: >-
+    Use the port on which the program itself listens. In a container, the program must listen on
+    all addresses, and not only on 127.0.0.1.
+
 AGENT_STALE_PLAN:
   cause: >-
     A service or the cluster changed after you previewed or saved the plan, so the plan does not

@@ -1,5 +1,13 @@
 # The usual cause and the fix of each problem code in core/base/codes/plan.ts.
 
+PLAN_QUOTA:
+  cause: >-
+    The services of a confined namespace would reserve more memory or CPUs than its quota, or run
+    more programs than it may have tasks. Nothing was changed.
+  fix: >-
+    Lower `memory`, `cpus` or the number of replicas, or delete one of the services that the message
+    names. An administrator changes the quotas with `khutulun namespace confine`.
+
 PLAN_REFUSED:
   cause: >-
     No available host meets the instance's needs for CPU, memory, ports, labels and placement

@@ -22,7 +22,9 @@ export async function listHosts(
   const ids = await store.hosts();
   const [services, hostLoads] = await Promise.all([summaries.all(), loads.of(ids)]);
   const shares = Map.groupBy(
-    services.filter(({ view }) => isVisible(view.ref)).flatMap(({ hosts }) => hosts),
+    services.filter(({ view }) => isVisible(view.ref)).flatMap(({ hosts, view: { ref } }) =>
+      hosts.map((each) => ({ ...each, ref }))
+    ),
     ({ host }) => host,
   );
   const views = await mapConcurrently(ids, readsMax, async (id): Promise<HostView[]> => {
@@ -34,6 +36,10 @@ export async function listHosts(
     if (spec === undefined) return [];
     const claims = allClaims.filter(({ holder }) => isVisible(holder));
     const wanted = desired?.spec;
+    const reservations = (shares.get(id) ?? []).filter(({ requests }) =>
+      requests.cpus + requests.memoryBytes > 0
+    )
+      .map(({ ref, requests }) => ({ holder: formatServiceRef(ref), ...requests }));
     const load = hostLoads.get(id);
     return [{
       ...withoutCapabilities(spec),
@@ -45,6 +51,7 @@ export async function listHosts(
         claim: `${kind}/${key}`,
         holder: `${formatServiceRef(holder)}/${replicaOfSlot(holder.instance)}`,
       })),
+      ...(reservations.length > 0 && { reservations }),
       labels: wanted?.labels ?? {},
       cordoned: wanted?.cordoned ?? false,
       drained: wanted?.drained ?? false,

@@ -29,6 +29,9 @@ const hostFields = {
   restarting: z.boolean().optional(),
   instances: z.number(),
   claims: z.array(z.strictObject({ claim: z.string(), holder: z.string() })),
+  reservations: z.array(
+    z.strictObject({ holder: z.string(), cpus: z.number(), memoryBytes: z.number() }),
+  ).optional(),
   labels: z.record(z.string(), z.string()),
   cordoned: z.boolean(),
   drained: z.boolean(),

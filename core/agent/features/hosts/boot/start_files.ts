@@ -17,7 +17,7 @@ import { commandOf, readHealthChecks } from "../../../services/items/health.ts";
 import {
   secretReaderOf,
   secretsDirectory,
-  secretsOf,
+  secretValuesOf,
 } from "../../../services/state/secrets_read.ts";
 import { isSandboxed } from "../../../services/users/run_as.ts";
 import type { HostEncryption } from "./host_encryption.ts";
@@ -34,7 +34,6 @@ import {
   secretLine,
   type StartScript,
 } from "./start_script.ts";
-import { textAround } from "../../../services/state/secret_values.ts";
 
 const stepMsMax = 60_000;
 
@@ -255,9 +254,7 @@ export class StartFiles {
           above: [runtime, `${runtime}/secrets`],
           ...secretReaderOf(item),
           each: secrets,
-          values: secretsOf(item, "secret_values").map((
-            [name, secret],
-          ) => [name, secret, ...textAround(item.properties, name)]),
+          ...secretValuesOf(item),
         },
       }),
       ...conditions,

@@ -1,5 +1,6 @@
 import { shellQuote, visibleLine } from "../../../../base/mod.ts";
-import { valuesFile } from "../../../services/state/secret_values.ts";
+import { literalValuesFile, valuesFile } from "../../../services/state/secret_values.ts";
+import type { SecretValue } from "../../../services/state/secrets_read.ts";
 
 /** The work that a script does before systemd starts an instance. */
 export interface StartScript {
@@ -24,7 +25,8 @@ export interface StartScript {
     readonly mode: number;
     readonly each: readonly ScriptSecret[];
     /** Environment variables that contain a secret's value. */
-    readonly values?: readonly (readonly [variable: string, secret: string, ...around: string[]])[];
+    readonly values?: readonly SecretValue[];
+    readonly literalValues?: readonly SecretValue[];
   };
   /** Dependencies that must be ready first. The script waits for them only at boot. */
   readonly awaited: readonly { readonly item: string; readonly command: readonly string[] }[];
@@ -86,7 +88,9 @@ function mountLines(mounts: readonly string[], process: string): string[] {
 }
 
 function secretLines(
-  { directory, above, user, mode, each, values = [] }: NonNullable<StartScript["secrets"]>,
+  { directory, above, user, mode, each, values = [], literalValues = [] }: NonNullable<
+    StartScript["secrets"]
+  >,
 ): string[] {
   const chown = user === undefined ? "" : ` && chown "$user:$(id -g -- "$user")" "$new"`;
   return [
@@ -107,26 +111,33 @@ function secretLines(
     ...failStartLines('its secret \\"$name\\" cannot be opened'),
     "}",
     ...each.map(secretLine),
-    ...values.length > 0 ? valueLines(values) : [],
+    ...values.length > 0 ? valueLines(valuesFile, values, quotedValue(values)) : [],
+    ...literalValues.length > 0 ? valueLines(literalValuesFile, literalValues, literalValue) : [],
   ];
 }
 
 /** A sed expression that escapes the characters that are special inside double quotes. */
 const escapeQuoted = 's/[\\\\"$`]/\\\\&/g';
 
-/** Builds the environment file from the installed secrets, in the same format as `valuesText`. */
-function valueLines(
-  values: NonNullable<NonNullable<StartScript["secrets"]>["values"]>,
-): string[] {
+/** Returns the commands that print a variable in the format of `valuesText`. */
+function quotedValue(values: readonly SecretValue[]): string {
+  return values.some((words) => words.length > 2)
+    ? `  printf '%s="%s' "$1" "$3" && LC_ALL=C sed '${escapeQuoted}' "$directory/$2" && printf '%s"\\n' "$4"`
+    : `  printf '%s="' "$1" && LC_ALL=C sed '${escapeQuoted}' "$directory/$2" && printf '"\\n'`;
+}
+
+/** Prints a variable in the format of `literalValuesText`. */
+const literalValue = `  printf '%s=%s' "$1" "$3" && cat "$directory/$2" && printf '%s\\n' "$4"`;
+
+/** Builds an environment file from the installed secrets. */
+function valueLines(file: string, values: readonly SecretValue[], printing: string): string[] {
   const each = values.map((pair) => `value ${pair.map(shellQuote).join(" ")}`);
   return [
     "",
     "value() {",
-    values.some((words) => words.length > 2)
-      ? `  printf '%s="%s' "$1" "$3" && LC_ALL=C sed '${escapeQuoted}' "$directory/$2" && printf '%s"\\n' "$4"`
-      : `  printf '%s="' "$1" && LC_ALL=C sed '${escapeQuoted}' "$directory/$2" && printf '"\\n'`,
+    printing,
     "}",
-    `values=$directory/${valuesFile} new=$directory/.${valuesFile}.$$`,
+    `values=$directory/${file} new=$directory/.${file}.$$`,
     `[ -f "$values" ] || {`,
     `  (umask 077 && { ${
       each.join(" && ")

@@ -3,7 +3,7 @@ import { hasTrait, type Item } from "../../../../plugin/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";
 import { runProbe } from "../../../runtime/context/run_probe.ts";
-import { runAsOf } from "../../../services/users/run_as.ts";
+import { hasServiceIds, runAsOf } from "../../../services/users/run_as.ts";
 import { hasDynamicUser, userOf } from "./workload_users.ts";
 
 interface FilePorts {
@@ -75,7 +75,7 @@ export async function setArtifactModes(
     const mode = parseInt(text, 8);
     const found = await files.stat(hostPath);
     if (found?.kind !== "file" || (found.mode === mode && !setsOwners)) continue;
-    const isUserKnown = isProcess || runAsOf(item) === "service";
+    const isUserKnown = isProcess || hasServiceIds(item);
     const user = isUserKnown && (mode & 0o004) === 0 ? await accountOf(ports, item) : undefined;
     if (user && found.uid !== user.uid) await files.setOwner(hostPath, user.uid, user.gid);
     if (found.mode !== mode) await files.setMode(hostPath, mode);
@@ -84,6 +84,8 @@ export async function setArtifactModes(
 
 /** Returns the user and group of a process; `undefined` if it runs as root or they do not exist yet. */
 async function accountOf({ processes }: FilePorts, item: Item): Promise<HostUser | undefined> {
+  const rootId = Number(item.properties.root_id);
+  if (runAsOf(item) === "mapped") return { uid: rootId, gid: rootId };
   const name = hasDynamicUser(item) ? undefined : userOf(item);
   const user = name === undefined ? undefined : await findUser(processes, name);
   const { group } = item.properties;

@@ -8,8 +8,9 @@ import {
   withReplacedValue,
 } from "../../../services/state/redaction.ts";
 import {
+  literalValuesFile,
+  literalValuesText,
   type SecretVariable,
-  textAround,
   valuesFile,
   valuesText,
 } from "../../../services/state/secret_values.ts";
@@ -18,7 +19,8 @@ import {
   secretPath,
   secretReaderOf,
   secretsDirectory,
-  secretsOf,
+  type SecretValue,
+  secretValuesOf,
 } from "../../../services/state/secrets_read.ts";
 import { ReaderFiles } from "./reader_files.ts";
 
@@ -92,16 +94,22 @@ export class SecretFiles {
     const { files, redactors } = this.#options;
     const ref = { namespace: item.namespace, service: item.service };
     redactors?.set(ref, item.name, await readProvidedValues(files, runtime, item.name));
-    const variables = secretsOf(item, "secret_values").map(([name, secret]): SecretVariable => ({
-      name,
-      secret,
-      value: values.get(secret)!,
-      around: textAround(item.properties, name),
-    }));
-    if (variables.length === 0) return;
-    // The service manager reads this file, so it belongs to the agent's user.
-    const text = new TextEncoder().encode(valuesText(variables));
-    await this.#files.put(`${directory}/${valuesFile}`, text, { uid, mode: 0o400 });
+    const split = secretValuesOf(item);
+    const variablesOf = (list: readonly SecretValue[]): SecretVariable[] =>
+      list.map(([name, secret, ...around]) => ({
+        name,
+        secret,
+        value: values.get(secret)!,
+        around,
+      }));
+    // The service manager and the container engine read these files, so they belong to the agent's user.
+    const put = (name: string, text: string): Promise<unknown> =>
+      this.#files.put(`${directory}/${name}`, new TextEncoder().encode(text), { uid, mode: 0o400 });
+    if (split.values.length + split.literalValues.length === 0) return;
+    await put(valuesFile, valuesText(variablesOf(split.values)));
+    if (split.literalValues.length > 0) {
+      await put(literalValuesFile, literalValuesText(variablesOf(split.literalValues)));
+    }
   }
 
   /** Keeps the old value of a secret for redaction, because the running program may still print it. */

@@ -12,7 +12,12 @@ import { notifyMaintenanceChange } from "../../../runtime/members/peer_requests.
 import type { UpkeepAnswer } from "../../../runtime/members/maintenance_requests.ts";
 import { nodePaths } from "../../../services/overview/cause_text.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
-import { AlertDispatcher, type DeliveryContent, noAlerts } from "./alert_dispatcher.ts";
+import {
+  AlertDispatcher,
+  type DeliveryContent,
+  forNamespace,
+  noAlerts,
+} from "./alert_dispatcher.ts";
 import type { AlertCause } from "./diff_causes.ts";
 import { storageOutageAlert } from "./storage_outage.ts";
 import type { Notification } from "./message.ts";
@@ -59,7 +64,7 @@ export class AlertController {
 
   constructor(
     private readonly context: Kernel,
-    private readonly readCauses: () => Promise<readonly CauseView[]>,
+    private readonly readCauses: (namespaces?: readonly string[]) => Promise<readonly CauseView[]>,
     private readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>,
   ) {
     this.#queue = new WorkQueue(context.clock);
@@ -181,7 +186,10 @@ export class AlertController {
     const cause = outage && await storageOutageAlert(this.context, outage);
     // The host that reported the outage also reports the recovery.
     const ongoing = outage && known?.told ? [{ id: "state", title: known.title, lines: [] }] : [];
-    await this.#local.record(cause ? [cause] : ongoing, this.#receivers);
+    await this.#local.record(
+      cause ? [cause] : ongoing,
+      this.#receivers.filter(({ namespace }) => namespace === undefined),
+    );
     await this.#local.deliver(this.#receivers, false);
   }
 
@@ -220,7 +228,18 @@ export class AlertController {
       title: `${host} is the only host left`,
       lines: ["If this host also fails, all services stop, and no host can send an alert"],
     };
-    return [...isAlone ? [alone] : [], ...causes.map(toAlertCause)];
+    const all = [...isAlone ? [alone] : [], ...causes.map(toAlertCause)];
+    const namespaces = causes.length === 0
+      ? []
+      : this.#receivers.flatMap(({ namespace }) => namespace ?? []);
+    for (const namespace of new Set(namespaces)) {
+      all.push(
+        ...(await this.readCauses([namespace])).map((each) =>
+          forNamespace(namespace, toAlertCause(each))
+        ),
+      );
+    }
+    return all;
   }
 
   async #deliver(receiver: ReceiverSpec, content: DeliveryContent): Promise<string | undefined> {

@@ -53,9 +53,16 @@ export class AlertDispatcher {
         .map(([id, { title, nodes }]) =>
           causes.find((each) => each.id === id) ?? { id, title, nodes, lines: [] }
         );
-      const outboxes = receivers.map(({ name }) => {
+      const outboxes = receivers.map(({ name, namespace }) => {
         const outbox = before.outboxes[name] ?? emptyOutbox;
-        return [name, enqueue(outbox, news, this.#ageMs(name, outbox))];
+        return [
+          name,
+          enqueue(
+            outbox,
+            news.filter(({ cause }) => namespaceOf(cause) === namespace),
+            this.#ageMs(name, outbox),
+          ),
+        ];
       });
       const next = { causes: known, outboxes: Object.fromEntries(outboxes) };
       const isNew = !sameJson(next, before);
@@ -71,7 +78,7 @@ export class AlertDispatcher {
     const { clock, host, send } = this.options;
     await Promise.all(receivers.map(async (receiver) => {
       const { name, form } = receiver;
-      const firing = this.#firing;
+      const firing = this.#firing.filter(({ id }) => namespaceOf(id) === receiver.namespace);
       const repeats = form === "alertmanager" && firing.length > 0;
       const claimed = await this.#change(name, (outbox) => {
         const ageMs = this.#ageMs(name, outbox);
@@ -104,4 +111,13 @@ export class AlertDispatcher {
   #ageMs(name: string, { serial }: OutboxSpec): number {
     return this.#ages.ageMs(`outbox ${name} ${serial}`);
   }
+}
+
+/** A namespace sees a cause with fewer details, so its receivers get a separate cause. */
+export function forNamespace(namespace: string, cause: AlertCause): AlertCause {
+  return { ...cause, id: `@${namespace}/${cause.id}` };
+}
+
+function namespaceOf(causeId: string): string | undefined {
+  return /^@([^/]+)\//.exec(causeId)?.[1];
 }

@@ -1,7 +1,12 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { Clock } from "../../../../ports/mod.ts";
 import type { ReceiverSpec } from "../../../../store/mod.ts";
-import { AlertDispatcher, type DeliveryContent, noAlerts } from "./alert_dispatcher.ts";
+import {
+  AlertDispatcher,
+  type DeliveryContent,
+  forNamespace,
+  noAlerts,
+} from "./alert_dispatcher.ts";
 
 /** Returns a function that advances the clock while one cause affects the given nodes, and returns the deliveries. */
 function bookFor(receiver: ReceiverSpec) {
@@ -16,7 +21,10 @@ function bookFor(receiver: ReceiverSpec) {
   return async (minutes: number, ...nodes: string[]): Promise<DeliveryContent[]> => {
     const causes = nodes.length > 0 ? [{ id: "a", title: "failed", lines: [], nodes }] : [];
     for (let step = 0; step < minutes * 6; step++, nowMs += 10_000) {
-      await book.record(causes, [receiver]);
+      const seen = ["shop", "blog"].flatMap((name) =>
+        causes.map((each) => forNamespace(name, { ...each, title: `failed in ${name}` }))
+      );
+      await book.record([...causes, ...seen], [receiver]);
       await book.deliver([receiver], false);
     }
     return sent.splice(0);
@@ -46,4 +54,9 @@ Deno.test("Alertmanager gets the firing causes every minute, until they end", as
   );
   deepEqual((await pass(30)).at(-1)!.firing, []);
   equal((await pass(30)).length, 0);
+});
+
+Deno.test("the receiver of a namespace gets only the causes that the namespace sees", async () => {
+  const [{ news, firing }] = await bookFor({ name: "team", namespace: "shop" })(1, "shop/app/web");
+  deepEqual([...news, ...firing].map(({ title }) => title), ["failed in shop", "failed in shop"]);
 });

@@ -1,4 +1,4 @@
-import { defaultNamespace, didYouMean, fail } from "../../../../base/mod.ts";
+import { defaultNamespace, didYouMean, fail, requireCapability } from "../../../../base/mod.ts";
 import { zoneNamed } from "../../../../plan/mod.ts";
 import { changeDocument, type OutboxSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
@@ -23,6 +23,7 @@ export class AlertHandler {
     const { store } = this.context;
     const secrets = (await store.secrets(defaultNamespace)).map(({ name }) => name);
     checkReceiver(receiver, secrets);
+    if (receiver.namespace !== undefined) await this.#checkNamespace(receiver, receiver.namespace);
     await changeDocument(store.maintenance.receivers(), (before) => {
       const others = before?.receivers.filter(({ name }) => name !== receiver.name) ?? [];
       if (others.length >= receiversMax) {
@@ -59,6 +60,26 @@ export class AlertHandler {
         "Fix the cause on every host, because any host may send alerts. Or replace the receiver: " +
         `khutulun alert add ${name}`,
     });
+  }
+
+  async #checkNamespace(receiver: Receiver, namespace: string): Promise<void> {
+    const { store } = this.context;
+    const known = [...await store.namespaces(), ...await store.maintenance.confinedNamespaces()];
+    if (!known.includes(namespace)) {
+      rejectReceiver(
+        receiver,
+        `There is no namespace "${namespace}"`,
+        didYouMean(namespace, known) ?? "Confine it, or deploy a service there",
+      );
+    }
+    for (const id of await store.hosts()) {
+      const host = await store.host(id).read();
+      if (host) {
+        requireCapability(host, "namespace-alerts", {
+          what: `Cannot add receiver "${receiver.name}"`,
+        });
+      }
+    }
   }
 
   async #receivers(): Promise<readonly Receiver[]> {

@@ -5,6 +5,7 @@ import { dnsLabel, type Infer } from "../../../runtime/api/schemas.ts";
 const minuteOfDay = z.number().int().min(0).max(24 * 60 - 1);
 
 const receiverFields = z.strictObject({
+  namespace: dnsLabel.optional(),
   command: z.string().min(1).max(4_096).optional(),
   mail: z.array(z.string().max(255)).min(1).max(32).optional(),
   from: z.string().max(255).optional(),

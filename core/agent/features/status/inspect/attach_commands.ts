@@ -6,30 +6,55 @@ import {
   ProblemError,
   type ServiceRef,
 } from "../../../../base/mod.ts";
-import type { ItemResponse } from "../../../../plugin/mod.ts";
+import { hasTrait, type ItemResponse } from "../../../../plugin/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { AttachCommand, ExecOptions } from "../../../runtime/members/attach.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
-import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import {
+  phaseOf,
+  requireService,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
 import { logSlots } from "./log_slots.ts";
 import { findRemoteCommands } from "./remote_commands.ts";
+import { replicasNamed } from "../../../services/state/named_instances.ts";
 
 /** Returns the command line that executes `argv` inside an instance. */
 export async function findExec(
   context: EngineContext,
   ref: ServiceRef,
-  instance: string,
+  name: string,
   argv: readonly string[],
-  { here, terminal }: ExecOptions = {},
+  { here, oneOff, terminal }: ExecOptions = {},
 ): Promise<AttachCommand> {
-  const remote = here ? [] : await findRemoteCommands(context, ref, instance, { exec: argv });
+  const state = await requireService(context.store, ref, context.membership);
+  const instance = chooseReplica(state, name);
+  const vertex = state.graph?.spec.clout.vertexes.get(
+    state.instances.find(({ id }) => id === instance)?.vertex ?? "",
+  );
+  if (oneOff && vertex && !hasTrait(vertex, "runsInUnit")) {
+    fail("AGENT_NOT_SUPPORTED", {
+      what: `Cannot start a one-off copy of "${name}"`,
+      fix: "Name a container or a process",
+    });
+  }
+  const remote = here
+    ? []
+    : await findRemoteCommands(context, ref, instance, { exec: argv, ...(oneOff && { oneOff }) });
   const [command] = remote.length > 0
     ? remote
     : await findLocalCommands(context, ref, instance, "interact", {
       argv,
       ...(terminal && { terminal }),
+      ...(oneOff && { oneOff: context.random.bytes(8).toHex() }),
     });
   return command;
+}
+
+/** Returns the id of a node's first ready replica, or else of its first replica. Any other name is returned unchanged. */
+export function chooseReplica(state: ServiceState, name: string): string {
+  const replicas = replicasNamed(state, name);
+  return (replicas.find((each) => phaseOf(state, each) === "ready") ?? replicas.at(0))?.id ?? name;
 }
 
 /**
@@ -87,7 +112,7 @@ function commandOf(instance: string, response: ItemResponse | undefined): Attach
   return [{ instance, argv, env, ...(cwd !== undefined && { cwd }), ...(lines && { lines }) }];
 }
 
-function failUnknownInstance(
+export function failUnknownInstance(
   state: ServiceState,
   instance: string | undefined,
   host: string,

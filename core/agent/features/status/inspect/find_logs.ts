@@ -13,10 +13,11 @@ import { findRunSpan } from "../../tasks/jobs/run_span.ts";
 import { findLocalCommands } from "./attach_commands.ts";
 import { findRemoteCommands, hasLocalWorkload, resumePosition } from "./remote_commands.ts";
 import { withByteOffset } from "./log_files.ts";
+import { replicasNamed } from "../../../services/state/named_instances.ts";
 
 const logLinesDefault = 100;
 
-/** Returns the commands that print the logs of one instance, or of all instances of a service. */
+/** Returns the commands that print the logs of one instance, of a node's replicas, or of a whole service. */
 export async function findLogs(
   context: EngineContext,
   ref: ServiceRef,
@@ -25,6 +26,16 @@ export async function findLogs(
 ): Promise<AttachCommand[]> {
   const { lines, since, follow, run, own, after } = options;
   const isJobRun = name !== undefined && run !== undefined;
+  const replicas = name === undefined || isJobRun
+    ? []
+    : replicasNamed(await requireService(context.store, ref), name);
+  if (replicas.length > 0) {
+    const live = replicas.filter(({ host }) => context.membership.liveness(host) !== "dead");
+    const each = (live.length > 0 ? live : replicas).map(({ id }) =>
+      findLogs(context, ref, id, { ...options, here, own: own ?? true })
+    );
+    return (await Promise.all(each)).flat();
+  }
   const instance = isJobRun ? findJob(await requireService(context.store, ref), name).id : name;
   const remote = here ? [] : await findRemoteCommands(context, ref, instance, { logs: options });
   const isRemoteOnly = remote.length > 0 &&

@@ -24,8 +24,9 @@ export async function findRemoteCommands(
 ): Promise<AttachCommand[]> {
   const state = await requireService(context.store, ref);
   const wanted = state.instances.filter((each) =>
-    each.want === "running" &&
-    (instance === undefined ? isWorkload(state, each) : each.id === instance)
+    instance === undefined
+      ? each.want === "running" && isWorkload(state, each)
+      : each.want !== "absent" && each.id === instance
   );
   const commands: AttachCommand[] = [];
   for (const { id, host } of wanted) {
@@ -34,7 +35,7 @@ export async function findRemoteCommands(
     if (instance === undefined && context.membership.liveness(host) === "dead") continue;
     const peer = { host: await addressOf(context, ref, id, host), ref, instance: id };
     const command = { instance: id, argv: [], env: {} };
-    if ("exec" in show) {
+    if (!("logs" in show)) {
       commands.push({ ...command, elsewhere: { ...peer, show } });
       continue;
     }

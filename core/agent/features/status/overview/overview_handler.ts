@@ -204,7 +204,7 @@ function withFailureCauses(
   causes: readonly CauseView[],
   failures: readonly CauseView[],
 ): CauseView[] {
-  const isFirst = ({ kind }: CauseView): boolean => kind === "disk" || kind === "memory";
+  const isFirst = ({ kind }: CauseView): boolean => ["disk", "memory", "tasks"].includes(kind);
   return [...failures.filter(isFirst), ...causes, ...failures.filter((each) => !isFirst(each))];
 }
 

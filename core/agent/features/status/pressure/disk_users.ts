@@ -87,7 +87,11 @@ async function serviceDirectories(context: AgentContext): Promise<LocalResource[
       if (owner) found.push({ ...owner, name: `${folder}/${entry}` });
     }
   }
-  return [...found, ...await writableLayers(context, units)];
+  const caches = (await localResources(context, "other:builder:")).map((each) => ({
+    ...each,
+    name: `/var/lib/containers/khutulun-builds/${each.name}`,
+  }));
+  return [...found, ...caches, ...await writableLayers(context, units)];
 }
 
 /** Finds the overlay directories in which the units' processes have their root. */

@@ -8,6 +8,7 @@ import { ifMissing } from "../../../../ports/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type LocalResource, localResources } from "./local_resources.ts";
+import { quotaFix } from "./task_quotas.ts";
 
 /** A kill is a cause for this long. */
 const recentMinutes = 15;
@@ -24,7 +25,7 @@ interface Kill {
   readonly groups: readonly string[];
   /** Only the kernel's message has the program, and whether the host or a limit was exhausted. */
   readonly program?: string;
-  readonly scope?: "host" | "limit";
+  readonly scope?: "host" | "limit" | "quota";
 }
 
 export class OomKills {
@@ -93,7 +94,11 @@ export class OomKills {
 function parseKills(journal: string): Kill[] {
   return journal.split("\n").flatMap((line): Kill[] => {
     const [, group, program] = /oom-kill:.*,task_memcg=\/(.*?),task=(.*),pid=/.exec(line) ?? [];
-    const scope = line.includes("CONSTRAINT_MEMCG") ? "limit" : "host";
+    const scope = /,oom_memcg=[^,]*\/system-khutulun\.\w+\.slice,/.test(line)
+      ? "quota"
+      : line.includes("CONSTRAINT_MEMCG")
+      ? "limit"
+      : "host";
     if (group !== undefined) return [{ groups: group.split("/"), program, scope }];
     const unit = /^(\S+\.service): /.exec(line)?.[1];
     return unit ? [{ groups: [unit] }] : [];
@@ -108,6 +113,7 @@ function describeKill(
   const because = {
     host: ", because the host had no free memory",
     limit: ", because the instance reached its memory limit",
+    quota: `, because namespace "${ref.namespace}" reached its memory quota`,
   };
   return {
     title: `${partsOfInstanceId(instance).node} of ${
@@ -118,6 +124,8 @@ function describeKill(
     } of ${instance} in the last ${recentMinutes} minutes${scope ? because[scope] : ""}`,
     fix: scope === "host"
       ? "Give the service a memory limit, or move it to a host with more memory"
+      : scope === "quota"
+      ? quotaFix(ref.namespace)
       : "Raise its memory limit, or reduce the program's memory use",
   };
 }

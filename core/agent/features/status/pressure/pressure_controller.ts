@@ -1,4 +1,4 @@
-/** Resource pressure: publishes this host's nearly full disks and recent out-of-memory kills as causes. */
+/** Resource pressure: publishes this host's nearly full disks, exhausted task quotas and recent out-of-memory kills as causes. */
 import { sameJson } from "../../../../base/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
@@ -10,6 +10,7 @@ import {
 import { DiskPressure } from "./disk_pressure.ts";
 import { findDiskUsers, type ListSetAside } from "./disk_users.ts";
 import { OomKills } from "./oom_kills.ts";
+import { TaskQuotas } from "./task_quotas.ts";
 
 const beats = 3;
 
@@ -21,6 +22,7 @@ export class PressureController {
   #published: Failures | undefined;
   readonly #disks: DiskPressure;
   readonly #kills: OomKills;
+  readonly #tasks: TaskQuotas;
 
   constructor(private readonly context: AgentContext, private readonly setAside: ListSetAside) {
     this.#disks = new DiskPressure(
@@ -28,6 +30,7 @@ export class PressureController {
       (disk, unit) => findDiskUsers(context, setAside, disk, unit),
     );
     this.#kills = new OomKills(context);
+    this.#tasks = new TaskQuotas(context);
   }
 
   controllers(): Controller[] {
@@ -44,6 +47,7 @@ export class PressureController {
           await this.#publish({
             ...this.#disks.failuresOf(meter.disks, copies.length),
             ...await this.#kills.failures(),
+            ...await this.#tasks.failures(),
           });
         }
       },
@@ -62,7 +66,7 @@ export class PressureController {
     await clearMaintenanceFailures(
       store,
       (key, each) =>
-        each.host === host && ["disk", "memory"].includes(each.kind) && !(key in found),
+        each.host === host && ["disk", "memory", "tasks"].includes(each.kind) && !(key in found),
     );
     for (const [key, each] of Object.entries(found)) {
       await recordMaintenanceFailure(this.context, key, each);

@@ -1,0 +1,144 @@
+/**
+ * A one-off container, as with `docker compose run --rm`: the item's container with another command, but without its ports, names and
+ * addresses, so that it gets no traffic. It runs in a transient service, which stops with its client or with the item's unit.
+ */
+import { Answer, Item, Json, panic, Request } from "../../plugin-pdk/assemblyscript/mod";
+import { containerVariablesPath } from "../_shared/variables";
+import { Container } from "./container";
+import { readContainerFiles } from "./container_file";
+import { addHostNames } from "./host_resolver";
+import { Image } from "./image";
+import { ImageCache } from "./image_facts";
+import { dropNeedlessLimit, showLimits } from "./limits";
+import { addOwnAddress } from "./own_address";
+import { PulledImages } from "./pulled_images";
+import { relabelOption } from "./selinux";
+
+/** `PREFIX ARGUMENT...` passes the command and the variables in private files, because every user can read a unit. */
+const launching =
+  '(umask 077; printf %s "$SCRIPT" > "$0.sh"; printf %s "$VARIABLES" > "$0.list"); unset SCRIPT VARIABLES; exec systemd-run "$@"';
+
+/** The options that belong to the instance alone. */
+const instanceFlags = ["--publish", "-p", "--network-alias", "--ip", "--ip6", "--mac-address"];
+
+/** The option `oneOff` is an id that is unique on the host. */
+export function oneOffCommand(item: Item, request: Request): Answer {
+  const host = request.host;
+  const form = readContainerFiles([item], host)[0];
+  const images = new ImageCache();
+  const pulled = new PulledImages(host);
+  const image = new Image(item);
+  image.choose(form, images, pulled);
+  if (images.get(image.name) === null || image.needsOwnPull(form, pulled)) {
+    panic(
+      `${item.id}: its image is not on the host yet`,
+      "Wait for the deploy, or name another node",
+    );
+  }
+  const container = new Container(item, host, relabelOption());
+  addOwnAddress(container.options, item, host, form.text);
+  dropNeedlessLimit(container.options);
+  showLimits(container.options, item, form, host);
+  addHostNames(container.options, item, host, form);
+
+  const unit = `run-khutulun-${request.options.at("oneOff").asText()}`;
+  const files = `${host.runtime}/${unit}`;
+  let run = [
+    "podman",
+    "run",
+    `--name=${unit}`,
+    "--rm",
+    "--pull=never",
+    "--interactive",
+    "--log-driver=none",
+    "--no-healthcheck",
+  ];
+  if (request.options.booleanOr("terminal", false)) run.push("--tty");
+  if (host.systemd == "system") run.push("--cgroups=split");
+  run = run.concat(
+    ownOptions(container.options.unquoted(), containerVariablesPath(item, host), `${files}.list`),
+  )
+    .concat([image.name]).concat(request.options.at("argv").asTexts());
+
+  const common = [
+    `--${host.systemd}`,
+    "--quiet",
+    "--collect",
+    `--description=One-off container of ${item.id} of ${item.service}`,
+  ];
+  let argv = ["sh", "-ec", launching, files].concat(common).concat([
+    "--scope",
+    `--unit=${unit}.scope`,
+    "--",
+    "systemd-run",
+  ])
+    .concat(common).concat([`--unit=${unit}.service`, "--wait", "--pipe", "--pty"]);
+  const properties = unitProperties(item, unit, files);
+  for (let i = 0; i < properties.length; i++) argv.push(`--property=${properties[i]}`);
+  argv = argv.concat(["--", "/bin/sh", "-e", `${files}.sh`]);
+  const variables = Json.object();
+  container.variables.describe(variables);
+  const script = scriptOf(container, variables.at("environment"), run);
+  return new Answer(item.id).command(
+    argv,
+    Json.object().setText("SCRIPT", script).set("VARIABLES", variables.at("podmanVariables")),
+    "/",
+  );
+}
+
+function unitProperties(item: Item, unit: string, files: string): string[] {
+  const removal =
+    `-/bin/sh -c "podman rm --force --volumes --ignore --time=5 ${unit} > /dev/null 2>&1"`;
+  const properties = [
+    `BindsTo=${unit}.scope`,
+    `After=${unit}.scope`,
+    // With `PartOf=`, a restart of the instance would repeat the command.
+    `StopPropagatedFrom=${item.name}.service`,
+    "Delegate=yes",
+    "KillMode=mixed",
+    `ExecStop=${removal}`,
+    `ExecStopPost=${removal}`,
+    `ExecStopPost=-rm -f "${files}.sh" "${files}.list"`,
+  ];
+  if (item.properties.has("namespace_slice")) {
+    properties.push(`Slice=${item.properties.at("namespace_slice").asText()}`);
+  }
+  if (item.properties.has("secret_values_file")) {
+    properties.push(`EnvironmentFile=${item.properties.at("secret_values_file").asText()}`);
+  }
+  return properties;
+}
+
+/** Removes the instance's own options, and replaces its file of variables, which exists only after its first start. */
+function ownOptions(words: string[], instanceFile: string, file: string): string[] {
+  const kept: string[] = [];
+  for (let i = 0; i < words.length; i++) {
+    const word = words[i];
+    if (instanceFlags.includes(word)) i++;
+    else if (word == `--env-file=${instanceFile}`) kept.push(`--env-file=${file}`);
+    else if (word.startsWith("--network=")) kept.push(word.split(":ip=")[0]);
+    else if (!instanceFlags.includes(word.split("=")[0]) && word != "--tty") kept.push(word);
+  }
+  return kept;
+}
+
+function scriptOf(container: Container, inherited: Json, run: string[]): string {
+  const lines: string[] = [];
+  for (let i = 0; i < container.volumes.length; i++) {
+    const volume = container.volumes[i];
+    const create = shellLine(["podman", "volume", "create"].concat(volume.options));
+    lines.push(
+      `${shellLine(["podman", "volume", "exists", volume.name])} || ${create} > /dev/null`,
+    );
+  }
+  const names = inherited.keys();
+  for (let i = 0; i < names.length; i++) {
+    lines.push(shellLine(["export", `${names[i]}=${inherited.at(names[i]).asText()}`]));
+  }
+  return `${lines.join("\n")}\nexec ${shellLine(run)}\n`;
+}
+
+function shellLine(words: string[]): string {
+  return words.map<string>((word: string): string => "'" + word.split("'").join("'\\''") + "'")
+    .join(" ");
+}
