@@ -1,7 +1,9 @@
 /** The types of the agent's API responses. The dashboard imports them from `core/` only through this file. */
 export type { Problem, ServiceRef } from "../../../core/base/mod.ts";
 export type {
+  BackupView,
   CauseView,
+  CertificateView,
   ClusterOverview,
   ConnectionView,
   DeployAnswer,
@@ -10,6 +12,7 @@ export type {
   GenerationView,
   HostDetail,
   InstanceView,
+  JobView,
   LogLine,
   OverviewHost,
   OverviewService,
@@ -20,4 +23,5 @@ export type {
   ServiceDetail,
   ServiceOptions,
   State,
+  UsageView,
 } from "../../../core/api/mod.ts";

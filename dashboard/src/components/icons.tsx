@@ -42,6 +42,14 @@ export function FolderIcon() {
   );
 }
 
+export function NetworkIcon() {
+  return (
+    <Icon size={14}>
+      <path d="M6 2h4v3H6zM2 11h4v3H2zM10 11h4v3h-4zM8 5v3M4 11V8h8v3" />
+    </Icon>
+  );
+}
+
 export function CloseIcon() {
   return (
     <Icon size={14}>

@@ -4,7 +4,9 @@ import { formatCount } from "../format/numbers.ts";
 const shownMax = 12;
 
 /** The ports and paths that are reserved on a host, with the instance that holds each reservation. */
-export function Claims({ host: { claims } }: { host: HostDetail }) {
+export function Claims({ host }: { host: HostDetail }) {
+  // The addresses and subnets of container networks would push the ports out of the list.
+  const claims = host.claims.filter(({ claim }) => !claim.startsWith("network-"));
   if (claims.length === 0) return null;
   const row = ({ claim, holder }: HostDetail["claims"][number]) => (
     <tr key={claim}>

@@ -48,7 +48,7 @@ export function HostPage({ name }: { name: string }) {
 
 function Header({ host }: { host: HostDetail }) {
   const { liveness, placed, address } = host;
-  const wanted = placed.filter((each) => each.runs && shouldRun(each));
+  const wanted = placed.filter((each) => each.runs && !each.isJob && shouldRun(each));
   const ready = wanted.filter(({ state }) => state === "ready").length;
   const isAlive = liveness === "alive";
   return (

@@ -1,5 +1,5 @@
 import type { InstanceView } from "../api/types.ts";
-import { FolderIcon } from "../components/icons.tsx";
+import { FolderIcon, NetworkIcon } from "../components/icons.tsx";
 import { StatusIcon } from "../components/status_icon.tsx";
 import { shouldRun } from "../states.ts";
 import { formatList } from "../format/text.ts";
@@ -65,7 +65,7 @@ export function BoxView(props: BoxProps) {
       )}
       {resources.map((held) => (
         <p key={held} class="held" title={held}>
-          <FolderIcon />
+          {box.networks?.has(held) ? <NetworkIcon /> : <FolderIcon />}
           <span class="node">{held}</span>
         </p>
       ))}

@@ -12,6 +12,8 @@ export interface Box {
    * instance.
    */
   readonly resources: readonly string[];
+  /** The resources that are networks. */
+  readonly networks?: ReadonlySet<string>;
   readonly edges: readonly { readonly target: string }[];
   /**
    * The number of nodes of one type that this box represents, if the service has too many nodes to show individually.
@@ -53,11 +55,13 @@ export function boxesOf(
     if (to.runs) add(dependencies, nodeOf(from), nodeOf(to));
     else if (to.attributes.port === undefined) add(held, nodeOf(from), nodeOf(to));
   }
+  const networks = new Set(instances.filter(({ type }) => type === "Network").map(nodeOf));
   const boxes = [...programs].map(([id, instances]): Box => ({
     id,
     type: instances[0].type,
     instances: instances.toSorted((a, b) => byState(a.state, b.state)),
     resources: [...held.get(id) ?? []],
+    ...(networks.size > 0 && { networks }),
     edges: [...dependencies.get(id) ?? []].map((target) => ({ target })),
   }));
   return new Map((boxes.length > boxesMax ? grouped(boxes) : boxes).map((each) => [each.id, each]));

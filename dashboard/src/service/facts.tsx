@@ -4,11 +4,19 @@ import type { ConnectionView, InstanceView } from "../api/types.ts";
 /** The attributes that are listed first. */
 const leadingAttributes = ["unit", "container", "image", "pid"];
 /** The attributes that are omitted because the page shows them in another place. */
-const hiddenAttributes = new Set(["address", "host", "port", "restarts", "exitCode", "exit_code"]);
+const hiddenAttributes = new Set([
+  "address",
+  "host",
+  "port",
+  "restarts",
+  "exitCode",
+  "exit_code",
+  "podman_image",
+]);
 const factsMax = 8;
 
 /** Lists an instance's address, its runtime attributes such as unit and pid, and its connections. */
-export function InstanceFacts({ instance: { attributes, phase }, port = "", dependencies }: {
+export function InstanceFacts({ instance: { attributes, image, phase }, port = "", dependencies }: {
   instance: InstanceView;
   port: string | undefined;
   dependencies: readonly ConnectionView[];
@@ -25,6 +33,7 @@ export function InstanceFacts({ instance: { attributes, phase }, port = "", depe
   return (
     <dl class="facts">
       {typeof address === "string" && <Fact name="address">{address}{port}</Fact>}
+      {image && <Fact name="image">{image}</Fact>}
       {others.slice(0, factsMax).map(([name, value]) => (
         <Fact key={name} name={name}>{String(value)}</Fact>
       ))}

@@ -61,7 +61,16 @@ export function InstanceDetails({ instance, port, dependencies, isFirst }: {
             <CopyCommand text={command("service", "logs", name, instance.id, "-f")} />
             {offers("deployer", instance.ref.namespace) && (
               <CopyCommand
-                text={command("service", "exec", "-it", name, instance.id, "--", "sh")}
+                text={command(
+                  "service",
+                  "exec",
+                  "-it",
+                  ...instance.isJob ? ["--one-off"] : [],
+                  name,
+                  instance.id,
+                  "--",
+                  "sh",
+                )}
               />
             )}
           </div>

@@ -19,7 +19,7 @@ import { ServiceName } from "../components/service_name.tsx";
 import { ErrorPage } from "../components/error_page.tsx";
 import { shouldRun, worstOf } from "../states.ts";
 import { EventList } from "../events/event_list.tsx";
-import { formatProcessCount } from "../format/numbers.ts";
+import { formatCount, formatProcessCount } from "../format/numbers.ts";
 import { ServiceActions } from "./actions.tsx";
 import { portsOf, programsOf } from "./boxes.ts";
 import { selectedInstance } from "./selection.ts";
@@ -28,8 +28,11 @@ import { LogPage } from "./log_page.tsx";
 import { InstanceDetails } from "./instance_details.tsx";
 import { Outputs } from "./outputs.tsx";
 import { Sites } from "./sites.tsx";
+import { Usage } from "./usage.tsx";
+import { Releases } from "./releases.tsx";
+import { Backups, Certificates, Jobs } from "./scheduled_work.tsx";
 
-/** The service page: the dependency graph, the details of the selected instance, and the service's events. */
+/** The service page: the dependency graph, the details of the selected instance, and the service's usage, jobs, releases, backups, certificates and events. */
 export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
   const { value: service, error } = useQuery<ServiceDetail>(serviceApiUrl(serviceRef), {
     refetchOn: affectsService(serviceRef),
@@ -86,6 +89,14 @@ function LoadedService({ service }: { service: ServiceDetail }) {
                   onSelect={select}
                 />
               </div>
+              <Usage serviceRef={ref} />
+              {programs.some(({ isJob }) => isJob) && <Jobs serviceRef={ref} />}
+              <Releases
+                serviceRef={ref}
+                mayBuild={programs.some(({ plugin }) => plugin === "podman")}
+              />
+              <Backups serviceRef={ref} />
+              <Certificates serviceRef={ref} />
               <ServiceEvents serviceRef={ref} />
             </div>
             {isChanging
@@ -119,7 +130,9 @@ function Header(
   { service, programs }: { service: ServiceDetail; programs: readonly InstanceView[] },
 ) {
   const wanted = programs.filter(shouldRun);
-  const ready = wanted.filter(({ state }) => state === "ready").length;
+  const servers = wanted.filter(({ isJob }) => !isJob);
+  const jobs = wanted.length - servers.length;
+  const ready = servers.filter(({ state }) => state === "ready").length;
   const isStopped = wanted.length === 0 && programs.length > 0;
   return (
     <header class="head">
@@ -130,7 +143,8 @@ function Header(
         <p class="summary">
           <span>
             <StatusIcon state={worstOf(programs.map(({ state }) => state))} isNamed={false} />
-            {isStopped ? "stopped" : formatProcessCount(ready, wanted.length)}
+            {isStopped ? "stopped" : formatProcessCount(ready, servers.length)}
+            {jobs > 0 && `, ${formatCount(jobs, "job")}`}
           </span>
           {service.held && (
             <span title={`Waiting: ${service.held.waiting.join(", ")}`}>

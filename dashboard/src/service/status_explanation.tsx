@@ -14,6 +14,13 @@ export function StatusExplanation({ instance, port, dependencies }: {
 }) {
   const { setParams } = useContext(AppContext);
   const { state, host, reason, why, fix, restarts = 0 } = instance;
+  if (state === "ready" && instance.isJob) {
+    return (
+      <p class="why">
+        A job on <a href={hostUrl(host)}>{host}</a>. The section Jobs shows its last and next run.
+      </p>
+    );
+  }
   if (state === "ready") {
     return (
       <p class="why">

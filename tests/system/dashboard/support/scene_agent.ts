@@ -62,6 +62,8 @@ export function sceneAgent(stage: SceneStage, overrides: FakeAnswers = {}) {
         stage.listeners.delete(listener);
       }
     },
+    backups: { list: () => Promise.resolve([]) },
+    certificates: { list: () => Promise.resolve([]) },
     ...rest,
     services: {
       get: async (ref) => serviceDetail(stage.scene, await find(ref)),

@@ -47,7 +47,12 @@ export async function serveScene(scene: Scene, options: SceneOptions = {}): Prom
   const open = () =>
     new ApiServer({
       agent,
-      attach: ({ argv: [name] }) => logOf(stage.scene.logs?.[name] ?? []),
+      attach: ({ argv: [name] }) => {
+        const log = logOf(stage.scene.logs?.[name] ?? []);
+        // The log of a build ends.
+        if (name === "build") log.kill("SIGTERM");
+        return log;
+      },
       upgrade: Deno.upgradeWebSocket,
       readPage: (name) => Deno.readFile(`${folder}/${name}`),
       version: stage.version,
