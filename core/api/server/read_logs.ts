@@ -44,9 +44,11 @@ export async function* readLogs(
     const session = new FollowSession(commands, find, () => cursor.recordLookup(lookupMs), signal);
     const isFollowed = follow && hasPositions && !query.here;
     const options = { follow, since, cursor, ...(isFollowed && { onEnd: session.onEnd }) };
+    const redact = commands.find((each) => each.redact)?.redact;
     if (isFollowed) session.watch();
     try {
-      for await (const line of logLines(commands, attach, session.signal, options)) {
+      for await (const read of logLines(commands, attach, session.signal, options)) {
+        const line = redact ? { ...read, text: redact(read.text) } : read;
         if (errors.isRepeated(line)) continue;
         yield hasPositions ? new WithId(formatLogPositions(cursor.positions), line) : line;
       }

@@ -71,6 +71,8 @@ export interface AttachCommand {
   readonly log?: { readonly name: string; readonly after?: LogPosition };
   /** For a log file: the start offset, and the file size at that time. */
   readonly file?: { readonly fromBytes: number; readonly sizeBytes: number };
+  /** Removes the values of secrets from a log line. */
+  readonly redact?: (text: string) => string;
   /** Replaces the command with a TCP connection to the first of these endpoints that accepts it. */
   readonly endpoints?: readonly Endpoint[];
   /** Set if the instance is remote. The remote agent builds and runs the command. */

@@ -14,6 +14,7 @@ import { findLocalCommands } from "./attach_commands.ts";
 import { findRemoteCommands, hasLocalWorkload, resumePosition } from "./remote_commands.ts";
 import { withByteOffset } from "./log_files.ts";
 import { replicasNamed } from "../../../services/state/named_instances.ts";
+import { loadRedactor } from "../../../services/state/redaction.ts";
 
 const logLinesDefault = 100;
 
@@ -61,11 +62,15 @@ export async function findLogs(
     "logs",
     after ? (id) => ({ ...request, ...sinceOptions(positionOf(id), request) }) : request,
   );
+  // A deploy prints this output without being asked, often into the log of a CI job.
+  const redactor = own && isJobRun &&
+    await loadRedactor(context, await requireService(context.store, ref));
+  const redaction = redactor && { redact: (text: string): string => redactor.text(text) };
   return [
     ...await Promise.all(found.map((command) => {
       const position = positionOf(command.instance);
       const log = { name: nameOf(command.instance), ...(position && { after: position }) };
-      return withByteOffset(context.files, { ...command, log }, request.lines);
+      return withByteOffset(context.files, { ...command, log, ...redaction }, request.lines);
     })),
     ...remote,
   ];

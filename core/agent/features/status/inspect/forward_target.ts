@@ -40,7 +40,7 @@ export async function findForward(
       argv: [],
       port,
     });
-    if (problems.has(instance)) throw new ProblemError(problems.get(instance)!);
+    if (problems.has(instance)) throw new ProblemError({ ...problems.get(instance)!, what });
     const { address } = (responses.get(instance)?.data ?? {}) as { readonly address?: string };
     if (address) return { ...command, endpoints: [{ host: address, port }] };
   }
