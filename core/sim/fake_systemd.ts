@@ -83,6 +83,9 @@ export class FakeSystemd {
             return isMissed ? [] : this.#show(unit, properties);
           }).join("\n"),
         );
+      // The simulator has no control groups.
+      case "set-property":
+        return {};
       case "daemon-reload":
         this.reloads++;
         this.quadlets.generate();

@@ -92,24 +92,31 @@ export class QuotaSlices {
 
   #steps(namespace: string, text: string, item: string): Step[] {
     const path = this.#pathOf(namespace);
-    const common = { item, owns: [], timeoutMs };
-    return [{
+    const slice = sliceOf(namespace);
+    // An empty value removes a limit.
+    const values = ["MemoryMax", "MemorySwapMax", "CPUQuota", "TasksMax"].map((name) =>
+      new RegExp(`^${name}=.*`, "m").exec(text)?.[0] ?? `${name}=`
+    );
+    const effects: readonly (readonly [string, Step["do"]])[] = [
+      ["write", text === "" ? { remove: { path } } : { write: { path, mode: "0644", text } }],
+      // After a reload alone, systemd 257 shows the new values, but an active slice keeps the old limits.
+      ["apply", { exec: { argv: ["systemctl", "set-property", "--runtime", slice, ...values] } }],
+      ["remove the temporary copy of", {
+        remove: { path: `/run/systemd/system.control/${slice}.d`, recursive: true },
+      }],
+      ["load", { exec: { argv: ["systemctl", "daemon-reload"] } }],
+    ];
+    return effects.map(([verb, effect], at) => ({
       ...{
-        ...common,
-        key: `set ${path}`,
-        needs: [],
-        why: `write the quotas of namespace "${namespace}"`,
+        key: `${slice} ${at}`,
+        item,
+        needs: at === 0 ? [] : [`${slice} ${at - 1}`],
+        owns: [],
+        timeoutMs,
       },
-      do: text === "" ? { remove: { path } } : { write: { path, mode: "0644", text } },
-    }, {
-      ...{
-        ...common,
-        key: `load ${path}`,
-        needs: [`set ${path}`],
-        why: `load the quotas of namespace "${namespace}"`,
-      },
-      do: { exec: { argv: ["systemctl", "daemon-reload"] } },
-    }];
+      why: `${verb} the quotas of namespace "${namespace}"`,
+      do: effect,
+    }));
   }
 
   #read(namespace: string): Promise<string> {
