@@ -5,7 +5,7 @@ import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { findUser } from "../../runtime/context/find_user.ts";
 import type { DirectoryUse } from "../../services/users/directory_owners.ts";
 import type { UserIds } from "../../services/users/user_ids.ts";
-import { shiftMarker, shiftTo } from "./shift_owners.ts";
+import { shiftMarker } from "./shift_owners.ts";
 import { rangeOf, userIdOf } from "../../services/users/id_ranges.ts";
 import { hasServiceIds } from "../../services/users/run_as.ts";
 
@@ -41,7 +41,11 @@ export async function takeOver(
   isInterrupted: boolean,
 ): Promise<OwnerChange | undefined> {
   const { run_as: runAs, user, user_id: id, root_id: rootId } = owners[0].properties;
-  if (runAs === "mapped") return shiftTo(Number(rootId), found, isInterrupted);
+  if (runAs === "mapped") {
+    const isNeeded = !found || isInterrupted || rangeOf(found.uid) !== rootId ||
+      await hasLateReplica(files, owners, steps, [`--uidmap=0:${rootId}:`]);
+    return isNeeded ? shiftTo(Number(rootId)) : undefined;
+  }
   const label = String(user);
   const isService = runAs === "service";
   const isNumber = /^\d+$/.test(label);
@@ -55,14 +59,24 @@ export async function takeOver(
     return { ...change, ...(isRecorded && { record }) };
   }
   if (isInterrupted) return change;
-  // In a rolling update, a later replica has gone on writing files as its former user.
   const marks = [`\nUser=${label}\n`, `--user=${change.owner}`];
+  return await hasLateReplica(files, owners, steps, marks) ? change : undefined;
+}
+
+/** Whether a unit is about to get one of `marks`. In a rolling update, that replica has gone on writing files as its former user. */
+async function hasLateReplica(
+  files: OwnerParts["files"],
+  owners: DirectoryUse["owners"],
+  steps: readonly Step[],
+  marks: readonly string[],
+): Promise<boolean> {
   for (const { item, do: effect } of steps) {
     if (!("write" in effect) || !owners.some((each) => each.id === item)) continue;
     const mark = marks.find((each) => effect.write.text?.includes(each));
     const before = mark && await files.readText(effect.write.path).catch(ifMissing(""));
-    if (before && !before.includes(mark)) return change;
+    if (before && !before.includes(mark)) return true;
   }
+  return false;
 }
 
 export async function giveBack(
@@ -75,7 +89,7 @@ export async function giveBack(
     // The same ids may belong to a user namespace that the template configures itself.
     const isLeft = !owner && !programs.some(hasServiceIds) &&
       await userIds.isServiceUser(userIdOf(found.uid));
-    return isLeft ? shiftTo(0, found, false) : undefined;
+    return isLeft ? shiftTo(0) : undefined;
   }
   if (!await userIds.isServiceUser(found.uid)) return undefined;
   // The template may name a service user as the owner, or share the directory between that user and others.
@@ -97,7 +111,13 @@ export async function giveBack(
 }
 
 /** Undoes an interrupted change. The directory itself still has the owner that its contents had. */
-export function undo({ uid, gid }: FileInfo, marker: string): OwnerChange | undefined {
-  if (marker === shiftMarker) return shiftTo(rangeOf(uid) ?? 0, undefined, true);
+export function undo({ uid, gid }: FileInfo, marker: string): OwnerChange {
+  if (marker === shiftMarker) return shiftTo(rangeOf(uid) ?? 0);
   return { owner: `${uid}:${gid}`, label: `${uid}:${gid}` };
+}
+
+/** Returns the change into the user namespace whose root is `rootId`. The id 0 stands for the host. */
+function shiftTo(rootId: number): OwnerChange {
+  const label = rootId === 0 ? "the ids of the host" : "the ids of the service's user namespace";
+  return { owner: `${rootId}:${rootId}`, label, rootId };
 }

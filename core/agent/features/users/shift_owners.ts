@@ -1,7 +1,5 @@
 /** Moves the owners of a directory into a user namespace, between two of them, or out of one. Owners stay the same inside the container. */
-import type { FileInfo } from "../../../ports/mod.ts";
-import { firstMappedId, idsPerRange, rangeOf } from "../../services/users/id_ranges.ts";
-import type { OwnerChange } from "./owner_changes.ts";
+import { firstMappedId, idsPerRange } from "../../services/users/id_ranges.ts";
 
 /**
  * The arguments are the new id of root, the directory, and find(1) expressions that skip paths. Ids that fit no container, such as a
@@ -15,17 +13,6 @@ export const shiftScript = [
   '[ "$new" = "$old" ] || find "$top" -xdev -mindepth 1 "$@" -uid "${old%:*}" -gid "${old#*:}" -execdir chown --no-dereference "$new" -- {} +; done',
   'chown --no-dereference "$(owner "$(stat -c %u:%g -- "$top")")" -- "$top"; sync -f "$top"',
 ].join("; ");
-
-/** Returns the change that a directory needs for the user namespace whose root is `rootId`. The id 0 stands for the host. */
-export function shiftTo(
-  rootId: number,
-  found: FileInfo | undefined,
-  isInterrupted: boolean,
-): OwnerChange | undefined {
-  if (found && !isInterrupted && (rangeOf(found.uid) ?? 0) === rootId) return undefined;
-  const label = rootId === 0 ? "the ids of the host" : "the ids of the service's user namespace";
-  return { owner: `${rootId}:${rootId}`, label, rootId };
-}
 
 /** The text of the marker file during a shift, which must not be undone by giving all files one owner. */
 export const shiftMarker = "shift\n";
