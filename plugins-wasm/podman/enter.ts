@@ -44,7 +44,9 @@ export function describeAddress(item: Item, host: Host): Answer {
     ["podman", "container", "inspect", "--format", format, podmanName(item.name)],
     ["no such container"],
   );
-  if (!found.isOk) panic(`${item.id}: the container is not running`);
+  if (!found.isOk) {
+    panic(`${item.id}: the container is not running`, "Start the instance, or name another one");
+  }
   const address = host.systemd == "system" ? found.stdout.trim().split(" ")[0] : "";
   return new Answer(item.id).data(Json.object().setText("address", address));
 }

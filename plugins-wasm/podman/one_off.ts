@@ -2,7 +2,7 @@
  * A one-off container, as with `docker compose run --rm`: the item's container with another command, but without its ports, names and
  * addresses, so that it gets no traffic. It runs in a transient service, which stops with its client or with the item's unit.
  */
-import { Answer, Item, Json, panic, Request } from "../../plugin-pdk/assemblyscript/mod";
+import { Answer, Host, Item, Json, panic, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { containerVariablesPath } from "../_shared/variables";
 import { Container } from "./container";
 import { readContainerFiles } from "./container_file";
@@ -13,6 +13,8 @@ import { dropNeedlessLimit, showLimits } from "./limits";
 import { addOwnAddress } from "./own_address";
 import { PulledImages } from "./pulled_images";
 import { relabelOption } from "./selinux";
+import { isJob } from "./job";
+import { inlineFilesOf } from "../_shared/inline_files";
 
 /** `PREFIX ARGUMENT...` passes the command and the variables in private files, because every user can read a unit. */
 const launching =
@@ -29,7 +31,7 @@ export function oneOffCommand(item: Item, request: Request): Answer {
   const pulled = new PulledImages(host);
   const image = new Image(item);
   image.choose(form, images, pulled);
-  if (images.get(image.name) === null || image.needsOwnPull(form, pulled)) {
+  if (images.get(image.name) === null) {
     panic(
       `${item.id}: its image is not on the host yet`,
       "Wait for the deploy, or name another node",
@@ -78,7 +80,12 @@ export function oneOffCommand(item: Item, request: Request): Answer {
   argv = argv.concat(["--", "/bin/sh", "-e", `${files}.sh`]);
   const variables = Json.object();
   container.variables.describe(variables);
-  const script = scriptOf(container, variables.at("environment"), run);
+  const copies = form.text == "" ? copyMountedFiles(item, host, run, `${files}.d`) : "";
+  const login = item.properties.textOr("registry_login", "");
+  const pull = ["podman", "pull", "--quiet", image.name];
+  if (login != "") pull.push(`--authfile=${host.runtime}/secrets/${item.name}/${login}`);
+  const fetch = image.needsOwnPull(form, pulled) ? `${shellLine(pull)} > /dev/null\n` : "";
+  const script = fetch + copies + scriptOf(container, variables.at("environment"), run);
   return new Answer(item.id).command(
     argv,
     Json.object().setText("SCRIPT", script).set("VARIABLES", variables.at("podmanVariables")),
@@ -96,10 +103,15 @@ function unitProperties(item: Item, unit: string, files: string): string[] {
     `StopPropagatedFrom=${item.name}.service`,
     "Delegate=yes",
     "KillMode=mixed",
+    "TimeoutStopSec=20s",
+    // The missing file shows the script that its container was stopped.
+    `ExecStop=-rm -f "${files}.list"`,
     `ExecStop=${removal}`,
     `ExecStopPost=${removal}`,
-    `ExecStopPost=-rm -f "${files}.sh" "${files}.list"`,
+    `ExecStopPost=-rm -rf "${files}.sh" "${files}.list" "${files}.d"`,
   ];
+  // A stopped instance has no writer left. For a job, the order would also delay the start until a run has ended.
+  if (!isJob(item)) properties.push(`After=${item.name}.service`);
   if (item.properties.has("namespace_slice")) {
     properties.push(`Slice=${item.properties.at("namespace_slice").asText()}`);
   }
@@ -122,6 +134,32 @@ function ownOptions(words: string[], instanceFile: string, file: string): string
   return kept;
 }
 
+/** An instance that has never started has no mounted files yet. Returns the commands that copy them, and points `run` to the copies. */
+function copyMountedFiles(item: Item, host: Host, run: string[], folder: string): string {
+  const commands = new Map<string, string>();
+  const inline = inlineFilesOf(item, host);
+  for (let i = 0; i < inline.length; i++) {
+    commands.set(inline[i].path, `${shellLine(["printf", "%s", inline[i].text])} >`);
+  }
+  const names = item.artifacts.keys();
+  for (let i = 0; i < names.length; i++) {
+    const artifact = item.artifacts.at(names[i]);
+    if (artifact.at("types").asTexts()[0] != "org.khutulun:1.0::File") continue;
+    commands.set(artifact.at("hostPath").asText(), shellLine(["cp", artifact.at("path").asText()]));
+  }
+  let text = `${shellLine(["mkdir", "-m", "700", folder])}\n`;
+  for (let i = 0; i < run.length; i++) {
+    const source = run[i].startsWith("--volume=")
+      ? run[i].substring("--volume=".length).split(":")[0]
+      : "";
+    if (!commands.has(source)) continue;
+    const copy = shellLine([`${folder}/${i}`]);
+    text += `${commands.get(source)} ${copy}; chmod a+rX ${copy}\n`;
+    run[i] = run[i].replace(source, `${folder}/${i}`);
+  }
+  return text;
+}
+
 function scriptOf(container: Container, inherited: Json, run: string[]): string {
   const lines: string[] = [];
   for (let i = 0; i < container.volumes.length; i++) {
@@ -135,7 +173,13 @@ function scriptOf(container: Container, inherited: Json, run: string[]): string 
   for (let i = 0; i < names.length; i++) {
     lines.push(shellLine(["export", `${names[i]}=${inherited.at(names[i]).asText()}`]));
   }
-  return `${lines.join("\n")}\nexec ${shellLine(run)}\n`;
+  // systemd takes death by SIGTERM for a success, and a program may answer the signal with exit code 0.
+  return lines.concat([
+    "trap : TERM HUP INT; code=0",
+    `${shellLine(run)} || code=$?`,
+    'if [ -e "${0%.sh}.list" ]; then exit $code; fi',
+    'echo "The command was ended, because its instance was stopped or restarted" >&2; exit 143\n',
+  ]).join("\n");
 }
 
 function shellLine(words: string[]): string {

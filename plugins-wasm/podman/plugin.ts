@@ -270,11 +270,11 @@ class Podman extends Plugin {
         continue;
       }
       if (
-        isJob(item) && !request.options.has("check") &&
+        (isJob(item) || item.want != "running") && !request.options.has("check") &&
         !probeExists(["podman", "container", "exists", podmanName(item.name)])
       ) {
         panic(
-          `${item.id}: the job is not running`,
+          `${item.id}: the container is not running`,
           "To run the command in a new container, add --one-off",
         );
       }

@@ -15,6 +15,9 @@ const boundToClient = "scope=run-khutulun-$$-$(date +%s%N).scope; client=$1; shi
   'exec "$client" $0 --scope --quiet --collect --description="Client of a command" --unit="$scope" -- ' +
   '"$client" --property=BindsTo="$scope" --property=After="$scope" "$@"';
 
+/** systemd takes death by SIGTERM for a success, so a stopped command would exit with 0. */
+const reportingStop = 'trap : INT QUIT; trap "exit 143" TERM; (exec "$@"); exit';
+
 export function sandboxedCommand(
   item: Item,
   request: ExecRequest,
@@ -24,8 +27,13 @@ export function sandboxedCommand(
   const json = item.properties;
   const settings = json.objectOr("settings");
   const bindsLowPorts = json.booleanOr("bindsLowPorts", false);
+  const version: i64 = request.isCheck ? 0 : managerVersion(host);
+  // With `PartOf=`, a restart of the program would repeat the command.
+  let properties = [
+    `${version >= 249 ? "StopPropagatedFrom" : "PartOf"}=${unit}`,
+    `JoinsNamespaceOf=${unit}`,
+  ];
   // The variables come from the unit's files, because every user can read the arguments and `Environment=`.
-  let properties = [`PartOf=${unit}`, `JoinsNamespaceOf=${unit}`];
   const files = [`-${variablesPath(item, host)}`].concat(request.environmentFiles);
   if (request.secretValuesFile.length > 0) files.push(request.secretValuesFile);
   for (let i = 0; i < files.length; i++) properties.push(`EnvironmentFile=${files[i]}`);
@@ -46,10 +54,12 @@ export function sandboxedCommand(
   argv.push(`--description=Command in ${item.id} of ${item.service}`);
   for (let i = 0; i < properties.length; i++) argv.push(`--property=${properties[i]}`);
   // The shell searches the program's PATH. systemd expands variables in the arguments, unless "$" is doubled.
-  const command = ["/bin/sh", "-c", 'exec "$@"', "sh"].concat(request.command);
+  const command = ["/bin/sh", "-c", request.isCheck ? 'exec "$@"' : reportingStop, "sh"].concat(
+    request.command,
+  );
   argv.push("--");
   for (let i = 0; i < command.length; i++) argv.push(command[i].split("$").join("$$"));
   if (request.isCheck) return argv;
-  if (managerVersion(host) >= 254) user.push("--expand-environment=no");
+  if (version >= 254) user.push("--expand-environment=no");
   return ["sh", "-c", boundToClient, user.join(" ")].concat(argv);
 }

@@ -105,6 +105,8 @@ Deno.test("a quota refuses growth and names the holders, and its slice follows t
     );
 
     await it.succeed("namespace confine team --memory 512MiB");
+    await it.host.clock.advance(5_000);
+    match(file(/team.slice$/), /MemoryMax=536870912/);
     equal((await deploy("team/big", "mem_reservation: 700m")).code, 0, it.output);
     match(file(/team.slice$/), /MemoryMax=536870912\nMemorySwapMax=0\n$/);
     await it.succeed("service delete team/big");
@@ -192,7 +194,7 @@ Deno.test("the name of a node stands for its replicas, and a one-off container h
     const { argv, env } = await it.host.clock.run(
       services.exec(ref, "web", ["echo", "it's"], { oneOff: true }),
     );
-    match(env.SCRIPT, /--network=.*--uidmap=.* 'echo' 'it'\\''s'\n$/);
+    match(env.SCRIPT, /--network=.*--uidmap=.* 'echo' 'it'\\''s' /);
     doesNotMatch(env.SCRIPT + argv.join(" "), /--publish|--network-alias|:ip=|hello/);
     equal(env.VARIABLES, "WORD=hello\n");
     ok(argv.includes("--property=Slice=system-khutulun.team.slice"));

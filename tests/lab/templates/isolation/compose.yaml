@@ -4,7 +4,7 @@ services:
     command: [sh, -c, "cat /built; sh /probe; exec web"]
     environment: { OWN_DATA: /volume, OWN_SECRET: /run/secrets/key, SECRET_KEY_BASE: "${KEY}" }
     secrets: [key]
-    volumes: ["volume:/volume"]
+    volumes: ["volume:/volume", "./uploads:/uploads"]
 secrets:
   key: { environment: KEY }
 volumes:
