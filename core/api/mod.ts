@@ -11,6 +11,7 @@ export type {
   BackupResult,
   BackupView,
   CauseView,
+  CertificateView,
   ClusterOverview,
   ClusterStatus,
   ConfinementView,

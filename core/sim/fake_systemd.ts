@@ -85,7 +85,7 @@ export class FakeSystemd {
         );
       // The simulator has no control groups.
       case "set-property":
-        return {};
+        return ok("");
       case "daemon-reload":
         this.reloads++;
         this.quadlets.generate();
@@ -332,7 +332,7 @@ export class FakeSystemd {
 }
 
 /** The `systemctl` options of the oldest supported systemd (239). Any newer option fails the command. */
-const knownOptions = /^--(user|system|quiet|now|no-\w+|what=state|property(=.*)?)?$/;
+const knownOptions = /^--(runtime|user|system|quiet|now|no-\w+|what=state|property(=.*)?)?$/;
 
 function propertiesWanted(words: readonly string[]): string[] {
   return words.flatMap((word, index) => {
