@@ -79,12 +79,15 @@ export class CopyFence {
     const { fence, isolation, membership } = this.context;
     const note = (host: string): void =>
       this.noteCopy(host, membership.stateFacts.get(host)?.serial);
-    for (const host of membership.stateFacts.keys()) note(host);
     return {
       name: "state-copy",
       action: "check whether the state is outdated",
       queue: this.#queue,
-      triggers: [() => membership.onStateFacts(note)],
+      triggers: [() => {
+        // Gossip runs before the controllers do, and reports each change only once.
+        for (const host of membership.stateFacts.keys()) note(host);
+        return membership.onStateFacts(note);
+      }],
       retryDelay: { beats: 1 },
       runsWhileIsolated: true,
       isDetached: true,
