@@ -46,8 +46,8 @@ export interface ItemRecord {
   isRestarting?: boolean;
   /** This pass has started the item. */
   hasBegun?: boolean;
-  /** This pass has recorded a "repaired" event for the item. */
-  isRepaired?: boolean;
+  /** This pass has written the files of the running item, so a restart does not mean that the item had exited. */
+  isRewritten?: boolean;
 }
 
 export class ItemRecords {

@@ -46,6 +46,10 @@ export class LastAppliedRecord {
     return { ...stored, items: asJson(items) };
   }
 
+  async items(): Promise<readonly AppliedItem[]> {
+    return appliedItems(this.#written ?? await this.read());
+  }
+
   async #write({ slots: _, ...applied }: PlacementsSpec): Promise<void> {
     await this.#open().write({ ...applied, ...this.#slots.field });
   }
@@ -127,7 +131,7 @@ export class LastAppliedRecord {
   async #atRest(resting: ReadonlySet<string>, built: readonly BuiltItem[]): Promise<AppliedItem[]> {
     const left = new Set([...resting].filter((id) => !built.some(({ item }) => item.id === id)));
     if (left.size === 0) return [];
-    return appliedItems(this.#written ?? await this.read()).filter(({ item }) => left.has(item.id));
+    return (await this.items()).filter(({ item }) => left.has(item.id));
   }
 }
 

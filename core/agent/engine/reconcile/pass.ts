@@ -1,10 +1,9 @@
 import { type Problem, problem, ProblemError, sameJson } from "../../../base/mod.ts";
-import { type HostPlan, type Instance, type Step, stepText } from "../../../plan/mod.ts";
+import type { HostPlan, Instance, Step } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
 import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
 import type { PluginResponses } from "../host_plan/response_cache.ts";
-import { itemsRendered } from "../host_plan/rendered_files.ts";
 import { withEarlySteps } from "./early_steps.ts";
 import { isPartOf, isUnknown, type ItemRecord, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
@@ -17,6 +16,7 @@ import { markBusy, releaseRemoved, runPlan, settlePlan } from "./plan_run.ts";
 import { delayRestart, markUnhealthy, recordFailure } from "./restarts/restarts.ts";
 import { postponeBlockedStarts } from "./blocked_starts.ts";
 import { holdForDependencies } from "./release_order.ts";
+import { recordRepairs } from "./repair_events.ts";
 
 /** The delay before repeating a pass during which the service changed. */
 const changedRetryMs = 1_000;
@@ -225,28 +225,6 @@ async function holdUnrecorded(pass: PassState, plan: HostPlan): Promise<boolean>
     isOutdated ||= plan.steps.some(({ item }) => item === id);
   }
   return isOutdated;
-}
-
-/**
- * Records a "repaired" event for each ready item whose files were changed outside Khutulun. Expected writes do not count: a
- * rolling update, a longer restart delay after an exit, newly rendered files, a port that is opened to other hosts, and a network
- * whose members have changed.
- */
-async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
-  if (pass.subject.previousStatus?.acted !== pass.generation) return;
-  const expected = new Set([...itemsRendered(plan.steps, pass.items), ...pass.portsToOpen()]);
-  for (const { item, do: effect } of plan.steps) {
-    const record = pass.records.of(item);
-    const isRepair = "write" in effect &&
-      !pass.context.hooks.call("ownsFile", effect.write.path).includes(true) &&
-      !expected.has(item) && pass.item(item)?.item.properties.overlay === undefined &&
-      !pass.previous(item)?.outdated &&
-      pass.memory.crashLoops.exitCount(item) === 0;
-    if (!isRepair || record.isRepaired || record.observation?.phase !== "ready") continue;
-    record.isRepaired = true;
-    const steps = plan.steps.filter((each) => each.item === item).map(stepText);
-    await pass.record({ item, type: "repaired", data: { why: steps.join(", ") } });
-  }
 }
 
 function recordAnswers(pass: PassState, plan: HostPlan, answers: PluginResponses): void {

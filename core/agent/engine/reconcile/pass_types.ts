@@ -14,6 +14,7 @@ import type { ProvenChecks } from "./proven_checks.ts";
 import type { RestartBackoff } from "./restarts/restart_backoff.ts";
 import type { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import type { RollingUpdateMemory } from "./rolling_update/rolling_update.ts";
+import type { AppliedItem } from "../host_plan/applied_items.ts";
 
 export interface PassResult {
   /** The generation that was reconciled, or 0 if the service has no graph. */
@@ -96,6 +97,8 @@ export interface PassSubject {
   readonly snapshot: ServiceSnapshot;
   /** Instances that keep running as their old node type, each with the reason. */
   readonly waiting?: ReadonlyMap<string, Problem>;
+  /** Returns the items of the previous pass. */
+  readonly lastApplied?: () => Promise<readonly AppliedItem[]>;
   /**
    * Adds items to the last-applied record before their first step. Returns a problem for each item that was not added.
    */

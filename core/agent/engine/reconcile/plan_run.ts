@@ -149,7 +149,7 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   // A port's firewall unit restarts if the list of client hosts changes.
   const reopened = pass.portsToOpen();
   for (const { id } of started) {
-    const hadExited = records.has(id, "hasBegun") && !records.has(id, "isRepaired") &&
+    const hadExited = records.has(id, "hasBegun") && !records.has(id, "isRewritten") &&
       pass.wasUpToDate(id) && !reopened.has(id);
     if (records.has(id, "restartedAfterChecks") || hadExited) records.of(id).isRestarting = true;
   }

@@ -227,7 +227,8 @@ export class ServiceReconciler {
     const applied = { pins: snapshot.resolver.pins, leaving: this.#orphans.leaving };
     const recordNew = (built: readonly BuiltItem[]) =>
       this.#lastApplied.add(acted, { ...applied, built });
-    const subject = { state, previousStatus, snapshot, waiting, recordNew };
+    const lastApplied = () => this.#lastApplied.items();
+    const subject = { state, previousStatus, snapshot, waiting, lastApplied, recordNew };
     const pass = new PassState(this.#context, this.#memory, subject, signal);
     const result = await runPass(pass);
     if (result.isGone) this.#context.redactors.retain(this.#ref, () => false);

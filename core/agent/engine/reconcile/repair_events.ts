@@ -1,0 +1,42 @@
+/** Distinguishes the repair of a file that was changed outside Khutulun from the agent's own changes. */
+import { sameJson } from "../../../base/mod.ts";
+import { type HostPlan, stepText } from "../../../plan/mod.ts";
+import type { Item } from "../../../plugin/mod.ts";
+import { itemsRendered } from "../host_plan/rendered_files.ts";
+import type { PassState } from "./pass_state.ts";
+
+/**
+ * Records a "repaired" event for each ready item whose files are written although its input is unchanged. The input can change
+ * without a new generation, for example with the address of a server.
+ */
+export async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
+  if (pass.subject.previousStatus?.acted !== pass.generation) return;
+  const expected = new Set([...itemsRendered(plan.steps, pass.items), ...pass.portsToOpen()]);
+  for (const { item, do: effect } of plan.steps) {
+    const record = pass.records.of(item);
+    if (!("write" in effect) || record.isRewritten || record.observation?.phase !== "ready") {
+      continue;
+    }
+    if (pass.context.hooks.call("ownsFile", effect.write.path).includes(true)) continue;
+    // An exit lengthens the restart delay in the unit.
+    if (pass.memory.crashLoops.exitCount(item) > 0) continue;
+    record.isRewritten = true;
+    if (expected.has(item) || !await isAsLastApplied(pass, item)) continue;
+    const steps = plan.steps.filter((each) => each.item === item).map(stepText);
+    await pass.record({ item, type: "repaired", data: { why: steps.join(", ") } });
+  }
+}
+
+async function isAsLastApplied(pass: PassState, id: string): Promise<boolean> {
+  const built = pass.item(id);
+  const { outdated, phase } = pass.previous(id) ?? {};
+  // The record also has the input of an item whose steps the last pass could not run.
+  if (!built || outdated || phase !== "ready" || built.item.properties.overlay) return false;
+  const applied = (await pass.subject.lastApplied?.())?.find(({ item }) => item.id === id);
+  return applied?.plugin.digest === built.plugin.digest &&
+    sameJson(inputOf(applied.item), inputOf(built.item));
+}
+
+function inputOf({ artifacts, properties, relations }: Item): unknown {
+  return [artifacts, properties, relations];
+}
