@@ -439,6 +439,7 @@ service_template:
           url: "postgresql://{name}:{password}@{endpoint}/{name}?sslmode=require"
           passwords: { $get_input: databases }
           grants: { $get_input: grants }
+          created_by: logins
     - offered-logins:
         type: Offer
         targets: [primary]
@@ -446,6 +447,7 @@ service_template:
           url: { $concat: ["postgresql://{name}:{password}@{endpoint}/", { $get_input: database }, "?sslmode=require"] }
           passwords: { $get_input: logins }
           grants: { $get_input: grants }
+          created_by: logins
     - no-archive:
         type: Warning
         properties:

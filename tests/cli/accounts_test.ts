@@ -8,8 +8,9 @@ service_template:
   inputs:
     teams: { type: list, entry_schema: string, default: [team] }
     url: { type: string, default: "sql://{name}:{password}@{endpoint}/one" }
+    port: { type: integer, default: 5432 }
   node_templates:
-    sql: { type: Port, properties: { port: 5432 } }
+    sql: { type: Port, properties: { port: { $get_input: port } } }
     main:
       type: Container
       properties: { image: "example.org/db:1" }
@@ -119,4 +120,32 @@ Deno.test("an offer cannot name a secret by a path", () =>
     it.files["db.yaml"] = server.replace("shop: pw", "shop: ../default/pw");
     await it.succeed("service deploy db db.yaml");
     match((await deploy("shop", "db/shop")).stderr, /not the name of a secret/);
+  }));
+
+Deno.test("a client that gets a new address has neither drifted nor exited", () =>
+  withServer(async (it, deploy) => {
+    await deploy("shop", "db/cache");
+    await it.succeed("service update db -i port=5433");
+    await it.host.clock.advance(60_000);
+    match(Object.values(it.host.files()).join(), /URL=redis:\/\/10\.0\.0\.1:5433/);
+    doesNotMatch((await it.succeed("event list shop")).stdout, /drifted|exited/);
+  }));
+
+Deno.test("a new client is refused until the node that creates the accounts is ready", () =>
+  withServer(async (it, deploy) => {
+    await deploy("shop", "db/shop");
+    it.files["db.yaml"] = server.replace("passwords:", "created_by: logins, passwords:")
+      .replace(
+        "  policies:",
+        `    logins: { type: Container, properties: { image: "example.org/db:1" } }\n  policies:`,
+      );
+    await it.succeed("service deploy db db.yaml");
+    await it.succeed("service stop db logins");
+    match(
+      (await deploy("wiki", "db/wiki")).stderr,
+      /"logins", which creates the accounts, is not ready/,
+    );
+    equal((await deploy("shop", "db/shop")).code, 0, it.output);
+    await it.succeed("service start db logins");
+    equal((await deploy("wiki", "db/wiki")).code, 0, it.output);
   }));

@@ -7,6 +7,8 @@ export interface OfferedAccount {
   /** Has the placeholders `{password}` and `{endpoint}`. */
   readonly url: string;
   readonly secret?: string;
+  /** The node that creates the account. */
+  readonly createdBy?: string;
   /** The other namespaces that may use the account. */
   readonly grants: readonly string[];
 }
@@ -18,6 +20,7 @@ export function offeredAccounts(clout: Clout | undefined): OfferedAccount[] {
     const [url, passwords = new Map([[name, undefined]]), grants] = ["url", "passwords", "grants"]
       .map((key) => properties.get(key) ?? undefined);
     if (node === undefined || typeof url !== "string" || !(passwords instanceof Map)) return [];
+    const createdBy = properties.get("created_by");
     return [...passwords].map(([account, secret]) => {
       const namespaces = grants instanceof Map ? grants.get(account) : undefined;
       return {
@@ -25,6 +28,7 @@ export function offeredAccounts(clout: Clout | undefined): OfferedAccount[] {
         node,
         url: url.replaceAll("{name}", encodeURIComponent(account)),
         ...(typeof secret === "string" && url.includes("{password}") && { secret }),
+        ...(typeof createdBy === "string" && { createdBy }),
         grants: Array.isArray(namespaces)
           ? namespaces.filter((each) => typeof each === "string" && /^[a-z\d-]+$/.test(each))
           : [],

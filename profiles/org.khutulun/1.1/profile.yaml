@@ -241,6 +241,11 @@ policy_types:
         type: map
         entry_schema: string
         required: false
+      created_by:
+        description: >-
+          The node that creates the accounts. A new client is refused until that node is ready with its current version.
+        type: string
+        required: false
       grants:
         description: Maps accounts to the other namespaces that may use them.
         type: map

@@ -27,6 +27,13 @@ import type { Store } from "../../../store/mod.ts";
 import { notGranted } from "../../services/items/external_nodes.ts";
 import { urlVariable } from "../../services/state/secret_values.ts";
 import type { SecretsContext } from "./request_secrets.ts";
+import {
+  allAlive,
+  isAsWanted,
+  readServiceState,
+  type ServiceState,
+} from "../../services/state/service_state.ts";
+import { hasPendingChange } from "../../services/state/pending_changes.ts";
 
 /** @param earlier A graph whose accounts stay valid without an offer, so that a missing service blocks no rollback. */
 export async function withAccounts(
@@ -57,6 +64,39 @@ export async function withAccounts(
     }
   }
   return { ...clout, vertexes };
+}
+
+/** Refuses a new account that its server may not have created yet. The server's status never blocks an existing client. */
+export async function requireCreatedAccounts(
+  store: Store,
+  { graph, ref }: ServiceState,
+  clout: Clout,
+): Promise<void> {
+  const known = new Set(accountsIn(graph?.spec.clout).map((each) => secretOf(ref, each)));
+  for (const account of accountsIn(clout).filter((each) => !known.has(secretOf(ref, each)))) {
+    const { owner, offered: { createdBy } = {} } = await findOffer(store, ref, account);
+    if (createdBy === undefined) continue;
+    const state = await readServiceState(store, owner, allAlive, "newest");
+    const creators = state.instances.filter(({ vertex }) =>
+      state.graph!.spec.clout.vertexes.get(vertex)?.name === createdBy
+    );
+    const isCreated = creators.some((each) =>
+      each.want === "running" && isAsWanted(state, each) && !hasPendingChange(state, each)
+    );
+    if (isCreated) continue;
+    refuse(
+      account,
+      creators.length === 0
+        ? {
+          why: `That service has no instance of "${createdBy}"`,
+          fix: 'Correct "created_by" in the Offer of that service',
+        }
+        : {
+          why: `Its node "${createdBy}", which creates the accounts, is not ready`,
+          fix: "Deploy again when that service is ready",
+        },
+    );
+  }
 }
 
 /** Returns the passwords of a graph's accounts as the secrets of a request, escaped for a URL. */

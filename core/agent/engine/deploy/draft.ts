@@ -51,7 +51,7 @@ import type { DeployRequest } from "./requests.ts";
 import { type PlacedDraft, planUpdate } from "./start_first.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
 import { returningData } from "../../services/data/kept_data.ts";
-import { accountSecrets } from "./accounts.ts";
+import { accountSecrets, requireCreatedAccounts } from "./accounts.ts";
 
 /** Limits concurrent plan requests, because hundreds of TLS handshakes at once would exceed the connect timeout. */
 const askedHostsMax = 16;
@@ -184,6 +184,7 @@ export class Drafter {
     }
     const templateArtifacts = snapshots.indexOf(template, files);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins, rebuilt });
+    await requireCreatedAccounts(this.#context.store, state, clout);
     const values = { ...request.secrets, ...await accountSecrets(this.#context, state.ref, clout) };
     const secrets = request.secrets || Object.keys(values).length > 0
       ? await planSecrets(this.#context, state, values)

@@ -368,8 +368,8 @@ AGENT_SERVICE_USED:
 
 AGENT_ACCOUNT:
   cause: >-
-    The service connects to an account that the other service does not offer to this namespace, or
-    the connection cannot be used as written. Nothing was changed.
+    The service connects to an account that the other service does not offer to this namespace or
+    has not created yet, or the connection cannot be used as written. Nothing was changed.
   fix: >-
     Check the names, and deploy the other service first. An account in another namespace needs a
     grant. See deploy/connections.md in the manual.
