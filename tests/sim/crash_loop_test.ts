@@ -71,3 +71,19 @@ Deno.test("an update stops a crash loop before it writes the unit, so that syste
     await life.stop();
   });
 });
+
+Deno.test("a second bad update is rolled back although the first rollback is incomplete", async () => {
+  await IncludedPluginsHost.with(async (seeded) => {
+    const host = await seeded(crashingServers);
+    const life = await host.start();
+    await deployHello(host, life, { isAlone: true });
+    life.faults.add({ subject: /systemctl.* restart /, fault: { delayMs: 2_000 } });
+    for (const greeting of ["dies after 100", "dies after 200"]) {
+      const { end } = await deployHello(host, life, { isAlone: true, greeting });
+      assert.equal(end?.problem?.code, "AGENT_ROLLED_BACK", greeting);
+    }
+    await host.clock.advance(30_000);
+    assert.deepEqual(greetings(host), ["hello"]);
+    await life.stop();
+  });
+});

@@ -14,6 +14,7 @@ import type { InterimStatus } from "./interim_status.ts";
 import type { PassState } from "./pass_state.ts";
 import { delayRestart, recordFailure, recordStart } from "./restarts/restarts.ts";
 import { busyEveryMs } from "./rolling_update/rolling_update.ts";
+import { skipDamaged } from "../../../store/mod.ts";
 
 /** `checkStart` runs immediately before each start step, and throws if the item may not start. */
 export function runPlan(
@@ -41,7 +42,7 @@ export function runPlan(
       await pass.fenced.admit(step);
       if (step.gate === "start") await checkStart?.(step.item);
       await recordLeaving(step);
-      if (isRequestedChange(pass, step.item)) {
+      if (isRequestedChange(pass, step.item) || await followsRollback(pass, step)) {
         memory.uptimeChecks.begin(step.item, pass.rollingUpdate.request);
       }
       if (step.gate === "start" && !pass.isRestart(step.item)) await memory.logs.begin(step);
@@ -102,6 +103,15 @@ function isRequestedChange(pass: PassState, id: string): boolean {
     return isServing(servingPhase(previous));
   }
   return pass.serves(id) && previous.outdated !== undefined;
+}
+
+/** Whether a step starts the next version of the instance whose failure has caused the preceding rollback. */
+async function followsRollback(pass: PassState, { gate, item }: Step): Promise<boolean> {
+  const { graph, ref } = pass.subject.state;
+  const { previous } = graph!.spec;
+  if (gate !== "start" || previous === undefined || pass.isKnown(item)) return false;
+  const request = await pass.context.store.asked(ref).at(previous).catch(skipDamaged);
+  return request?.spec.rolledBack?.item === item;
 }
 
 /**

@@ -41,18 +41,18 @@ export function rollbackTargetOf(
     changes.filter(({ change }) => change !== "unchanged" && change !== "create")
       .map(({ id }) => id),
   );
+  // A rollback whose graph was never written has restored nothing.
+  const isRestored = state.asked?.generation === current &&
+    state.asked.spec.rolledBack !== undefined;
   const replaced = wanted.filter((each) =>
     (changing.has(each.id) || changedChecks?.has(partsOfInstanceId(each.id).node)) &&
-    isServing(state, each)
+    (isServing(state, each) || isRestored && isBeingRestored(state, each))
   );
   // A request such as a scaling changes no running instance, but leaves a migration, or a held or start-first update, in progress.
   const isMigrating = previous !== undefined && hasPendingMigration(state);
   const isPending = isMigrating && state.asked?.spec.update?.rollback !== false ||
     isUnderway && wanted.some(({ onHold, surge }) => onHold || surge);
   if (replaced.length === 0) return isPending && previous !== next ? { previous } : {};
-  // A rollback whose graph was never written has restored nothing.
-  const isRestored = state.asked?.generation === current &&
-    state.asked.spec.rolledBack !== undefined;
   const isGood = isRestored ||
     !isMigrating && replaced.every((each) => hasCompletedUpdate(state, each));
   const good = isGood ? current : previous;
@@ -66,6 +66,11 @@ export function requestBeforeIncompleteUpdate(state: ServiceState): number | und
   return hasPendingMigration(state) || state.instances.some(isWaiting)
     ? state.graph?.spec.previous
     : undefined;
+}
+
+/** Whether a rollback has yet to show that an instance works again. */
+function isBeingRestored(state: ServiceState, instance: Instance): boolean {
+  return !hasCompletedUpdate(state, instance) || phaseOf(state, instance) === "starting";
 }
 
 function isServing(state: ServiceState, instance: Instance): boolean {
