@@ -1,3 +1,5 @@
+import { createHash } from "node:crypto";
+
 /**
  * Returns a fingerprint for each unit that has a file in one of the directories. The fingerprint changes with the unit
  * file, its drop-ins (`UNIT.d/`, systemctl edit) and the targets that want it (`TARGET.wants/`, systemctl enable).
@@ -35,6 +37,10 @@ function namesIn(directory: string): string[] {
 /** Follows symbolic links, because an agent with a custom root directory links its unit files from there. */
 function fingerprintFile(path: string): string {
   try {
+    // Each reload writes the units of all quadlets again.
+    if (/\/generator(\.early|\.late)?\//.test(path)) {
+      return createHash("sha256").update(Deno.readFileSync(path)).digest("base64");
+    }
     const { ino, size, mtime } = Deno.statSync(path);
     return `${ino}/${size}/${mtime?.getTime()}`;
   } catch {
