@@ -30,6 +30,13 @@ class IdleCluster {
       isAlone: true,
       port: { port: 10_000 + index },
       greeting,
+      // The budgets are those of one busy host and hosts without services.
+      policies: [{
+        name: "here",
+        types: ["org.khutulun:1.0::Placement"],
+        properties: { hosts: ["alpha"] },
+        targets: ["web"],
+      }],
       properties: { exclusive: index === 0 },
     });
     const ref = { namespace: "default", service };

@@ -3,6 +3,9 @@ import { hashText } from "./hash.ts";
 import type { Claim, ClaimWanted } from "../instances/instance.ts";
 import type { HostInventory } from "./inventory.ts";
 
+/** Other services count in steps, so that a reviewed plan rarely changes because of another deploy. */
+const servicesPerLevel = 4;
+
 /** An instance that requests a claim. The instance keeps its existing claims if possible. */
 export interface Claimant {
   readonly id: string;
@@ -26,6 +29,7 @@ export class HostState {
   readonly #foreign = new Map<string, HostInventory["listeners"][number]>();
   readonly #own = new Map<string, string>();
   readonly #planned = new Map<string, string>();
+  readonly #crowding: number;
   #cpus: number;
   #memoryBytes: number;
   /** The number of instances on the host, across all services. */
@@ -35,25 +39,28 @@ export class HostState {
     this.#cpus = host.used?.cpus ?? 0;
     this.#memoryBytes = host.used?.memoryBytes ?? 0;
     this.count = host.instances ?? 0;
+    const otherServices = new Set<string>();
     for (const claim of host.claims) {
       const key = `${claim.kind}/${claim.key}`;
       const isOwn = claim.namespace === ref.namespace && claim.service === ref.service;
       const holder = `instance "${claim.instance}" of service "${claim.service}"`;
       if (isOwn) this.#own.set(key, claim.instance);
       else this.#others.set(key, describeOtherService(claim, ref, holder));
+      if (!isOwn) otherServices.add(`${claim.namespace}/${claim.service}`);
     }
+    this.#crowding = Math.floor(otherServices.size / servicesPerLevel);
     for (const each of host.listeners) {
       const { key } = each;
       if (!this.#own.has(key) && !this.#others.has(key)) this.#foreign.set(key, each);
     }
   }
 
-  /** The host's load: the larger of its CPU and memory utilisation, with the instance count as a tie-breaker. */
+  /** The larger of the CPU and memory utilisation. Ties are broken by the instance count, so that replicas spread, and then by the other services. */
   get load(): number {
     const { cpus = 0, memoryBytes = 0 } = this.host.capacity ?? {};
     const part = (used: number, all: number) => all > 0 ? used / all : 0;
     return Math.max(part(this.#cpus, cpus), part(this.#memoryBytes, memoryBytes)) +
-      this.count / 1_000;
+      this.count / 1_000 + this.#crowding / 1e7;
   }
 
   get cpusFree(): number {
