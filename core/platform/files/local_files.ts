@@ -5,6 +5,8 @@ import type { FileInfo, Files, ReplaceOptions } from "../../ports/mod.ts";
 import { toFileError } from "./file_errors.ts";
 import { isAbsence, refuseDirectory, runFileOperation, toFileInfo } from "./_sync_files.ts";
 
+const hasUsualUmask = (Deno.umask() & 0o022) === 0o022;
+
 /**
  * File operations for local disks, without protection against a hung mount.
  *
@@ -64,6 +66,10 @@ export class LocalFiles implements Files {
     options?: { mode?: number; sync?: boolean },
   ): Promise<void> {
     return attempt("append", path, async () => {
+      // One call instead of three, for the many small files of a folder. The umask then yields the same mode.
+      if (options === undefined && hasUsualUmask) {
+        return await Deno.writeFile(path, bytesOf(content), { append: true });
+      }
       const file = await fs.open(path, "a", options?.mode ?? 0o644);
       try {
         await writeAll(file, content);
@@ -174,9 +180,13 @@ async function attempt<T>(operation: string, path: string, work: () => Promise<T
 }
 
 async function writeAll(file: fs.FileHandle, content: string | Uint8Array): Promise<void> {
-  const bytes = typeof content === "string" ? new TextEncoder().encode(content) : content;
+  const bytes = bytesOf(content);
   for (let written = 0; written < bytes.length;) {
     const { bytesWritten } = await file.write(bytes, written, bytes.length - written);
     written += bytesWritten;
   }
+}
+
+function bytesOf(content: string | Uint8Array): Uint8Array {
+  return typeof content === "string" ? new TextEncoder().encode(content) : content;
 }

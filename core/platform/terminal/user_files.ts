@@ -23,14 +23,15 @@ export const userFiles = {
   read: (path: string): Promise<Uint8Array> => Deno.readFile(path),
 
   /** Reads up to `length` bytes at an offset. Returns fewer bytes at the end of the file. */
+  // deno-lint-ignore require-await -- synchronous calls are several times faster for many small files
   async readPart(path: string, offset: number, length: number): Promise<Uint8Array> {
-    const file = await Deno.open(path);
+    const file = Deno.openSync(path);
     try {
-      await file.seek(offset, Deno.SeekMode.Start);
+      file.seekSync(offset, Deno.SeekMode.Start);
       const bytes = new Uint8Array(length);
       let count = 0;
       while (count < length) {
-        const step = await file.read(bytes.subarray(count));
+        const step = file.readSync(bytes.subarray(count));
         if (step === null) break;
         count += step;
       }

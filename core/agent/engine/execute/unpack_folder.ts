@@ -18,6 +18,7 @@ export interface UnpackPorts {
 /** Enough for a path and a link target of 4,096 bytes each, with escapes. */
 const headerBytesMax = 64 * 1024;
 const commandMs = 600_000;
+const filesPerBatch = 16;
 const linksPerCommand = 100;
 const linking = 'while [ $# -gt 0 ]; do ln -sT -- "$1" "$2"; shift 2; done';
 
@@ -38,6 +39,7 @@ export async function unpackFolder(
   const stream = new ChunkReader(chunks);
   const kinds = new Map<string, FolderEntry[0]>([["", "directory"]]);
   const links = new Map<string, string>();
+  const unfinished: UnfinishedFile[] = [];
   let leftBytes: number = folderLimits.bytesMax;
   await files.makeDirectory(directory);
   await files.setMode(directory, 0o755);
@@ -54,24 +56,45 @@ export async function unpackFolder(
       links.set(path, entry[2]);
       continue;
     }
-    if (entry[0] === "directory") await files.makeDirectory(target);
-    else {
-      if ((leftBytes -= entry[2]) < 0) refuse("It is too large");
-      let dueBytes = entry[2];
-      do {
-        const piece = await stream.take(dueBytes);
-        await files.append(target, piece);
-        dueBytes -= piece.length;
-      } while (dueBytes > 0);
+    const mode = isBuildContext ? contextModeOf(entry) : defaultModeOf(kind);
+    if (entry[0] === "directory") {
+      await files.makeDirectory(target);
+      await files.setMode(target, mode);
+      continue;
     }
-    await files.setMode(target, isBuildContext ? contextModeOf(entry) : defaultModeOf(kind));
+    if ((leftBytes -= entry[2]) < 0) refuse("It is too large");
+    let piece = await stream.take(entry[2]);
+    for (let dueBytes = entry[2] - piece.length; dueBytes > 0; dueBytes -= piece.length) {
+      await files.append(target, piece);
+      piece = await stream.take(dueBytes);
+    }
+    if (unfinished.push({ target, piece, mode }) === filesPerBatch) {
+      await finishFiles(files, unfinished.splice(0));
+    }
   }
+  await finishFiles(files, unfinished);
   const escaping = isBuildContext ? undefined : findEscapingLink(links);
   if (escaping !== undefined) refuse(`The link "${escaping}" leads out of the folder`);
   const pairs = [...links].map(([path, target]) => [target, `${directory}/${path}`]);
   for (let at = 0; at < pairs.length; at += linksPerCommand) {
     await run(ports, ["sh", "-ec", linking, "ln", ...pairs.slice(at, at + linksPerCommand).flat()]);
   }
+}
+
+/** A file that lacks its last piece and its mode. */
+interface UnfinishedFile {
+  readonly target: string;
+  readonly piece: Uint8Array;
+  readonly mode: number;
+}
+
+/** Writes concurrently. After an error it waits for the other writes, because the caller removes the directory. */
+async function finishFiles(files: Files, batch: readonly UnfinishedFile[]): Promise<void> {
+  const results = await Promise.allSettled(batch.map(async ({ mode, piece, target }) => {
+    await files.append(target, piece);
+    await files.setMode(target, mode);
+  }));
+  for (const each of results) if (each.status === "rejected") throw each.reason;
 }
 
 /** Flushes an unpacked folder to the disk. One call for all files is far quicker than an fsync for each file. */
