@@ -5,9 +5,11 @@ import { WorkQueue } from "../controllers/work_queue.ts";
 import { bootOfProcess } from "./boot_id.ts";
 import { HeartbeatWatch } from "./heartbeat_watch.ts";
 import { announcesRestart } from "./heartbeat_words.ts";
+import { stillMsMin } from "./liveness.ts";
 
 /** Heartbeat poll intervals: fast for suspect hosts, slow for dead hosts and hosts unknown to gossip. */
 const watchEveryMs = 1_000;
+const watchMinMs = 100;
 const watchSlowlyEveryMs = 5_000;
 
 /** Limits concurrent reads, because after a cluster-wide start every host suspects all other hosts. */
@@ -75,9 +77,10 @@ export class SuspectHostMonitor {
         onRead();
         if (this.#hosts.size === 0) return;
         const isAllSlow = [...this.#hosts].every((host) => this.isSlow(host));
-        return {
-          ms: isAllSlow && this.#hosts.size <= readsAtOnceMax ? watchSlowlyEveryMs : watchEveryMs,
-        };
+        if (isAllSlow && this.#hosts.size <= readsAtOnceMax) return { ms: watchSlowlyEveryMs };
+        // The read that can declare a host dead happens as early as possible.
+        const left = [...this.#hosts].map((host) => stillMsMin - (this.stillMs(host) ?? 0));
+        return { ms: Math.ceil(Math.min(watchEveryMs, ...left.filter((ms) => ms > watchMinMs))) };
       },
     };
   }
