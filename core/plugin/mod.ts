@@ -41,10 +41,12 @@ export { appendsStep, type HostFunctionName, hostFunctionNames } from "./host_fu
 export type { CommandKind, CommandRule, HostRequirement, Manifest } from "./manifest.ts";
 export {
   bridgePrefixes,
+  directChecks,
   hasTrait,
   imageBuilder,
   imageTraitOf,
   localPlugins,
+  passiveTypes,
   pluginSecretOf,
   removalWrappers,
   staysInUnit,

@@ -70,6 +70,17 @@ export const localPlugins: ReadonlySet<string> = new Set(declared.localPlugins);
 export const bridgePrefixes: Readonly<Record<"containers" | "guests", readonly string[]>> =
   declared.bridgePrefixes;
 
+/** For an instance whose command prefix begins with `enter`, `inspect` prints the container's id, OCI runtime and configuration file. */
+export const directChecks: Readonly<Record<"enter" | "inspect" | "runtimes", readonly string[]>> =
+  declared.directChecks;
+
+/** The types whose instances run no program and hold no data, if the named plugin implements them. */
+export const passiveTypes: readonly {
+  readonly plugin: string;
+  readonly type: string;
+  readonly isNetwork?: boolean;
+}[] = declared.passiveTypes;
+
 export function hasTrait({ types }: Typed, trait: Trait): boolean {
   return types.some((type) => byType.get(type)?.traits.includes(trait));
 }

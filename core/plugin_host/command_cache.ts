@@ -9,6 +9,7 @@ const maxAgeMs = 2_000;
 const entriesMax = 64;
 
 interface CachedResult {
+  readonly argv: readonly string[];
   readonly result: CommandResult;
   readonly endedMs: number;
   /** The plugin calls that have received the result. */
@@ -23,6 +24,18 @@ export class CommandCache {
   readonly #results = new Map<string, CachedResult>();
 
   constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
+
+  /** Returns a new cache with the successful results that the caller knows to be still true. */
+  renewed(isCurrent: (argv: readonly string[]) => boolean): CommandCache {
+    const cache = new CommandCache(this.clock);
+    const endedMs = this.clock.monotonicMs();
+    for (const [key, each] of this.#results) {
+      if (each.result.exit === 0 && isCurrent(each.argv)) {
+        cache.#results.set(key, { ...each, endedMs });
+      }
+    }
+    return cache;
+  }
 
   /** Returns a cached result, or calls `run`. A plugin call that repeats a command wants a new result, and gets one. */
   async resultOf(
@@ -43,7 +56,7 @@ export class CommandCache {
     const result = await run();
     if (result.failure === undefined && this.#results.size < entriesMax) {
       const endedMs = this.clock.monotonicMs();
-      this.#results.set(key, { result, endedMs, readers: new WeakSet([call]) });
+      this.#results.set(key, { argv, result, endedMs, readers: new WeakSet([call]) });
     }
     return result;
   }

@@ -9,3 +9,4 @@ export { httpService } from "./http_service.ts";
 export { type PluginAnswer, PluginInvoker } from "./plugin_invoker.ts";
 export type * from "./invocation.ts";
 export { CommandCache } from "./command_cache.ts";
+export { withCachedVersions } from "./program_versions.ts";

@@ -5,6 +5,8 @@
  * agent supervises.
  */
 export interface UnitWatch {
+  /** Whether a service manager is currently signalling all changes. Absent if the watch polls. */
+  readonly isSubscribed?: boolean;
   /**
    * Calls back with the name of a changed unit (without `.service`), or with `undefined` if any unit may have changed
    * because the subscription was re-established. Returns a function that stops watching.

@@ -40,7 +40,10 @@ export const wallTimeUses: readonly WallTimeUse[] = [
   },
   {
     why: "A program's modification time is only compared for equality, as part of a cache key",
-    files: ["core/agent/services/packages/requirement_checker.ts"],
+    files: [
+      "core/plugin_host/program_versions.ts",
+      "core/agent/services/packages/requirement_checker.ts",
+    ],
   },
   {
     why:

@@ -9,6 +9,7 @@ import type { HostPlanner } from "./host_plan/host_planner.ts";
 import type { PluginResponseCache } from "./host_plan/response_cache.ts";
 import type { RolloutSummaries } from "./reconcile/rolling_update/rollout_summaries.ts";
 import type { DeployHooks } from "./deploy_hooks.ts";
+import type { ContainerChecks } from "../services/items/container_checks.ts";
 
 /** The context of the services layer, with the planners and the hooks of the features. */
 export interface EngineContext extends ServicesContext {
@@ -21,6 +22,7 @@ export interface EngineContext extends ServicesContext {
   readonly hostChecks: HostCheckPlugins;
   readonly requirementChecker: RequirementChecker;
   readonly folders: HostFolders;
+  readonly containerChecks: ContainerChecks;
   readonly rollouts: RolloutSummaries;
   readonly hooks: HookChain<ReconcileHooks>;
   readonly deployHooks: HookChain<DeployHooks>;

@@ -8,7 +8,12 @@ import { fileClock } from "../../store/mod.ts";
 import type { AgentPorts } from "../runtime/context/agent_ports.ts";
 import { filesAt } from "../runtime/context/files_at.ts";
 import { PeerAddresses } from "../runtime/members/peer_addresses.ts";
-import { type HostServices, httpService, PluginInvoker } from "../../plugin_host/mod.ts";
+import {
+  type HostServices,
+  httpService,
+  PluginInvoker,
+  withCachedVersions,
+} from "../../plugin_host/mod.ts";
 import { HostCheckPlugins } from "../services/packages/host_check_plugins.ts";
 import { RequirementChecker } from "../services/packages/requirement_checker.ts";
 import type { ServicesContext } from "../services/services_context.ts";
@@ -25,6 +30,7 @@ import { lookupService } from "./host_plan/lookup_service.ts";
 import { PluginResponseCache } from "./host_plan/response_cache.ts";
 import { RenderedFiles } from "./host_plan/rendered_files.ts";
 import { RolloutSummaries } from "./reconcile/rolling_update/rollout_summaries.ts";
+import { ContainerChecks } from "../services/items/container_checks.ts";
 
 /** The context that a feature's factory receives. */
 export interface Kernel extends EngineContext {
@@ -56,14 +62,16 @@ export function createKernel(
   };
   const shared = [ports.pluginRuntime, logger, catalog, hostServices] as const;
   const roots = { files, stateFiles, state: options.state };
-  const invoker = new PluginInvoker((path) => filesAt(path, roots), processes, ...shared);
+  const run = withCachedVersions(processes, files);
+  const invoker = new PluginInvoker((path) => filesAt(path, roots), { run }, ...shared);
   const freshInvoker = new PluginInvoker(emptyFiles, idleProcesses(processes), ...shared);
   const renderedFiles = new RenderedFiles(ports, facts);
-  const responseCache = new PluginResponseCache(clock);
+  const responseCache = new PluginResponseCache(clock, ports.unitWatch);
   const hooks = new HookChain<ReconcileHooks>();
   const folders = new HostFolders(services, options.paths.data, options.boot);
   const context: EngineContext = {
     ...services,
+    containerChecks: new ContainerChecks(processes, files),
     folders,
     hooks,
     deployHooks: new HookChain(),

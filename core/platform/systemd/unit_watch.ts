@@ -42,6 +42,7 @@ interface Watcher {
  * then calls back with `undefined`, because any unit may have changed.
  */
 export class SystemdUnitWatch implements UnitWatch {
+  isSubscribed = false;
   readonly #clock: Clock;
   readonly #connect: ConnectBus;
   readonly #logger: Logger;
@@ -90,7 +91,9 @@ export class SystemdUnitWatch implements UnitWatch {
       }
       onTried();
       if (connection) {
+        this.isSubscribed = true;
         await Promise.race([connection.closed, aborted(stop)]);
+        this.isSubscribed = false;
         connection.close();
       }
       await this.#clock.sleep(retryMs, stop).catch(() => {});

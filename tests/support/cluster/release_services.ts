@@ -1,6 +1,7 @@
 /** The services of the release simulation, as graphs for the model language. */
 import type { JsonObject, ServiceRef } from "../../../core/base/mod.ts";
 import { uploadOf } from "../simulation/simulated_host.ts";
+import type { View } from "../../../core/mesh/mod.ts";
 
 export interface Release {
   readonly version: string;
@@ -88,17 +89,50 @@ export function shopRequest(ref: ServiceRef, { fault, path, replicas, version }:
 }
 
 /** The type Container makes the process a front without giving it a service user, which the plugin models lack. */
-export const frontRequest = request({ namespace: "default", service: "front" }, [
-  node("proxy", "Process", {
-    types: ["org.khutulun:1.1::Container", ...typed("Process", "Workload")],
-    properties: {
-      command: ["client", { $get_artifact: ["SELF", "sites"] }],
-      environment: {},
-      serves_sites: true,
-    },
-    artifacts: { sites: { types: typed("RenderedFile", "File"), file: "sites.j2" } },
-  }),
-], []);
+export function frontRequest(hosts?: string[]) {
+  return request({ namespace: "default", service: "front" }, [
+    node("proxy", "Process", {
+      types: ["org.khutulun:1.1::Container", ...typed("Process", "Workload")],
+      properties: {
+        command: ["client", { $get_artifact: ["SELF", "sites"] }],
+        environment: {},
+        serves_sites: true,
+      },
+      artifacts: { sites: { types: typed("RenderedFile", "File"), file: "sites.j2" } },
+    }),
+  ], hosts ? [policy("Placement", ["proxy"], { hosts, each_host: true })] : []);
+}
+
+/** Renders the file of `frontRequest`. */
+export function renderRoutes(_file: unknown, view: unknown): Promise<string> {
+  const routes = (view as View).sites!.flatMap(({ name, to }) =>
+    to.map(({ host, port }) => `${name} ${host}:${port}`)
+  );
+  return Promise.resolve(JSON.stringify(routes.sort()));
+}
+
+/** Replicas with a site and a health check, so that their updates are start-first. */
+export function wideSiteRequest(ref: ServiceRef, version: string, replicas: number) {
+  const PORT = { $get_attribute: ["SELF", "port", "TARGET", "port"] };
+  return request(ref, [
+    program("web", { VERSION: version, PORT, IS_DRAINED: "yes" }, [
+      edge("port", "site", "Reserves"),
+    ]),
+    node("site", "Port", {
+      metadata: { "khutulun.follows": "instance" },
+      properties: {
+        from: 20_000,
+        to: 20_100,
+        sites: ["wide.example.org"],
+        open_to: ["connections"],
+      },
+    }),
+  ], [
+    policy("HealthCheck", ["web"], { path: "/", interval: "5 s", start: "20 s" }),
+    policy("Redundancy", ["web"], { min: 1, max: replicas }),
+    policy("Scattering", ["web"], {}),
+  ]);
+}
 
 /** One program on each host. In a large cluster, its updates use rollout summaries. */
 export function fleetRequest(version: string) {

@@ -4,7 +4,6 @@
  */
 import type { ApiHandlers, DeployAnswer } from "../../../core/agent/mod.ts";
 import { ProblemError, type ServiceRef } from "../../../core/base/mod.ts";
-import type { View } from "../../../core/mesh/mod.ts";
 import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { ProcessChecker } from "./cluster_checkers.ts";
@@ -17,6 +16,7 @@ import {
   fleetRequest,
   frontRequest,
   type Release,
+  renderRoutes,
   shopRequest,
   siteOf,
 } from "./release_services.ts";
@@ -36,18 +36,12 @@ export async function runReleaseSimulation(
   seed: string,
   parts: Partial<ClusterParts> = {},
 ): Promise<ClusterReport> {
-  const render = (_file: unknown, view: unknown) => {
-    const routes = (view as View).sites!.flatMap(({ name, to }) =>
-      to.map(({ host, port }) => `${name} ${host}:${port}`)
-    );
-    return Promise.resolve(JSON.stringify(routes.sort()));
-  };
   const cluster = await SimulatedCluster.formed({
     ...{ seed, hosts: releaseHostsOf(seed), embedded, nfs: nfsOf(seed) },
     parts: {
       ...clusterParts,
       isHealthy: ({ env }) => env.FAULT !== "unhealthy",
-      renderer: { ...clusterParts.renderer!, render },
+      renderer: { ...clusterParts.renderer!, render: renderRoutes },
       ...parts,
     },
   });
@@ -83,7 +77,7 @@ class ReleaseSimulation {
     this.#log(`${hosts.length} hosts${nfs ? ` with NFS ${nfs.version}` : ""}`);
     await this.cluster.start();
     await clock.advance(5_000);
-    await this.#insist("deploy front", ({ services }) => services.deploy(frontRequest));
+    await this.#insist("deploy front", ({ services }) => services.deploy(frontRequest()));
     await this.#releaseAll("first");
     this.#scheduleChange();
     this.#faults.start();

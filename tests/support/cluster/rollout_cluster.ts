@@ -5,6 +5,7 @@ import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/m
 import { observedFiles } from "../simulation/observed_files.ts";
 import { uploadOf } from "../simulation/simulated_host.ts";
 import { clusterParts, embedded, refOf } from "./cluster_service.ts";
+import { frontRequest, renderRoutes, wideSiteRequest } from "./release_services.ts";
 
 const ref = refOf("everywhere");
 const types = (name: string) => [`org.khutulun:1.0::${name}`];
@@ -17,6 +18,7 @@ type Policies = Readonly<Record<string, JsonObject>>;
 
 export class RolloutCluster {
   cluster!: SimulatedCluster;
+  #hasSite = false;
   onOperation?: (operation: string, path: string) => void;
 
   static async start(hosts: number, parts: Partial<ClusterParts> = {}): Promise<RolloutCluster> {
@@ -42,6 +44,24 @@ export class RolloutCluster {
     return self;
   }
 
+  /** Like `start`, but three hosts are fronts, and the process has a site. */
+  static async startWithSite(
+    hosts: number,
+    parts: Partial<ClusterParts> = {},
+  ): Promise<RolloutCluster> {
+    const self = await RolloutCluster.start(hosts, {
+      ...parts,
+      renderer: { ...clusterParts.renderer!, render: renderRoutes },
+    });
+    const { clock, hosts: all } = self.cluster;
+    await clock.run(
+      self.handlers.services.deploy(frontRequest(all.slice(1, 4).map(({ name }) => name))),
+    );
+    await clock.advance(5_000);
+    self.#hasSite = true;
+    return self;
+  }
+
   /** The API of the last host, which has no special role in a rollout. */
   get handlers() {
     return this.cluster.hosts.at(-1)!.agentProcess!.agent!.handlers;
@@ -49,7 +69,9 @@ export class RolloutCluster {
 
   /** Returns the version that each host runs. */
   versions(): (string | undefined)[] {
-    return this.cluster.hosts.map(({ machine }) => machine.running()[0]?.env.VERSION);
+    return this.cluster.hosts.map(({ machine }) =>
+      machine.running().find(({ env }) => env.VERSION)?.env.VERSION
+    );
   }
 
   /** Lets time pass, and returns the largest number of hosts that had no process older than the minimum uptime. */
@@ -70,7 +92,9 @@ export class RolloutCluster {
   /** Requests a version, and returns the new generation. */
   async deploy(version: string, policies: Policies = {}): Promise<number> {
     const upload = uploadOf({ "service.yaml": templateWith(policies) });
-    const request = { ref, template: { upload }, inputs: { version } };
+    const request = this.#hasSite
+      ? wideSiteRequest(ref, version, this.cluster.hosts.length)
+      : { ref, template: { upload }, inputs: { version } };
     const { generation, problems } = await this.cluster.clock.run(
       this.handlers.services.deploy(request),
     );

@@ -89,7 +89,8 @@ async function answerProcess(
         return { id, phase: "ready", owned: item.owned };
       }
       const needs: string[] = [];
-      if (isRunning && unwell) {
+      // Only a restart with a separate stop is drained.
+      if (isRunning && (unwell || (properties.environment as Record<string, string>)?.IS_DRAINED)) {
         const step = { key: `end ${id}`, item: id, why: `stop ${id}`, needs: [] };
         await host("end", { step: { ...step, gate: "start" }, pidPath, graceMs: 1_000 });
         needs.push(step.key);

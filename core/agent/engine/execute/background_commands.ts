@@ -37,6 +37,7 @@ const foregroundWaitMs = 3_000;
 /** The same for a command that reads a folder. Most incremental builds end in this time, and a second pass would delay the start. */
 const buildWaitMs = 5_000;
 
+const startWaitMs = 200;
 /** The time between SIGTERM and SIGKILL, in which a command can save its progress. */
 const graceMs = 60_000;
 
@@ -78,7 +79,9 @@ interface Run {
   foregroundEndMs: number;
   readonly stop: AbortController;
   /** Resolves when the command has ended, or the agent has detached from it. */
-  readonly finished: Promise<void>;
+  readonly finished: Promise<unknown>;
+  /** Set until the command has started, or has failed to start. */
+  starting?: Promise<unknown>;
   /** The requesters by service. A requester is removed when it has received the result. */
   readonly requesters: Map<string, Requester>;
   outcome?: { readonly result: CommandResult; readonly atMs: number };
@@ -178,6 +181,14 @@ export class BackgroundCommandTracker {
     await Promise.all(ended);
   }
 
+  /** Waits briefly for the commands that are about to start, because systemd starts nothing while it reloads. */
+  async awaitStarts(signal: AbortSignal): Promise<void> {
+    const starts = [...this.#runs].flatMap(({ starting }) => starting ?? []);
+    if (starts.length > 0) {
+      await this.#waitFor({ finished: Promise.all(starts) }, startWaitMs, signal);
+    }
+  }
+
   /** Stops the obsolete commands that were started before `startedByMs`, and does not wait for them. */
   async cancel(isObsolete: (key: string) => boolean, startedByMs: number): Promise<void> {
     await this.#reattach();
@@ -248,6 +259,7 @@ export class BackgroundCommandTracker {
       })
       : start();
     const run: Run = this.#follow(step, started, 0);
+    run.starting = Promise.allSettled([started]).then(() => delete run.starting);
     return run;
   }
 
@@ -307,7 +319,11 @@ export class BackgroundCommandTracker {
     if (run.requesters.size === 0 && run.outcome !== undefined) this.#runs.delete(run);
   }
 
-  async #waitFor(run: Run, durationMs: number, signal: AbortSignal): Promise<void> {
+  async #waitFor(
+    run: Pick<Run, "finished" | "outcome">,
+    durationMs: number,
+    signal: AbortSignal,
+  ): Promise<void> {
     if (run.outcome !== undefined || durationMs <= 0) return;
     const early = new AbortController();
     const sleep = this.#clock.sleep(durationMs, AbortSignal.any([signal, early.signal]));

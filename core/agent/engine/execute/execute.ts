@@ -77,7 +77,7 @@ class Execution {
   #unrecorded: TrackedStep[] = [];
   #isWritingLedger = false;
   /** Work that waits for a free slot. */
-  readonly #queue: (() => Promise<void>)[] = [];
+  readonly #queue: { readonly slots: number; readonly run: () => Promise<void> }[] = [];
   #running = 0;
   readonly #finished = Promise.withResolvers<void>();
 
@@ -135,7 +135,7 @@ class Execution {
     if (this.#batcher && tracked.command !== undefined) {
       this.#batcher.add(tracked.command, tracked);
     } else {
-      this.#queue.push(() => this.#attempt(tracked));
+      this.#queue.push({ slots: slotsOf(tracked.step), run: () => this.#attempt(tracked) });
     }
   }
 
@@ -143,15 +143,17 @@ class Execution {
     if (this.#unrecorded.length > 0 && !this.#isWritingLedger) void this.#writeLedger();
     for (const batch of this.#batcher?.takeReady() ?? []) {
       for (const part of splitIntoBatches(batch)) {
-        this.#queue.push(() =>
-          part.length === 1 ? this.#attempt(part[0]) : this.#attemptBatch(part)
-        );
+        this.#queue.push({
+          slots: 1,
+          run: () => part.length === 1 ? this.#attempt(part[0]) : this.#attemptBatch(part),
+        });
       }
     }
     while (this.#running < this.#parallelMax && this.#queue.length > 0) {
-      this.#running++;
-      void this.#queue.shift()!().then(() => {
-        this.#running--;
+      const { run, slots } = this.#queue.shift()!;
+      this.#running += slots;
+      void run().then(() => {
+        this.#running -= slots;
         this.#dispatch();
       });
     }
@@ -196,7 +198,12 @@ class Execution {
     } catch (error) {
       if (this.#signal.aborted) {
         for (const each of begun) this.#end(each, failed(each.step, error));
-      } else for (const each of begun) this.#queue.push(() => this.#attempt(each));
+      } else {for (const each of begun) {
+          this.#queue.push({
+            slots: 1,
+            run: () => this.#attempt(each),
+          });
+        }}
     }
   }
 
@@ -230,6 +237,14 @@ class Execution {
       }
     }
   }
+}
+
+/** A step on one small file mostly waits for fsync(2), and concurrent steps share the flush of their directory. */
+function slotsOf({ do: effect }: Step): number {
+  const isSmall = "write" in effect
+    ? effect.write.text !== undefined && !effect.write.check
+    : "remove" in effect && !effect.remove.recursive && !effect.remove.aside;
+  return isSmall ? 1 / 8 : 1;
 }
 
 /** Whether the error means that the step's command is still running in the background. */

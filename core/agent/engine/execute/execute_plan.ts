@@ -85,6 +85,9 @@ export async function executePlan(
     run: async (step, stop) => {
       await before([step]);
       await features.run("beforeEffect", ref, step);
+      if ("exec" in step.do && step.do.exec.argv.includes("daemon-reload")) {
+        await context.backgroundCommands.awaitStarts(stop);
+      }
       const runEffect = () =>
         runStep(step, ports, stop).then(
           () => void features.call("afterEffect", ref, step, false),

@@ -40,6 +40,7 @@ import {
 } from "./released.ts";
 import { type RenderedFiles, withTexts } from "./rendered_files.ts";
 import { describeDrainWaits } from "./drain_descriptions.ts";
+import type { SettledResponses } from "./settled_responses.ts";
 
 /** Limits the rounds of attribute propagation, in case the items form a cycle. */
 const predictionRoundsMax = 16;
@@ -97,6 +98,7 @@ export class HostPlanner {
    */
   async predictAttributes(
     before: ServiceSnapshot,
+    settled?: SettledResponses,
   ): Promise<{ snapshot: ServiceSnapshot; answers: PluginResponses }> {
     let snapshot = await this.#predictRemoteAttributes(before);
     const asked = new Map<string, Item>();
@@ -110,7 +112,7 @@ export class HostPlanner {
         return hasChanged;
       });
       if (changed.length === 0) break;
-      const answers = await this.#askCached("place", snapshot, changed, cached);
+      const answers = await this.#askCached("place", snapshot, changed, { ...cached, settled });
       for (const [id, response] of answers.responses) responses.set(id, response);
       for (const [id, each] of answers.problems) problems.set(id, each);
       const attributes = mergeAttributes(snapshot.attributes, answers.responses);
@@ -241,10 +243,10 @@ export class HostPlanner {
     verb: Verb,
     { ref, resolver: { pins } }: Pick<ServiceSnapshot, "ref" | "resolver">,
     items: readonly BuiltItem[],
-    { keeps, takes, commands, host = this.host }: CacheUse & { readonly host?: HostFacts },
+    { keeps, takes, commands, settled, host = this.host }: CacheUse & { readonly host?: HostFacts },
   ): Promise<PluginResponses> {
     const responseCache = this.#responseCache;
-    const ask = () => this.#askAll({ verb, pins, host, commands }, items);
+    const ask = () => this.#askAll({ verb, pins, host, commands, settled }, items);
     if (responseCache === undefined || items.length === 0) return await ask();
     const asked = items.map(({ item, plugin }) => [plugin.manifest.name, plugin.digest, item]);
     const query = [verb, pins, host.id, asked];
@@ -262,12 +264,18 @@ export class HostPlanner {
     { pins }: Pick<PluginResolver, "pins">,
     items: readonly BuiltItem[],
     options?: JsonObject,
-    commands?: CommandCache,
+    caches: Pick<CacheUse, "commands" | "settled"> = {},
   ): Promise<PluginResponses> {
-    return this.#askAll({ verb, pins, options, commands, host: this.host }, items);
+    return this.#askAll({ verb, pins, options, ...caches, host: this.host }, items);
   }
 
-  async #askAll(query: PluginQuery, items: readonly BuiltItem[]): Promise<PluginResponses> {
+  async #askAll(
+    { settled, ...query }: PluginQuery,
+    items: readonly BuiltItem[],
+  ): Promise<PluginResponses> {
+    if (settled) {
+      return await settled.answer(query.verb, items, (rest) => this.#askAll(query, rest));
+    }
     if (items.length > 0) await this.hooks.run("beforePluginCall");
     const groups = Map.groupBy(items, ({ plugin }) => plugin);
     const seen = items[0]?.seen;
@@ -349,9 +357,10 @@ interface CacheUse {
   readonly keeps?: boolean;
   readonly takes?: boolean;
   readonly commands?: CommandCache;
+  readonly settled?: SettledResponses;
 }
 
-interface PluginQuery extends Pick<CacheUse, "commands"> {
+interface PluginQuery extends Pick<CacheUse, "commands" | "settled"> {
   readonly verb: Verb;
   readonly pins: Readonly<Record<string, string>>;
   readonly host: HostFacts;

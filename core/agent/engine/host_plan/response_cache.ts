@@ -2,12 +2,15 @@ import { formatServiceRef, type Problem, sameJson, type ServiceRef } from "../..
 import type { Step } from "../../../plan/mod.ts";
 import type { ItemResponse } from "../../../plugin/mod.ts";
 import { CommandCache } from "../../../plugin_host/mod.ts";
-import type { Clock } from "../../../ports/mod.ts";
+import type { Clock, UnitWatch } from "../../../ports/mod.ts";
 
 /** Cached responses expire quickly, because the host may change. */
 const ttlMs = 2_000;
 
 const servicesMax = 16;
+
+/** `systemctl show` takes 4 ms for each unit. A smaller query is repeated, because it also finds changes that systemd does not signal. */
+const trustedUnitsMin = 16;
 
 interface CacheEntry {
   readonly query: unknown;
@@ -26,8 +29,13 @@ export class PluginResponseCache {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #services = new Map<string, readonly CacheEntry[]>();
   #draft: { readonly key: string; readonly commands: CommandCache } | undefined;
+  /** The commands of each service's last observation, unless a step has run or a unit has changed since it began. */
+  readonly #observed = new Map<string, CommandCache>();
 
-  constructor(clock: Pick<Clock, "monotonicMs">) {
+  constructor(
+    clock: Pick<Clock, "monotonicMs">,
+    private readonly units: Pick<UnitWatch, "isSubscribed"> = {},
+  ) {
     this.#clock = clock;
   }
 
@@ -60,9 +68,21 @@ export class PluginResponseCache {
     return found?.answers;
   }
 
-  /** Returns an empty cache for the commands that a draft runs. Only the latest draft's cache is kept. */
+  /** Returns an empty cache for the commands of an observation. */
+  observationCommands(ref: ServiceRef, itemCount: number): CommandCache {
+    const commands = new CommandCache(this.#clock);
+    if (itemCount >= trustedUnitsMin) this.#observed.set(formatServiceRef(ref), commands);
+    return commands;
+  }
+
+  /** Returns a cache for the commands that a draft runs, with the known unit states. Only the latest draft's cache is kept. */
   draftCommands(ref: ServiceRef): CommandCache {
-    this.#draft = { key: formatServiceRef(ref), commands: new CommandCache(this.#clock) };
+    const key = formatServiceRef(ref);
+    const observed = this.units.isSubscribed ? this.#observed.get(key) : undefined;
+    this.#draft = {
+      key,
+      commands: observed?.renewed(isLargeUnitQuery) ?? new CommandCache(this.#clock),
+    };
     return this.#draft.commands;
   }
 
@@ -82,9 +102,16 @@ export class PluginResponseCache {
   /** Invalidates the entries of a service, or all entries if `ref` is absent. */
   forget(ref?: ServiceRef): void {
     if (!ref || this.#draft?.key === formatServiceRef(ref)) this.#draft = undefined;
-    if (ref) this.#services.delete(formatServiceRef(ref));
-    else this.#services.clear();
+    for (const entries of [this.#services, this.#observed]) {
+      if (ref) entries.delete(formatServiceRef(ref));
+      else entries.clear();
+    }
   }
+}
+
+function isLargeUnitQuery(argv: readonly string[]): boolean {
+  return argv[0] === "systemctl" && argv.includes("show") &&
+    argv.length - argv.indexOf("--") > trustedUnitsMin;
 }
 
 /** The plugin responses for a set of items. */

@@ -38,8 +38,8 @@ const deadlineDefaultMs = 90_000;
 /** How long the status of other hosts is cached. */
 const remoteMaxAgeMs = 1_000;
 
-/** The age up to which `observeAfterWait` reuses an observation. */
-const reuseMaxMs = 250;
+/** The age up to which `observeAfterWait` reuses an observation. It covers the health check that follows the observation. */
+const reuseMaxMs = 1_000;
 
 const activityKinds = /^(unit|process|container|pod|machine|domain):/;
 
@@ -62,7 +62,9 @@ export class ItemWatch {
   readonly #generation: number;
   #stateReadMs: number;
   #steps = 0;
+  readonly #changesAtStart: number;
   #commands: CommandCache;
+  readonly #draftCommands: CommandCache | undefined;
   /** Called while a wait for an item lasts longer than a second. */
   onWaiting: ReadinessOptions["waiting"];
   #next?: { readonly ids: Set<string>; readonly result: Promise<Map<string, Observation>> };
@@ -77,11 +79,13 @@ export class ItemWatch {
     const { state, snapshot } = subject;
     this.#context = context;
     this.#memory = memory;
+    this.#changesAtStart = memory.unitChangeCount;
     this.#resolver = snapshot.resolver;
     this.#state = state;
     this.#generation = state.graph!.generation;
     this.#stateReadMs = context.clock.monotonicMs();
-    this.#commands = new CommandCache(context.clock);
+    this.#draftCommands = context.responseCache.takeCommands(state.ref);
+    this.#commands = this.#draftCommands ?? new CommandCache(context.clock);
     this.health = new ItemHealth(context, subject, memory, records, (id) => this.#items.get(id));
   }
 
@@ -246,15 +250,16 @@ export class ItemWatch {
     const here = await this.#withOwned(ids.flatMap((id) => this.#items.get(id) ?? []));
     const observations = new Map<string, Observation>();
     const { clock, planner, responseCache } = this.#context;
-    const isFirst = this.#latest.size === 0 && this.#steps === 0;
-    this.#commands = isFirst && responseCache.takeCommands(this.#state.ref) ||
-      new CommandCache(clock);
+    const isFirst = this.#latest.size === 0 && this.#changeCount === this.#changesAtStart;
+    if (!isFirst || this.#commands !== this.#draftCommands) {
+      this.#commands = responseCache.observationCommands(this.#state.ref, here.length);
+    }
     const { responses, problems } = await planner.ask(
       "observe",
       this.#resolver,
       here,
       undefined,
-      this.#commands,
+      { commands: this.#commands, settled: this.#memory.settled },
     );
     const runState = await readRunState(this.#context.store, this.#state, [this.#context.host]);
     for (const { item } of here) {

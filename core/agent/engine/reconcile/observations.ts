@@ -2,6 +2,7 @@ import { type JsonObject, sameJson, type WaitReason } from "../../../base/mod.ts
 import type { Item, Phase } from "../../../plugin/mod.ts";
 import type { EndSpec, HeldDirectorySpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
+import { isFrontAcknowledgement } from "../../services/sites/fronts.ts";
 
 /** The status that a pass has determined for one item. See `ObservedItem` for the fields. */
 export interface Finding {
@@ -51,6 +52,8 @@ export function buildStatus(
   readonly changed: boolean;
   /** Whether other hosts need a notification. No host waits for a message text, or for the removal of a drain acknowledgement. */
   readonly isNews: boolean;
+  /** Whether a drain is newly acknowledged. Only the draining replicas wait for the acknowledgement of a front. */
+  readonly hasAcknowledged: boolean;
   readonly phases: readonly PhaseChange[];
 } {
   const old = new Map(before?.items.map((each) => [each.id, each]));
@@ -97,9 +100,16 @@ export function buildStatus(
     holds,
     ...draining,
   };
+  const acknowledged = [...new Set(spec.letGo).difference(new Set(before?.letGo))];
   const isNews = !before || !sameJson(factsOf(before), factsOf(spec)) ||
-    !new Set(spec.letGo).isSubsetOf(new Set(before.letGo));
-  return { spec, changed: !sameJson(before, spec), isNews, phases };
+    !acknowledged.every(isFrontAcknowledgement);
+  return {
+    spec,
+    changed: !sameJson(before, spec),
+    isNews,
+    hasAcknowledged: acknowledged.length > 0,
+    phases,
+  };
 }
 
 /**

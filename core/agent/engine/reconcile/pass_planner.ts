@@ -1,6 +1,6 @@
 /** Plans the steps of a pass. Each function holds the items that must not change yet for one reason, and plans the rest. */
 import type { HostPlan } from "../../../plan/mod.ts";
-import type { ServiceSnapshot } from "../../services/items/built_item.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
 import { runningPhases } from "../../services/state/current_status.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
@@ -73,6 +73,7 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   for (const [id, why] of serving) pass.records.of(id).outdated = why;
   pass.hold(fenced, items);
   scheduleFencePoll(pass, fenced.size > 0);
+  await holdReplaced(pass, items);
   const planned = await planWithoutIdle(pass, snapshot);
   const isReady = (id: string) => pass.isReady(id);
   const changed = [...itemsChanged(planned.plan.steps, planned.items)];
@@ -86,6 +87,24 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   pass.hold(waiting, planned.items);
   for (const [id, why] of waiting) pass.records.of(id).outdated = why;
   return await planUnheld(pass, snapshot);
+}
+
+/** Holds the outdated replicas that surge replicas will replace. Their steps never run, so only the first pass plans them. */
+async function holdReplaced(pass: PassState, items: readonly BuiltItem[]): Promise<void> {
+  const replaced = pass.subject.state.instances.flatMap(({ replaces: id, want }) =>
+    want === "running" && id !== undefined && pass.isKnown(id) && pass.isReady(id) &&
+      pass.previous(id)?.outdated && !pass.records.has(id, "held")
+      ? [id]
+      : []
+  );
+  const waiting = await pass.rollingUpdate.waitingForTurn(
+    new Set(replaced),
+    (id) => pass.isReady(id),
+    pass.signal,
+  );
+  pass.isWaitingForTurn ||= waiting.size > 0;
+  pass.hold(waiting, items);
+  for (const [id, why] of waiting) pass.records.of(id).outdated = why;
 }
 
 /**
@@ -123,6 +142,7 @@ function planUnheld(pass: PassState, snapshot: ServiceSnapshot) {
   return pass.context.planner.plan(snapshot, pass.records.all("held"), {
     takes: true,
     commands: pass.watch.commands,
+    settled: pass.memory.settled,
     isDown: (id) => pass.isDown(id),
     isUnstarted: (id) => pass.records.of(id).observation?.phase === "pending",
   });

@@ -57,9 +57,16 @@ export async function reportPass(
     pass.requeueAfter(rerenderDelayMs);
   }
   const involvesHost = items.length > 0 || previousStatus !== undefined || removed.length > 0;
+  const after = { ...state, observed: new Map([...state.observed, [host, status.spec]]) };
+  const endsUpdate = isUpdateComplete(pass, after);
+  const isNews = (status.isNews || hasInterimStatus) && involvesHost;
   if ((status.changed || hasInterimStatus) && involvesHost) {
     await store.observed(state.ref, host).write(status.spec);
-    if (status.isNews || hasInterimStatus) pass.notifyStatus();
+  }
+  if (isNews && !endsUpdate) pass.notifyStatus();
+  else if (status.hasAcknowledged) {
+    membership.hint({ ref: state.ref, generation: 0, observer: host });
+    bus.publish({ kind: "reported", ref: state.ref });
   }
   await releaseObsoleteClaims(pass, findings);
   const before = serviceProgress(state);
@@ -71,8 +78,11 @@ export async function reportPass(
   await recordExternalRestarts(pass, status.spec);
   const isGone = await finish(status.spec);
   const rollback = signal.aborted ? undefined : await rollBackIfFailed(pass, findings);
-  const after = { ...state, observed: new Map([...state.observed, [host, status.spec]]) };
-  const unfinished = rollback || signal.aborted ? undefined : await finishIfComplete(pass, after);
+  const unfinished = endsUpdate && !rollback && !signal.aborted
+    ? await pass.memory.finishUpdate(acted)
+    : undefined;
+  // After the next generation, load balancers add the new replica and drop the old one in a single reload.
+  if (isNews && endsUpdate) pass.notifyStatus();
   const failed = [...records.all("problem").values(), ledgerProblem ?? [], unfinished ?? []].flat();
   const problems = pass.redact(rollback ? [rollback] : [...new Set(failed)]);
   const { phase, total, done: doneAfter } = serviceProgress(after);
@@ -94,18 +104,15 @@ export async function reportPass(
   return { problems, isComplete: true, isGone, hasUnreadyItem: hasUnreadyItem(pass) };
 }
 
-/** On the host of a surge replica, ends the start-first updates that are complete, and keeps polling for the others. */
-async function finishIfComplete(
-  pass: PassState,
-  state: ServiceState,
-): Promise<Problem | undefined> {
+/** Whether this host has a surge replica, and a start-first update can end. The host polls for as long as it has one. */
+function isUpdateComplete(pass: PassState, state: ServiceState): boolean {
   const hasSurge = state.instances.some(({ host, surge, want }) =>
     surge !== undefined && want === "running" && host === pass.context.host
   );
-  if (!hasSurge || state.instances.some(({ onHold }) => onHold)) return undefined;
+  if (!hasSurge || state.instances.some(({ onHold }) => onHold)) return false;
   pass.isWaitingForTurn = true;
   const { obsolete, promoted } = completeUpdates(state);
-  if (obsolete.size + promoted.size > 0) return await pass.memory.finishUpdate(pass.generation);
+  return obsolete.size + promoted.size > 0;
 }
 
 function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {

@@ -6,7 +6,7 @@ import {
   type WaitReason,
 } from "../../../base/mod.ts";
 import { FlapDamper } from "../../../mesh/mod.ts";
-import { slotsOn } from "../../../plan/mod.ts";
+import { sitesIn, slotsOn } from "../../../plan/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { Signal } from "../../runtime/context/bus.ts";
 import type { AgentEvent } from "../../runtime/context/events.ts";
@@ -33,6 +33,7 @@ import { ItemWatch } from "./item_watch.ts";
 import { isServing } from "./observations.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
 import { RollingUpdate } from "./rolling_update/rolling_update.ts";
+import { surgeHosts } from "../../services/state/local_state.ts";
 
 /** The state that the stages of one reconcile pass share. */
 export class PassState {
@@ -69,7 +70,7 @@ export class PassState {
     this.generation = graph.generation;
     this.boot = shortBootId(context.options.boot);
     this.slots = slotsOn(subject.state.instances, context.host);
-    this.predicted = new PredictedAttributes(context.planner);
+    this.predicted = new PredictedAttributes(context.planner, memory.settled);
     this.attributes = new Map(subject.snapshot.attributes);
 
     this.fenced = new FencedInstances(context, subject.state);
@@ -284,8 +285,10 @@ export class PassState {
   notifyStatus(): void {
     const { bus, host, membership } = this.context;
     const { state: { onlyHost, ref }, snapshot } = this.subject;
-    // Gossip delivers a notification to every host, and no host waits for an independent replica unless it is a client.
-    if (!onlyHost || snapshot.elsewhere?.size) {
+    // Gossip delivers a notification to every host, and only servers, fronts and surge replicas wait for an independent replica.
+    const isAwaited = !onlyHost || snapshot.elsewhere?.size || sitesIn(snapshot.clout).length > 0 ||
+      surgeHosts(snapshot.instances).length > 0;
+    if (isAwaited) {
       membership.hint({ ref, generation: this.generation, observer: host });
     }
     bus.publish({ kind: "reported", ref });

@@ -1,6 +1,12 @@
 /** Executes the plans of a pass, publishes progress, and waits until the started items are ready or have failed. */
 import { type Problem, problem, ProblemError, toProblem, upperFirst } from "../../../base/mod.ts";
-import { type HostPlan, isLongRunning, type Step, stepText } from "../../../plan/mod.ts";
+import {
+  type HostPlan,
+  isLongRunning,
+  isWorkload,
+  type Step,
+  stepText,
+} from "../../../plan/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
@@ -64,6 +70,7 @@ export function runPlan(
     gate: (gate, items, signal) => watch.wait(gate, items, signal),
     report: (step, outcome) => {
       const { item, key } = step;
+      forgetSettled(pass, item);
       if (outcome.kind === "done") {
         done++;
         stepsLeft.set(item, stepsLeft.get(item)! - 1);
@@ -78,6 +85,13 @@ export function runPlan(
       pass.publishProgress({ at, kind: "step", item, step: key, ...details, done, total });
     },
   }, signal).finally(() => watch.forgetCommands());
+}
+
+/** A step of a package or a script can change anything on the host. */
+function forgetSettled(pass: PassState, id: string): void {
+  const item = pass.item(id)?.item;
+  if (item && isWorkload(item) && !item.operations) pass.memory.settled.forget(item.name);
+  else pass.memory.settled.clear();
 }
 
 /** Starts the drain of a replica that a step would stop, and throws so that a later pass runs the step. */

@@ -150,10 +150,13 @@ export class ReconcileQueue {
       case "ended":
         return this.#enqueue(signal.ref);
       case "reconcile":
-        return this.#enqueue(signal.ref, signal.reason === "move");
+        return signal.reason === "sites" || signal.reason === "rolling-update"
+          ? this.#resume(this.#entry(signal.ref))
+          : this.#enqueue(signal.ref, signal.reason === "move");
       case "reconcile-all":
         return this.#unitChanged(undefined);
       case "reported":
+        this.#resumeDrains(signal.ref, this.#context.host);
         return this.#enqueueConsumersOf(signal.ref);
       case "unit":
         return this.#unitChanged(signal.unit);
@@ -218,10 +221,16 @@ export class ReconcileQueue {
       entry.failures = entry.unreadyPasses = 0;
       this.#passes.resetBackoff(ref);
     }
+    entry.reconciler.forgetSettled();
+    this.#resume(entry);
+    if (isNewer) entry.running?.abort();
+  }
+
+  /** Queues a service for a reason that says nothing about this host, so that the pass need not probe settled resources. */
+  #resume(entry: Entry): void {
     entry.isRemote = false;
     entry.reconciler.resetPollBackoff();
     this.#passes.add(entry.ref);
-    if (isNewer) entry.running?.abort();
   }
 
   /** Queues a service that has a new graph, its child services, and the services that are or may be connected to it. */
@@ -242,10 +251,17 @@ export class ReconcileQueue {
     }
   }
 
-  #onStatusChanged({ reconciler, ref }: Entry): void {
-    const ms = reconciler.statusDelayMs;
-    if (ms === 0) this.#enqueue(ref);
-    else this.#passes.addAfter(ref, { ms });
+  /** Queues the services whose draining replicas have waited only for this status. */
+  #resumeDrains(ref: ServiceRef, host: string): void {
+    for (const entry of this.#entries.values()) {
+      if (entry.reconciler.recordStatus(ref, host)) this.#resume(entry);
+    }
+  }
+
+  #onStatusChanged(entry: Entry): void {
+    const ms = entry.reconciler.statusDelayMs;
+    if (ms === 0) this.#resume(entry);
+    else this.#passes.addAfter(entry.ref, { ms });
   }
 
   /**
@@ -253,14 +269,17 @@ export class ReconcileQueue {
    * changed, and a suspect host could not send its status notifications.
    */
   #enqueueProxiesOf(hosts: readonly string[]): void {
-    for (const { ref, reconciler } of this.#entries.values()) {
-      if (hosts.some((host) => reconciler.listsReplicasOn(host))) this.#enqueue(ref);
+    for (const entry of this.#entries.values()) {
+      if (hosts.some((host) => entry.reconciler.listsReplicasOn(host))) this.#resume(entry);
     }
   }
 
   /** Queues the services that involve a host whose address has changed. */
   #enqueueUsersOf(host: string): void {
-    for (const entry of this.#entries.values()) this.#onHostChanged(entry, host);
+    for (const entry of this.#entries.values()) {
+      entry.reconciler.forgetSettled();
+      this.#onHostChanged(entry, host);
+    }
   }
 
   /** Queues a service if the status of `host` affects it. */
@@ -284,6 +303,8 @@ export class ReconcileQueue {
     }
     const entry = this.#entries.get(formatServiceRef(ref));
     if (observer !== undefined) {
+      this.#resumeDrains(ref, observer);
+      if (generation === 0) return;
       bus.publish({ kind: "observed", ref, host: observer });
       if (entry) this.#onHostChanged(entry, observer);
       this.#enqueueConsumersOf(ref);
@@ -359,7 +380,7 @@ export class ReconcileQueue {
       entry.running = undefined;
       const hasMissedStatus = entry.changedHosts.values().some((host) => reconciler.concerns(host));
       entry.changedHosts.clear();
-      if (reconciler.hasMissedChange || hasMissedStatus) this.#enqueue(ref);
+      if (reconciler.hasMissedChange || hasMissedStatus) this.#resume(this.#entry(ref));
       else if (this.#passes.isDirty(ref)) reconciler.resetPollBackoff();
     }
   }
@@ -368,6 +389,7 @@ export class ReconcileQueue {
     const { logger, random } = this.#context;
     const attempts = problems.length > 0 ? entry.failures : entry.unreadyPasses;
     if (attempts === 0) return afterMs(requeueAfterMs);
+    entry.reconciler.forgetSettled();
     // A requested delay may be long and have another purpose, so it must not postpone the retry beyond the longest backoff.
     const ms = requeueAfterMs === undefined
       ? backoff.jitteredMs(attempts, random)

@@ -2,6 +2,7 @@ import { servingPhase } from "../../services/state/service_state.ts";
 import { type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
+import { surgeHosts } from "../../services/state/local_state.ts";
 
 /** Stores the units and hosts to watch, and the health checks to run, until the next pass. */
 export function rememberPass(pass: PassState, findings: Findings): void {
@@ -52,7 +53,9 @@ function checksOf(
 /** Returns the other hosts whose status can affect the service on this host. */
 function neighboursOf({ state, snapshot }: PassSubject, host: string): Set<string> {
   const { instances, graph, asked } = state;
-  const hosts = new Set(state.onlyHost ? [] : instances.map((each) => each.host));
+  const hosts = new Set(
+    state.onlyHost ? surgeHosts(instances) : instances.map((each) => each.host),
+  );
   hosts.delete(host);
   if (graph === undefined || asked?.spec.deleting) return hosts;
   if (instances.every((each) => each.host !== host)) return new Set();

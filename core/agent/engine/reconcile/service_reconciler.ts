@@ -45,6 +45,8 @@ import { ProvenChecks } from "./proven_checks.ts";
 import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
 import { finishUpdate } from "./rolling_update/surge.ts";
 import { isWantedOn } from "./tombstones.ts";
+import { SettledResponses } from "../host_plan/settled_responses.ts";
+import { statusKey } from "./draining/connection_draining.ts";
 
 export type ReconcilerDeployer = Pick<
   Deployer,
@@ -92,6 +94,8 @@ export class ServiceReconciler {
       hooks: new HookChain(context.hooks.call("forService", ref)),
       flapDampers: new Map(),
       logs: new ItemLogs(context),
+      settled: new SettledResponses(),
+      awaitedStatuses: new Set(),
       uptimeChecks: new MinUptimeChecks(crashLoops),
       doneSince: new Map(),
       idlePolls: 0,
@@ -120,12 +124,24 @@ export class ServiceReconciler {
     this.#memory.hooks.call("onUnitChanged", unit);
     this.#memory.changedUnits.add(unit);
     this.#memory.unitChangeCount++;
+    this.#memory.settled.forget(unit);
     return true;
   }
 
   /** Whether a unit has changed since the last pass observed it. Starts by the pass itself do not count. */
   get hasMissedChange(): boolean {
     return this.#memory.changedUnits.size > 0;
+  }
+
+  /** Makes the next pass probe all resources. */
+  forgetSettled(): void {
+    this.#memory.settled.clear();
+  }
+
+  /** Records a new status of another service. Returns true if it is the last status that a draining replica waits for. */
+  recordStatus(ref: ServiceRef, host: string): boolean {
+    const { awaitedStatuses } = this.#memory;
+    return awaitedStatuses.delete(statusKey(ref, host)) && awaitedStatuses.size === 0;
   }
 
   /** Resets the rolling update's poll backoff after a change notification. */

@@ -301,7 +301,9 @@ export class GossipMembership implements Membership {
     if (this.#seen.size >= seenMax) this.#seen.delete(this.#seen.keys().next().value!);
     this.#seen.add(id);
     const { ref: { namespace, service }, observer = "" } = hint;
-    this.#gossip.broadcast(encodeHint({ id, hint }), `${namespace}/${service}/${observer}`);
+    // A broadcast replaces an earlier one with the same key.
+    const key = `${namespace}/${service}/${observer}${hint.generation === 0 ? "/0" : ""}`;
+    this.#gossip.broadcast(encodeHint({ id, hint }), key);
   }
 
   #seedController(): Controller {

@@ -34,6 +34,7 @@ export interface StateFacts {
 /** A gossip notification that a service has a new generation, or that a host has written a new status. */
 export interface Hint {
   readonly ref: ServiceRef;
+  /** In a hint about a status, 0 means that a front has only acknowledged drains. Released agents ignore the value there. */
   readonly generation: number;
   /** The host that wrote a new status. Absent if the hint announces a new graph. */
   readonly observer?: string;

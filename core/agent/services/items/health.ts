@@ -5,6 +5,7 @@ import type { Item } from "../../../plugin/mod.ts";
 import type { Command, Probes, Processes } from "../../../ports/mod.ts";
 import { describeFailure } from "../../runtime/context/commands.ts";
 import type { BuiltItem } from "./built_item.ts";
+import type { ContainerChecks } from "./container_checks.ts";
 
 /** A parsed `HealthCheck` policy. */
 export interface HealthCheck {
@@ -21,8 +22,8 @@ export interface HealthCheck {
 /** The target of a check, in order of precedence: a command, a URL, an HTTP path on the port, or a TCP connection. */
 interface Target {
   readonly command?: readonly string[];
-  /** Whether `command` already has the prefix that runs it inside the instance. */
-  readonly isInside?: boolean;
+  /** The prefix of `command` that runs it inside the instance. */
+  readonly enter?: readonly string[];
   readonly url?: string;
   readonly path?: string;
   /** A port number, or the name of a reserved Port node. Defaults to the instance's first port. */
@@ -32,6 +33,7 @@ interface Target {
 export interface CheckPorts {
   readonly probes: Probes;
   readonly processes: Pick<Processes, "run">;
+  readonly containerChecks: Pick<ContainerChecks, "run">;
   /** Removes secret values from a command's output. */
   readonly redactor?: Redactor;
   /** Wraps a command so that it runs with the instance's user, environment and working directory. */
@@ -98,12 +100,22 @@ export async function runCheck(
 ): Promise<CheckResult> {
   const found = targetOf(check, built);
   if (typeof found === "string") return { ok: false, detail: found };
-  const { command, isInside } = found;
+  const { command, enter } = found;
   const { timeoutMs } = check;
   if (command !== undefined) {
     try {
-      const entered = isInside ? { argv: command } : await ports.enter(built, command, timeoutMs);
-      const result = await ports.processes.run({ ...entered, timeoutMs }, signal);
+      const { pid } = built.item.attributes;
+      const result = enter
+        ? await ports.containerChecks.run(
+          { enter, pid },
+          command.slice(enter.length),
+          timeoutMs,
+          signal,
+        )
+        : await ports.processes.run(
+          { ...await ports.enter(built, command, timeoutMs), timeoutMs },
+          signal,
+        );
       return result.exit === 0
         ? { ok: true, detail: `"${command.join(" ")}" exited with code 0` }
         : { ok: false, detail: describeFailure(command, result, timeoutMs, ports.redactor) };
@@ -131,7 +143,7 @@ export async function commandOf(
   const found = targetOf(check, built);
   if (typeof found === "string") return undefined;
   if (found.command !== undefined) {
-    if (found.isInside) return found.command;
+    if (found.enter) return found.command;
     const { argv, env = {}, cwd = "/" } = await enter(built, found.command, check.timeoutMs);
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     return ["env", `--chdir=${cwd}`, ...variables, ...argv];
@@ -173,7 +185,7 @@ function targetOf(
     ...(Array.isArray(command) && {
       command: [...enter as Json[], ...command].map((word) => text(word) ?? ""),
     }),
-    isInside: isInside === true,
+    ...(isInside === true && { enter: (enter as Json[]).map(String) }),
     url: text(json.url),
     path: text(json.path),
     port: text(json.port),

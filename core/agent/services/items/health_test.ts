@@ -7,7 +7,8 @@ import type { Item } from "../../../plugin/mod.ts";
 import { evaluateValue } from "../../../tosca/mod.ts";
 import { evaluateAll } from "../state/values.ts";
 import type { BuiltItem } from "./built_item.ts";
-import { type CheckPorts, commandOf, readHealthChecks, runCheck } from "./health.ts";
+import { commandOf, readHealthChecks, runCheck } from "./health.ts";
+import { ContainerChecks } from "./container_checks.ts";
 
 function checkOf(properties: JsonObject) {
   const clout = jsonToClout({
@@ -53,17 +54,19 @@ async function asked(properties: JsonObject, ok = true, built = web): Promise<st
     what = text;
     return Promise.resolve({ ok, detail: "so it is" });
   };
+  const processes = {
+    run: ({ argv, timeoutMs }: { argv: readonly string[]; timeoutMs: number }) => {
+      what = `run ${argv.join(" ")} in ${timeoutMs} ms`;
+      return Promise.resolve({ exit: ok ? 0 : 3, stdout: "", stderr: "no such table" });
+    },
+  };
   const result = await runCheck(checkOf(properties), built, {
     probes: {
       tcp: (address, port, timeoutMs) => say(`tcp ${address}:${port} in ${timeoutMs} ms`),
       http: (url, timeoutMs) => say(`http ${url} in ${timeoutMs} ms`),
     },
-    processes: {
-      run: ({ argv, timeoutMs }: { argv: readonly string[]; timeoutMs: number }) => {
-        what = `run ${argv.join(" ")} in ${timeoutMs} ms`;
-        return Promise.resolve({ exit: ok ? 0 : 3, stdout: "", stderr: "no such table" });
-      },
-    } as unknown as CheckPorts["processes"],
+    processes,
+    containerChecks: new ContainerChecks(processes, {}),
     enter: ({ item }, argv) => Promise.resolve({ argv: ["as", item.id, ...argv] }),
   });
   assert.equal(result.ok, ok, result.detail);

@@ -29,6 +29,7 @@ import { frontAcknowledgement } from "./fronts.ts";
 import { backendName, closedSite, servedSitesOf } from "./served_sites.ts";
 import { liveGraphOf, readSiteHolders } from "./site_claims.ts";
 import { isOpenToConnections } from "../state/open_ports.ts";
+import { statusDelayMs } from "../state/local_state.ts";
 
 const readsMax = 16;
 
@@ -49,6 +50,7 @@ interface CachedService {
   readonly damper: FlapDamper;
   /** The monotonic time from which the service must be read again. */
   dueMs: number;
+  readMs?: number;
   stamp?: string;
   hosts: ReadonlySet<string>;
   /** Absent until the service has been read. */
@@ -67,6 +69,7 @@ export class SiteCache {
   #firstReadMs: number | undefined;
   /** The digest of the last result. */
   #digest: string | undefined;
+  #draining: ReadonlySet<string> = new Set();
   /** Whether the last read has thrown, so that a front may be waiting for the sites. */
   #hasFailed = false;
 
@@ -94,20 +97,28 @@ export class SiteCache {
         closed: parts.find(({ closed }) => closed)?.closed,
         firewalled: parts.find(({ firewalled }) => firewalled)?.firewalled,
       };
-      const [before, digest] = [this.#digest, sha256(stableJson(result))];
+      // The end of a drain needs no pass: an obsolete acknowledgement matches no later drain.
+      const hasNewDrain = result.draining.some((each) => !this.#draining.has(each));
+      this.#draining = new Set(result.draining);
+      const [before, digest] = [this.#digest, sha256(stableJson({ ...result, draining: [] }))];
       this.#digest = digest;
       this.#hasFailed = false;
-      if (hasFailed || before !== undefined && before !== digest) {
+      if (hasFailed || before !== undefined && (before !== digest || hasNewDrain)) {
         this.context.bus.publish({ kind: "sites" });
       }
       return result;
     });
   }
 
-  /** Marks a service as changed. Returns whether the service has sites. */
+  /** Marks a service as changed. The notifications of a service on many hosts are batched. Returns whether the service has sites. */
   invalidate(ref: ServiceRef): boolean {
     const cached = this.#services.get(formatServiceRef(ref));
-    if (cached) cached.dueMs = -Infinity;
+    if (cached) {
+      cached.dueMs = Math.min(
+        cached.dueMs,
+        (cached.readMs ?? -Infinity) + statusDelayMs(cached.hosts.size),
+      );
+    }
     return cached !== undefined;
   }
 
@@ -170,6 +181,7 @@ export class SiteCache {
     const { clock, logger } = this.context;
     // A notification during the read makes the service due again.
     cached.dueMs = Infinity;
+    cached.readMs = clock.monotonicMs();
     let afterMs: number | undefined;
     try {
       afterMs = await this.#read(cached);

@@ -1,6 +1,7 @@
 /**
  * Reads a service for the work of one host. If every host read every other host's status, the cost of a rollout would grow with the
- * square of the cluster's size. So a host with independent replicas reads only its own status.
+ * square of the cluster's size. So a host with independent replicas reads only its own status and a few others.
+ * The host of a surge replica reads all statuses, because it ends the update.
  */
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { Clout, Vertex } from "../../../clout/mod.ts";
@@ -16,6 +17,7 @@ import {
   withStatuses,
 } from "./service_state.ts";
 import { wire } from "./wiring.ts";
+import { knownCallers } from "./open_ports.ts";
 
 /** With up to this many hosts, reading all statuses is cheaper and quicker than waiting for a rollout summary. */
 const fewHostsMax = 8;
@@ -48,11 +50,26 @@ export async function readLocalState(
   const graphs = [graph && { clout: graph.spec.clout, instances }, planned].filter((it) => !!it);
   const isLocal = graphs.length > 0 &&
     graphs.every((each) =>
-      isIndependentRemoval(each) || hasIndependentReplicas(each) && !isStoppingOrMoving(each, host)
+      isIndependentRemoval(each) ||
+      hasIndependentReplicas(each) && !isStoppingOrMoving(each, host) &&
+        !surgeHosts(each.instances).includes(host)
     );
-  return isLocal
-    ? { ...await withStatuses(store, desired, [host]), onlyHost: host }
-    : await withStatuses(store, desired, await store.observers(ref));
+  if (!isLocal) return await withStatuses(store, desired, await store.observers(ref));
+  const own = await withStatuses(store, desired, [host]);
+  // A replica waits for the surge replica, and a port stays open until its former clients have changed.
+  const related = new Set([
+    ...surgeHosts(instances),
+    ...own.observed.get(host)?.items.flatMap(({ attributes }) =>
+      knownCallers(attributes.callers)
+    ) ?? [],
+  ]);
+  related.delete(host);
+  const { observed } = await withStatuses(store, desired, [...related]);
+  return { ...own, observed: new Map([...observed, ...own.observed]), onlyHost: host };
+}
+
+export function surgeHosts(instances: readonly Instance[]): string[] {
+  return instances.filter(({ surge, want }) => surge && want === "running").map(({ host }) => host);
 }
 
 /**
@@ -82,7 +99,7 @@ function isOneLocalProgram({ clout, instances }: PlacedGraph): boolean {
     node === program || !isProgram(node) && program!.edges.some(({ target }) => target === node.id);
   return program !== undefined && !hasRendered(clout) && !hasOperations(clout) &&
     nodes.every((node) => node !== undefined && isOfProgram(node) && !involvesOtherHosts(node)) &&
-    instances.every(({ onHold, plugin, surge }) => !onHold && !surge && localPlugins.has(plugin));
+    instances.every(({ onHold, plugin }) => !onHold && localPlugins.has(plugin));
 }
 
 /** Returns the instances that have a relationship with an instance on another host. */

@@ -4,7 +4,7 @@
  */
 import locality from "../../../../profiles/locality.json" with { type: "json" };
 import { ownNames, type Vertex } from "../../../clout/mod.ts";
-import { isDirectoryNode, isOpenToServices } from "../../../plan/mod.ts";
+import { isDirectoryNode, isOpenToServices, isSitePort } from "../../../plan/mod.ts";
 import { isOpenToConnections } from "./open_ports.ts";
 
 const localTypes: ReadonlySet<string> = new Set(locality.localTypes);
@@ -22,5 +22,5 @@ export function involvesOtherHosts(node: Vertex): boolean {
     (Array.isArray(value) ? value.length > 0 : (value ?? false) !== false)
   );
   return hasOtherProperty || types.some((type) => !localTypes.has(type)) || isDirectoryNode(node) ||
-    isOpenToServices(node) || isOpenToConnections(node);
+    isOpenToServices(node) || isOpenToConnections(node) && !isSitePort(node);
 }

@@ -153,6 +153,6 @@ export function whyUnreached(state: ServiceState, wiring: Wiring, link: Link): s
   return port && whyClosed(state, port, link.source.host);
 }
 
-function knownCallers(value: unknown): readonly string[] {
+export function knownCallers(value: unknown): readonly string[] {
   return Array.isArray(value) ? value.filter((each) => typeof each === "string") : [];
 }

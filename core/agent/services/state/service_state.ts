@@ -34,7 +34,7 @@ export interface ServiceState {
   readonly instances: readonly Instance[];
   /** The status that each host has reported. */
   readonly observed: ReadonlyMap<string, ObservedSpec>;
-  /** Set if `observed` has only this host's status. The instances of other hosts then look pending. See `readLocalState`. */
+  /** Set if `observed` has only the statuses that this host needs. The instances of other hosts then look pending. See `readLocalState`. */
   readonly onlyHost?: string;
   /** The service's hosts that are dead or have left. Their last status is stale. */
   readonly away: ReadonlySet<string>;

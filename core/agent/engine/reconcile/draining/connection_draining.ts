@@ -12,8 +12,10 @@
 import {
   awaitedNames,
   formatDurationMs,
+  formatServiceRef,
   problem,
   ProblemError,
+  type ServiceRef,
   type WaitReason,
 } from "../../../../base/mod.ts";
 import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
@@ -68,6 +70,8 @@ export interface DrainMemory {
   readonly draining: Map<string, { readonly entry: string; readonly sinceMs: number }>;
   /** This host's drain acknowledgements (`ObservedSpec.letGo`). */
   acknowledgements: readonly string[];
+  /** The statuses of other services that lack an acknowledgement for a local replica. See `statusKey`. */
+  readonly awaitedStatuses: Set<string>;
   /** Items whose programs have not yet loaded their latest rendered files. */
   readonly pendingReload: Set<string>;
 }
@@ -107,6 +111,7 @@ export class ConnectionDrainer {
     this.#context = context;
     this.#state = state;
     this.#memory = memory;
+    memory.awaitedStatuses.clear();
   }
 
   /** Whether another replica has started draining since the previous call. */
@@ -251,6 +256,11 @@ export class ConnectionDrainer {
       return undefined;
     }
     this.#waiting.add(replica.id);
+    for (const { instance, service } of using) {
+      if (service !== this.#state) {
+        this.#memory.awaitedStatuses.add(statusKey(service.ref, instance.host));
+      }
+    }
     const [verb, limit] = [using.length === 1 ? "uses" : "use", formatDurationMs(drainMs)];
     const why = `it keeps running until ${names} no longer ${verb} it, for at most ${limit}`;
     return { code: "WAIT_USED", why };
@@ -290,12 +300,13 @@ export class ConnectionDrainer {
     return [...connected, ...fronts.map((front) => ({ ...front, isFront: true }))];
   }
 
-  /** Whether another ready replica can take over the traffic. */
+  /** Whether another ready replica can take over the traffic. A replica whose status was not read counts as ready. */
   #hasOthersServing(replica: Instance): boolean {
     const { currentState } = this;
     return currentState.instances.some((each) =>
       each !== replica && each.want === "running" && nodeOf(each) === nodeOf(replica) &&
-      servingPhaseOf(currentState, each) === "ready" && !isDraining(currentState, each)
+      (currentState.onlyHost !== undefined && !currentState.observed.has(each.host) ||
+        servingPhaseOf(currentState, each) === "ready" && !isDraining(currentState, each))
     );
   }
 
@@ -313,6 +324,10 @@ export class ConnectionDrainer {
   #localInstance(id: string): Instance | undefined {
     return this.#state.instances.find((each) => each.id === id && each.host === this.#context.host);
   }
+}
+
+export function statusKey(ref: ServiceRef, host: string): string {
+  return `${formatServiceRef(ref)} ${host}`;
 }
 
 function nodeOf({ id }: Pick<Instance, "id">): string {

@@ -69,6 +69,7 @@ Deno.test("a draining replica does not wait for peers that come after it in the 
     draining: new Map(),
     acknowledgements: [],
     pendingReload: new Set(),
+    awaitedStatuses: new Set(),
   };
   const drainer = endingsOf(stateOf(["running", "running", "running"]), memory);
   const used = await drainer.stillUsed([ending("web-1", "restart")], () => true);
@@ -89,6 +90,7 @@ async function endFreed(wants: readonly string[], connections?: string) {
     draining: new Map([["web-1", { entry, sinceMs: begunMs }]]),
     acknowledgements: [entry],
     pendingReload: new Set(),
+    awaitedStatuses: new Set(),
   };
   const drainer = endingsOf(stateOf(wants), memory, clock, connections);
   const step = ending("web-1", "stop");
