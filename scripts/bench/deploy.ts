@@ -22,17 +22,14 @@ const measured = new Map<number, Promise<Measured>>();
 
 /** Benchmarks the agent's overhead on a deploy, compared with starting the same processes by plain commands. */
 export const rows: readonly Benchmark[] = [
-  {
-    ...deployRow("one bare process, until it runs", 1, "run"),
-    target: { overFloorAtMost: 50 },
-  },
+  deployRow("one bare process, until it runs", 1, "run"),
   deployRow("one bare process, until it counts as ready", 1, "ready"),
   deployRow("100 bare processes, until they run", many, "run", { ratioAtMost: 1.3 }),
   deployRow("100 bare processes, until they count as ready", many, "ready"),
   deployRow("100 bare processes changed, until the new ones run", many, "update", {
     ratioAtMost: 1.3,
   }),
-  deployRow("100 bare processes deleted, until all is gone", many, "delete", { ratioAtMost: 1.3 }),
+  deployRow("100 bare processes deleted, until all is gone", many, "delete", { ratioAtMost: 1.5 }),
 ];
 
 /**

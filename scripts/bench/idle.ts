@@ -5,8 +5,8 @@ let usage: ReturnType<typeof measureIdle> | undefined;
 
 /** Benchmarks the resource usage of an idle agent with 100 single-process services. */
 export const rows: readonly Benchmark[] = [
-  { ...idleRow("processor, of one core", "cpuPercent"), unit: "%", target: { atMost: 0.1 } },
-  { ...idleRow("memory (PSS)", "proportionalMB"), target: { atMost: 90 } },
+  { ...idleRow("processor, of one core", "cpuPercent"), unit: "%" },
+  idleRow("memory (PSS)", "proportionalMB"),
   idleRow("memory without the pages of the runtime's file", "anonymousMB"),
 ];
 

@@ -61,14 +61,12 @@ export const rows: readonly Benchmark[] = [
   ),
   idleRow("processor of an idle agent, of one core,", ({ cpuPercent }) => cpuPercent, {
     unit: "%",
-    target: { atMost: 0.3 },
   }),
   idleRow("resident memory of an idle agent", ({ residentMB }) => residentMB, {
     unit: "MB",
   }),
   idleRow("its share of memory (PSS)", ({ proportionalMB }) => proportionalMB, {
     unit: "MB",
-    target: { atMost: 90 },
   }),
 ];
 

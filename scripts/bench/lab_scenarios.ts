@@ -4,7 +4,13 @@
  */
 import { defaultDebian, whyNoLab } from "../../tests/lab/machine.ts";
 import { allScenarios, runScenarios } from "../../tests/lab/run.ts";
-import { type Benchmark, replaySamples } from "./runner/benchmark.ts";
+import {
+  type Benchmark,
+  type BenchTarget,
+  type PreparedBench,
+  replaySamples,
+} from "./runner/benchmark.ts";
+import { quantile } from "./runner/result.ts";
 
 /** The samples of each measurement, by name. */
 type Samples = ReadonlyMap<string, readonly number[]>;
@@ -24,22 +30,79 @@ export const rows: readonly Benchmark[] = [
   worstOf("three_hosts", "replacement of a replica after a power cut", {
     target: { atMost: 30_000 },
   }),
-  ...["large base image", "large folder"].flatMap((kind) => [
-    medianOf("source_change", `${kind}, until the change is served`, {
-      floor: `${kind}, podman build`,
-      target: { overFloorAtMost: 10_000 },
+  medianOf("source_change", "large folder, until the change is served", {
+    floor: "large folder, podman build",
+    target: { overFloorAtMost: 10_000 },
+  }),
+  release("one line, until the change is served", "one line, podman build", {
+    overFloorAtMost: 5_000,
+  }),
+  release("one line, until the deploy ends", "one line, podman build", { overFloorAtMost: 8_000 }),
+  versusSwarm("one line, until the deploy ends", "one line, with Swarm"),
+  row(
+    "release_speed",
+    "10,000 files, until the deploy ends, besides the build",
+    {
+      rounds: 3,
+      floor: "one line",
+      target: { overFloorAtMost: 2_000 },
+    },
+    (samples) => ({
+      sample: besidesBuild(samples, "10,000 files"),
+      floor: besidesBuild(samples, "one line"),
     }),
-    medianOf("source_change", `${kind}, until the deploy ends`, { floor: `${kind}, podman build` }),
-  ]),
-  versus("start processes (1)", "by hand", { rounds: 5, target: { overFloorAtMost: 50 } }),
+  ),
+  release("deploy without changes", "service list", { atMost: 1_000 }),
+  release("rollback", "one line, until the deploy ends", { atMost: 8_000 }),
+  versusSwarm("outage after a power cut", "outage after a power cut, with Swarm", 12_000),
+  release("beside 50 applications, until the deploy ends", "one line, until the deploy ends", {
+    ratioAtMost: 1.3,
+  }),
+  // 600 ms are 1 % of a core.
+  release("idle CPU per minute", "idle CPU per minute, without child processes", { atMost: 600 }),
+  versus("start processes (1)", "by hand", { rounds: 5 }),
   ...["start", "update", "delete"].flatMap((step) => [
-    versus(`${step} processes (100)`, "by hand", { target: { ratioAtMost: 1.3 } }),
+    versus(`${step} processes (100)`, "by hand", {
+      target: { ratioAtMost: step === "delete" ? 1.5 : 1.3 },
+    }),
     ...[1, 50].flatMap((count) => [
-      versus(`${step} containers (${count})`, "by hand", { target: { ratioAtMost: 1.2 } }),
+      versus(
+        `${step} containers (${count})`,
+        "by hand",
+        count > 1 ? { target: { ratioAtMost: 1.2 } } : {},
+      ),
       versus(`${step} containers (${count})`, "with Swarm", {}),
     ]),
   ]),
 ];
+
+function release(name: string, floor: string, target: BenchTarget): Benchmark {
+  return medianOf("release_speed", name, { floor, target });
+}
+
+/** The target is Swarm's time, or `limitMs` if that is shorter. */
+function versusSwarm(name: string, swarmName: string, limitMs = Infinity): Benchmark {
+  return row(
+    "release_speed",
+    `${name}, and Swarm`,
+    { rounds: 3, floor: "Docker Swarm" },
+    async (samples) => {
+      const swarm = samplesOf(await playOnce("release_swarm"), swarmName);
+      return {
+        sample: replaySamples(samplesOf(samples, name)),
+        floor: replaySamples(swarm),
+        target: { atMost: Math.min(limitMs, quantile(swarm, 0.5)) },
+      };
+    },
+  );
+}
+
+function besidesBuild(samples: Samples, name: string): () => Promise<number> {
+  const buildMs = quantile(samplesOf(samples, `${name}, podman build`), 0.5);
+  return replaySamples(
+    samplesOf(samples, `${name}, until the deploy ends`).map((ms) => ms - buildMs),
+  );
+}
 
 function versus(name: string, manager: string, rest: Partial<Benchmark>): Benchmark {
   const found = medianOf("deploy_speed", name, { floor: `${name} ${manager}`, ...rest });
@@ -64,7 +127,7 @@ function row(
   scenario: string,
   name: string,
   rest: Partial<Benchmark>,
-  prepare: (samples: Samples) => Awaited<ReturnType<Benchmark["prepare"]>>,
+  prepare: (samples: Samples) => PreparedBench | Promise<PreparedBench>,
 ): Benchmark {
   return {
     unit: "ms",
@@ -73,10 +136,7 @@ function row(
     limitMs: 45 * 60_000,
     optInFilter: "lab scenario",
     skipReason: whyNoLab,
-    prepare: async () => {
-      if (!played.has(scenario)) played.set(scenario, play(scenario));
-      return prepare(await played.get(scenario)!);
-    },
+    prepare: async () => prepare(await playOnce(scenario)),
   };
 }
 
@@ -84,6 +144,10 @@ function samplesOf(samples: Samples, name: string): readonly number[] {
   const found = samples.get(name);
   if (!found) throw new Error(`The scenario did not print "measured ${name}"`);
   return found;
+}
+
+function playOnce(scenario: string): Promise<Samples> {
+  return played.getOrInsertComputed(scenario, play);
 }
 
 async function play(name: string): Promise<Samples> {

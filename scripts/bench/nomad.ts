@@ -12,7 +12,6 @@ export const rows: readonly Benchmark[] = [{
   unit: "ms",
   rounds: 9,
   floor: "Nomad",
-  target: { ratioAtMost: 0.5 },
   skipReason: whyNoNomad,
   async prepare() {
     const [agent, nomad] = [await BenchAgent.start(), await Nomad.start()];

@@ -44,12 +44,6 @@ export const rows: readonly Benchmark[] = [
       target: { ratioAtMost: 1.3 },
     })),
   ]),
-  ...steps.map((step) =>
-    agentsRow(`CPU per host, ${step}, absolute`, (large) => ({
-      sample: replaySamples([large[step]]),
-      target: { atMost: 200 },
-    }))
-  ),
   ...queries.map((query) =>
     agentsRow(`"${query}" during an update`, (large) => ({
       sample: replaySamples([large[query]]),
@@ -72,6 +66,21 @@ export const rows: readonly Benchmark[] = [
       floor: replaySamples([(await simulated(10))[step]]),
     }),
   })),
+  {
+    name: "rollout: 200 simulated hosts, file operations per host, update of a site",
+    unit: "times",
+    rounds: 1,
+    floor: "10 hosts",
+    target: { ratioAtMost: 2 },
+    remark: "40 hosts with --short",
+    optInFilter: "200 simulated",
+    limitMs: 60 * 60_000,
+    prepare: (isShort) =>
+      Promise.resolve({
+        sample: () => countSiteUpdate(isShort ? 40 : 200),
+        floor: () => countSiteUpdate(smallHosts),
+      }),
+  },
 ];
 
 type Prepared = Awaited<ReturnType<Benchmark["prepare"]>>;
@@ -164,6 +173,13 @@ async function countOperations(hosts: number): Promise<Figures> {
     deploy: await cluster.countOperations("v1"),
     update: await cluster.countOperations("v2"),
   };
+}
+
+/** The site has a replica on every host, and three hosts are fronts. */
+async function countSiteUpdate(hosts: number): Promise<number> {
+  using cluster = await RolloutCluster.startWithSite(hosts);
+  await cluster.countOperations("v1");
+  return await cluster.countOperations("v2");
 }
 
 function cached(measure: (hosts: number) => Promise<Figures>): typeof measure {

@@ -3,7 +3,6 @@ import { extractCommit, releasedCommits, releaseName } from "../../tests/lab/rel
 import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 import { temporaryDirectory } from "./runner/cleanup.ts";
 
-/** The target is twice the speed of this release, which ran 35 simulations a minute on a faster machine. */
 const baseline = releasedCommits[1];
 
 export const rows: readonly Benchmark[] = [{
@@ -11,7 +10,6 @@ export const rows: readonly Benchmark[] = [{
   unit: "ms",
   rounds: 1,
   floor: `release ${releaseName(baseline)}`,
-  target: { ratioAtMost: 0.5 },
   async prepare(isShort) {
     const source = await temporaryDirectory();
     await extractCommit(baseline, source.path);

@@ -25,13 +25,7 @@ export async function measureIdle(windowMs: number): Promise<Record<"agent" | "f
     stdin: "piped",
   }).spawn();
   try {
-    await agent.register("sleeper", sleepersTemplate(1));
-    const marks = await agent.newMarks();
-    const names = Array.from({ length: services }, (_, index) => `s${index}`);
-    await inParallel(4, names, async (service) => {
-      await agent.settled(service, await agent.deploy(service, "sleeper", { mark: marks }));
-    });
-    await sleep(settleMs);
+    await fillAndSettle(agent);
     const [own, baseline] = await Promise.all(
       [agent, floor].map(({ pid }) => usageOf(pid, windowMs)),
     );
@@ -42,6 +36,17 @@ export async function measureIdle(windowMs: number): Promise<Record<"agent" | "f
     await agent.close();
     await cache.remove();
   }
+}
+
+/** Deploys the 100 services, and waits until the agent is idle. */
+export async function fillAndSettle(agent: BenchAgent): Promise<void> {
+  await agent.register("sleeper", sleepersTemplate(1));
+  const marks = await agent.newMarks();
+  const names = Array.from({ length: services }, (_, index) => `s${index}`);
+  await inParallel(4, names, async (service) => {
+    await agent.settled(service, await agent.deploy(service, "sleeper", { mark: marks }));
+  });
+  await sleep(settleMs);
 }
 
 async function usageOf(pid: number, windowMs: number): Promise<IdleUsage> {
