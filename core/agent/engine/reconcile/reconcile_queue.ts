@@ -438,10 +438,9 @@ export class ReconcileQueue {
     const isNewer = generation !== entry.generation;
     if (isNewer) this.#context.bus.publish({ kind: "observed", ref: entry.ref, host: "" });
     const { listedHostCount } = entry.reconciler;
-    const isDue = entry.resyncs % resyncsPerPass === 0 ||
-      listedHostCount > 0 && listedHostCount <= resyncedHostsMax;
     if (isNewer) this.#onNewGeneration(entry.ref);
-    else if (isDue) this.#enqueue(entry.ref);
+    else if (entry.resyncs % resyncsPerPass === 0) this.#enqueue(entry.ref);
+    else if (listedHostCount > 0 && listedHostCount <= resyncedHostsMax) this.#resume(entry);
   }
 
   /** Registers the services that have a last-applied record, which may be the only trace of a deleted service. */
