@@ -3,20 +3,19 @@ import { defaultNamespace } from "../base/mod.ts";
 import { qualifiedConnection } from "./client/qualified_connection.ts";
 import type { CliEnvironment } from "./environment.ts";
 import type { ScopeFlags } from "./parser/command.ts";
-import { findCommand } from "./parser/find_command.ts";
 import { qualifyCommands, withQualifiedCommands } from "./render/suggested_commands.ts";
-import { loadRoutes } from "./routes.ts";
+import { findScopeOptions } from "./scoped_commands.ts";
 
 /** The commands whose standard output has users' own text, which must stay unchanged. */
 const dataCommands =
   /^(service (logs|exec|output|inputs|script|run)|job run|secret show|tosca|import)( |$)/;
 
 /** `words` is the command line, without the program and `--context`. */
-export async function withCommandScope(
+export function withCommandScope(
   env: CliEnvironment,
   words: readonly string[],
   flags: ScopeFlags,
-): Promise<CliEnvironment> {
+): CliEnvironment {
   const namespace = flags.namespace ??
     /^(?:service|data|job) [a-z]+ ([a-z0-9-]+)\/[a-z0-9-]+( |$)/.exec(words.join(" "))?.[1];
   const scope = {
@@ -25,12 +24,11 @@ export async function withCommandScope(
     namespace: namespace === defaultNamespace ? undefined : namespace,
   };
   if (!Object.values(scope).some(Boolean)) return env;
-  const routes = await loadRoutes();
   const printsData = flags.output !== "table" && flags.output !== "wide" ||
     dataCommands.test(words.join(" "));
   const scoped = withQualifiedCommands(
     env,
-    (text) => qualifyCommands(text, scope, (each) => findCommand(routes, each)),
+    (text) => qualifyCommands(text, scope, findScopeOptions),
     printsData,
   );
   // The readers of a shared dashboard have their own contexts.

@@ -2,12 +2,11 @@ import { deepEqual, equal, ok } from "node:assert/strict";
 import { runInMemory } from "../../tests/support/cli/fake_environment.ts";
 import { fakeAgent, serveInMemory } from "../../tests/support/fake_agent.ts";
 import { fail } from "../base/mod.ts";
-import { findCommand } from "./parser/find_command.ts";
 import { qualifyCommands } from "./render/suggested_commands.ts";
 import { loadRoutes } from "./routes.ts";
+import { findScopeOptions, scopeOptions } from "./scoped_commands.ts";
 
-Deno.test("a suggested command gets only the options that it accepts and lacks", async () => {
-  const routes = await loadRoutes();
+Deno.test("a suggested command gets only the options that it accepts and lacks", () => {
   for (
     const [scope, text, expected = text] of [
       [
@@ -29,7 +28,7 @@ Deno.test("a suggested command gets only the options that it accepts and lacks",
       ],
       [{ context: "b", root: "/r" }, "khutulun --context wall dashboard; khutulun version"],
     ] as const
-  ) equal(qualifyCommands(text, scope, (words) => findCommand(routes, words)), expected);
+  ) equal(qualifyCommands(text, scope, findScopeOptions), expected);
 });
 
 Deno.test("an agent's fix keeps the context or root in errors, text and JSON, and a user's value is unchanged", async () => {
@@ -60,4 +59,17 @@ Deno.test("an agent's fix keeps the context or root in errors, text and JSON, an
   }
   equal(await run("service output hello fix --root /r"), `${fix}\n`);
   deepEqual(JSON.parse(await run("service output hello -o json --root /r")), { fix });
+});
+
+Deno.test("scoped_commands.ts lists exactly the commands with the option --root", async () => {
+  const declared = new Map();
+  const visit = (target, words) => {
+    for (const each of target.getAllEntries?.() ?? []) {
+      visit(each.target, [...words, each.name.original]);
+    }
+    const options = ["root", "namespace"].filter((name) => target.parameters?.flags?.[name]);
+    if (options.includes("root")) declared.set(words.join(" "), options);
+  };
+  visit(await loadRoutes(), []);
+  deepEqual(scopeOptions, declared);
 });

@@ -20,7 +20,7 @@ export interface CliContext extends CommandContext {
   /** During shell completion: the words before the word being completed. */
   readonly typed?: readonly string[];
   /** Returns the environment in which suggested commands keep the scope of this command. */
-  readonly scoped?: (flags: ScopeFlags) => Promise<CliEnvironment>;
+  readonly scoped?: (flags: ScopeFlags) => CliEnvironment;
   /** Set when the command has finished. */
   exitCode?: number;
 }
@@ -70,7 +70,7 @@ export function command<
         let { env } = this;
         try {
           const declared = (parts.parameters as { flags?: object }).flags ?? {};
-          if (this.scoped && "root" in declared) env = await this.scoped(flags as ScopeFlags);
+          if (this.scoped && "root" in declared) env = this.scoped(flags as ScopeFlags);
           const all = await withContextNamespace(env, parts.parameters, flags as object, args);
           this.exitCode = await action(env, all as Flags, ...args) ?? 0;
         } catch (error) {
