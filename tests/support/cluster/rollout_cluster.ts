@@ -123,7 +123,11 @@ export class RolloutCluster {
     const progress = await this.follow(await (version ? this.deploy(version) : this.delete()));
     assert.equal(progress.at(-1)!.kind, "settled");
     await clock.advance(Math.max(0, endMs - clock.monotonicMs()));
-    assert.deepEqual(this.versions(), hosts.map(() => version));
+    // In a large cluster, a preferred Scattering leaves a few hosts without a replica.
+    const running = hosts.flatMap(({ machine }) =>
+      machine.running().flatMap(({ env }) => env.VERSION ?? [])
+    );
+    assert.deepEqual(this.#hasSite ? running : this.versions(), hosts.map(() => version));
     return count / hosts.length;
   }
 
