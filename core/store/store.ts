@@ -400,12 +400,16 @@ export interface Ledger {
   /** Removes resources from items in one write. */
   removeResources(ref: ServiceRef, struck: readonly Owned[]): Promise<void>;
   /**
-   * Releases a shared resource. If no other item of any service owns the resource, first calls `remove`, and blocks new
-   * owners meanwhile. Returns whether the resource was removed. If `remove` fails, the items keep the resource.
+   * Releases shared resources of one kind. First calls `remove` with those that no other item of any service owns, and blocks new
+   * owners meanwhile. Returns whether any was removed. If `remove` fails, the items keep the resources.
    *
    * Removals of one kind (`other:image:…`) are serialised, because two resources may be names of the same object.
    */
-  release(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean>;
+  release(
+    ref: ServiceRef,
+    given: readonly ReleasedResource[],
+    remove: (unused: readonly string[]) => Promise<void>,
+  ): Promise<boolean>;
   /** Returns the resources of each item of a service. `slots` overrides the mapping of `useSlots`. */
   of(ref: ServiceRef, slots?: SlotMap): Promise<ReadonlyMap<string, readonly string[]>>;
   /** Sets the mapping from the item ids in later calls to the slots under which resources are stored. */

@@ -90,7 +90,7 @@ export class Image {
     const key = `tag ${this.pin}`;
     const step = new Step(key, this.item.id, `pin the image of ${this.item.id}`).needingAll(needs);
     for (let i = 0; i < owns.length; i++) step.owning(owns[i]);
-    step.exec(withImageLock(lock, ["podman", "tag", this.name, this.pin]));
+    step.joinable().exec(withImageLock(lock, ["podman", "tag", this.name, this.pin]));
     return key;
   }
 

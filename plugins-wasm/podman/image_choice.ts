@@ -69,9 +69,9 @@ export function chooseImage(
   const old = new Predecessor(item);
   for (let i = 0; i < old.owned.length; i++) {
     const name = old.owned[i].substring(imagePrefix.length);
-    const isPin = pin != "" && name.startsWith(pinPrefix(item, given)) &&
+    const isSamePin = pin != "" && name.startsWith(pinPrefix(item, given)) &&
       name.endsWith(`.${revision}`);
-    if (isPin && images.get(name) !== null) return new ImageChoice(name, pin);
+    if (isSamePin && images.get(name) !== null) return new ImageChoice(name, pin);
   }
   const previous = old.isRestart ? old.image : current;
   const isLoaded = previous.startsWith(loadedPrefix(item, given));
@@ -117,6 +117,12 @@ function needsPin(item: Item, given: string): bool {
 /** Returns a name such as `localhost/khutulun.shop.db:postgres-17-3f2a9c01-0.1`. */
 function pinName(item: Item, given: string, slot: string, revision: i64): string {
   return `${pinPrefix(item, given)}${slot.substring(slot.lastIndexOf("-") + 1)}.${revision}`;
+}
+
+/** The node's other tags are hexadecimal. */
+export function isPin(item: Item, name: string): bool {
+  const prefix = `localhost/${nodeName(item)}:`;
+  return name.startsWith(prefix) && name.includes(".", prefix.length);
 }
 
 function pinPrefix(item: Item, given: string): string {

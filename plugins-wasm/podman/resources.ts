@@ -2,7 +2,7 @@
 import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { isBorrowed, restoreName, withImageLock } from "./archive_names";
 import { cachePrefix, removeCache } from "./build_cache";
-import { isLocalNameOf } from "./image_choice";
+import { isLocalNameOf, isPin } from "./image_choice";
 import { podPrefix } from "./pod";
 import { Predecessor } from "./predecessor";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
@@ -53,8 +53,10 @@ export function removeAll(
     const why = kind == "volume"
       ? `unregister the volume "${name}" from podman`
       : `remove the ${kind} "${name}"`;
-    new Step(`remove ${kind} ${name}`, item.id, why).needingAll(needs)
-      .sole(each).exec(kind == "image" ? withImageLock(pulled.lock, argv) : argv, [1, 2]);
+    const step = new Step(`remove ${kind} ${name}`, item.id, why).needingAll(needs).sole(each);
+    // Each replica has its own pin.
+    if (kind == "image" && isPin(item, name)) step.joinable();
+    step.exec(kind == "image" ? withImageLock(pulled.lock, argv) : argv, [1, 2]);
   }
 }
 

@@ -10,9 +10,9 @@ const moreTimeMs = 1_000;
 /** Returns the batching key of a step (see `ExecEffect.joinable`), or `undefined` if the step must run alone. */
 export function batchKey({ do: effect, sole }: Step): string | undefined {
   if (!("exec" in effect) || !effect.exec.joinable || effect.exec.argv.length < 2) return undefined;
-  if (effect.exec.lasting || sole !== undefined) return undefined;
+  if (effect.exec.lasting) return undefined;
   const { argv, ...rest } = effect.exec;
-  return stableJson([argv.slice(0, -1), rest]);
+  return stableJson([argv.slice(0, -1), rest, sole?.split(":", 2) ?? []]);
 }
 
 /** Splits steps with the same batching key into batches of limited size, preserving their order. */

@@ -110,29 +110,44 @@ export class JournalLedger implements Omit<Ledger, "useSlots"> {
     });
   }
 
-  release(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean> {
-    const { resource } = given;
-    const kind = kindOf(resource);
+  release(
+    ref: ServiceRef,
+    given: readonly ReleasedResource[],
+    remove: (unused: readonly string[]) => Promise<void>,
+  ): Promise<boolean> {
+    const kind = kindOf(given[0].resource);
     const before = this.#removals.get(kind) ?? Promise.resolve();
     const done = before.then(() => this.#release(ref, given, remove));
     const settled = done.then(() => {}, () => {}).then(() => {
-      if (this.#beingRemoved.get(resource) === settled) this.#beingRemoved.delete(resource);
+      for (const { resource } of given) {
+        if (this.#beingRemoved.get(resource) === settled) this.#beingRemoved.delete(resource);
+      }
       if (this.#removals.get(kind) === settled) this.#removals.delete(kind);
     });
-    this.#beingRemoved.set(resource, settled);
+    for (const { resource } of given) this.#beingRemoved.set(resource, settled);
     this.#removals.set(kind, settled);
     return done;
   }
 
   async #release(
     ref: ServiceRef,
-    { items, resource }: ReleasedResource,
-    remove: () => Promise<void>,
+    given: readonly ReleasedResource[],
+    remove: (unused: readonly string[]) => Promise<void>,
   ): Promise<boolean> {
-    const isUsed = await this.#isUsedByOthers(ref, { items, resource });
-    if (!isUsed) await remove();
-    await this.removeResources(ref, items.map((item) => ({ item, resources: [resource] })));
-    return !isUsed;
+    const unused: string[] = [];
+    for (const each of given) {
+      if (!await this.#isUsedByOthers(ref, each)) unused.push(each.resource);
+    }
+    if (unused.length > 0) await remove(unused);
+    const owners = given.flatMap(({ items, resource }) =>
+      items.map((item) => ({ item, resource }))
+    );
+    const byItem = [...Map.groupBy(owners, ({ item }) => item)];
+    await this.removeResources(
+      ref,
+      byItem.map(([item, all]) => ({ item, resources: all.map(({ resource }) => resource) })),
+    );
+    return unused.length > 0;
   }
 
   async #isUsedByOthers(self: ServiceRef, { items, resource }: ReleasedResource): Promise<boolean> {

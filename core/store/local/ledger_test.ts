@@ -56,7 +56,7 @@ Deno.test("release() removes a resource only when its last owner in any service 
     const one = ledger(state.life().options);
     const removed: string[] = [];
     const giveUp = (of: typeof ref, ...items: string[]) =>
-      one.release(of, { items, resource }, () => {
+      one.release(of, [{ items, resource }], () => {
         removed.push(`${of.service} ${items}`);
         return Promise.resolve();
       });
@@ -83,7 +83,7 @@ Deno.test("release() blocks new owners during the removal, and keeps the resourc
     await one.add(ref, [{ item: "web-0", resources: [resource] }]);
     const begun = Promise.withResolvers<void>();
     const ended = Promise.withResolvers<void>();
-    const given = one.release(ref, { items: ["web-0"], resource }, () => {
+    const given = one.release(ref, [{ items: ["web-0"], resource }], () => {
       begun.resolve();
       return ended.promise;
     });
@@ -108,7 +108,7 @@ Deno.test("release() serialises removals of one kind across services, and runs o
     const seen: string[] = [];
     const ended = Promise.withResolvers<void>();
     const giveUp = (of: typeof ref, resource: string, end?: Promise<void>) =>
-      one.release(of, { items: ["web-0"], resource }, async () => {
+      one.release(of, [{ items: ["web-0"], resource }], async () => {
         seen.push(`begin ${resource}`);
         await end;
         seen.push(`end ${resource}`);

@@ -26,9 +26,16 @@ export class SlotLedger implements Ledger {
     return this.journal.removeResources(ref, this.#bySlot(ref, struck));
   }
 
-  release(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean> {
-    const items = given.items.map((item) => this.#slotOf(ref, item));
-    return this.journal.release(ref, { ...given, items }, remove);
+  release(
+    ref: ServiceRef,
+    given: readonly ReleasedResource[],
+    remove: (unused: readonly string[]) => Promise<void>,
+  ): Promise<boolean> {
+    const bySlot = given.map(({ items, resource }) => ({
+      items: items.map((item) => this.#slotOf(ref, item)),
+      resource,
+    }));
+    return this.journal.release(ref, bySlot, remove);
   }
 
   async of(

@@ -8,7 +8,7 @@ import type { CliEnvironment } from "../../../core/cli/mod.ts";
 // Loaded ahead, because virtual time would pass while the CLI loads the module.
 import "../../../core/import/mod.ts";
 import { readEmbedded } from "../../../core/platform/embedded/mod.ts";
-import type { Program, VirtualClock } from "../../../core/sim/mod.ts";
+import type { Faults, Program, VirtualClock } from "../../../core/sim/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
 import { serveInMemory } from "../fake_agent.ts";
 import { ContainerLifecycle } from "../simulation/container_lifecycle.ts";
@@ -57,7 +57,7 @@ export class ComposeHost {
   }
 
   static async with(
-    test: (host: ComposeHost) => Promise<void>,
+    test: (host: ComposeHost, faults: Faults) => Promise<void>,
     program: Program = defaultProgram,
   ): Promise<void> {
     await IncludedPluginsHost.with(async (seeded) => {
@@ -92,10 +92,10 @@ export class ComposeHost {
           isRelocated: false,
           facts: { architecture: "x86_64" },
         });
-        const { agent, stop } = await host.start();
+        const { agent, faults, stop } = await host.start();
         try {
           await host.clock.advance(1_000);
-          await test(new ComposeHost(host, agent));
+          await test(new ComposeHost(host, agent), faults);
         } finally {
           await stop();
         }

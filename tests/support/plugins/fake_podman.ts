@@ -164,10 +164,12 @@ export class FakePodman {
         const stdout = found.map((content) => `${idOf(content)} ${text}\n`).join("");
         return { ...(found.length < argv.length - 5 && noImage), stdout };
       }
-      case "image rm":
-        this.stages = this.stages.filter((each) => each !== name);
-        this.contents.delete(name);
-        return { exit: this.images.delete(name) ? 0 : 1 };
+      case "image rm": {
+        const names = argv.slice(3).filter((word) => !word.startsWith("-"));
+        this.stages = this.stages.filter((each) => !names.includes(each));
+        for (const each of names) this.contents.delete(each);
+        return { exit: names.map((each) => this.images.delete(each)).includes(false) ? 1 : 0 };
+      }
       case "volume rm":
         return { exit: this.volumes.delete(name) ? 0 : 1 };
       case "container exists":
@@ -217,7 +219,7 @@ export class FakePodman {
     if (argv[1] === "tag") {
       const content = this.#find(argv[2]);
       if (content === undefined) return { exit: 125 };
-      this.#name(name, content);
+      for (const each of argv.slice(3)) this.#name(each, content);
       return {};
     }
     if (argv[1] !== "pull") return { exit: 125 };

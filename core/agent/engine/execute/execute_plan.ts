@@ -101,9 +101,9 @@ export async function executePlan(
             }
           },
         );
-      const { besides = [], item, sole } = step;
+      const { item, sole } = step;
       if (sole === undefined) await runEffect();
-      else await own.ledger.release(ref, { items: [item, ...besides], resource: sole }, runEffect);
+      else await own.ledger.release(ref, [releasedBy(step)], runEffect);
       if ("write" in step.do) await features.run("grantAccess", item, items);
       after?.(step);
     },
@@ -111,7 +111,15 @@ export async function executePlan(
       clock,
       run: async (steps, stop) => {
         await before(steps);
-        await runStep(joinSteps(steps), ports, stop);
+        const run = (some: readonly Step[]): Promise<void> => runStep(joinSteps(some), ports, stop);
+        if (steps[0].sole === undefined) await run(steps);
+        else {
+          await own.ledger.release(
+            ref,
+            steps.map(releasedBy),
+            (unused) => run(steps.filter(({ sole }) => unused.includes(sole!))),
+          );
+        }
         for (const each of steps) after?.(each);
       },
     },
@@ -123,4 +131,8 @@ export async function executePlan(
     await context.recorder.record({ ref, item, type: "set-aside", data: { path: aside } });
   }
   return result;
+}
+
+function releasedBy({ besides = [], item, sole }: Step): { items: string[]; resource: string } {
+  return { items: [item, ...besides], resource: sole! };
 }

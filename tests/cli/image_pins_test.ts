@@ -1,0 +1,19 @@
+import { deepEqual } from "node:assert/strict";
+import { ComposeHost } from "../support/cli/compose_host.ts";
+
+Deno.test("the pins of all replicas are added by one command, and removed by one command", () =>
+  ComposeHost.with(async (it, faults) => {
+    const counts = [];
+    const attempt = faults.attempt.bind(faults);
+    faults.attempt = (each) => {
+      if (/podman (tag|image rm) .*localhost/.test(each.subject)) {
+        counts.push(each.subject.match(/localhost/g).length);
+      }
+      return attempt(each);
+    };
+    it.files["compose.yaml"] =
+      'services: { web: { image: "example.org/web:1", deploy: { replicas: 4 } } }';
+    await it.succeed("service deploy shop compose.yaml");
+    await it.succeed("service delete shop");
+    deepEqual(counts, [4, 4]);
+  }));
