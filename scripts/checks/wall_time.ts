@@ -39,6 +39,13 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     files: ["core/api/browser/password_sign_in.ts"],
   },
   {
+    why: "A local file's modification time only decides whether its repair is recorded as an event",
+    files: [
+      "core/agent/engine/reconcile/repair_events.ts",
+      "core/agent/engine/reconcile/service_reconciler.ts",
+    ],
+  },
+  {
     why: "A program's modification time is only compared for equality, as part of a cache key",
     files: [
       "core/plugin_host/program_versions.ts",

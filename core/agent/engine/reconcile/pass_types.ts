@@ -72,6 +72,8 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   unitNames: ReadonlySet<string>;
   /** The units that have changed during the pass and have not been observed since. */
   readonly changedUnits: Set<string>;
+  /** The wall-clock time at which the last plan ended, or else the start of the reconciler. */
+  lastPlanAtMs: number;
   /** The number of unit changes so far. */
   unitChangeCount: number;
   /** Other hosts whose status can affect the service on this host. */

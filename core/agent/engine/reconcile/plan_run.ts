@@ -84,7 +84,10 @@ export function runPlan(
         : { message: outcome.problem.what, problem: outcome.problem };
       pass.publishProgress({ at, kind: "step", item, step: key, ...details, done, total });
     },
-  }, signal).finally(() => watch.forgetCommands());
+  }, signal).finally(() => {
+    watch.forgetCommands();
+    memory.lastPlanAtMs = context.clock.nowMs();
+  });
 }
 
 /** A step of a package or a script can change anything on the host. */

@@ -1,12 +1,12 @@
 /** Distinguishes the repair of a file that was changed outside Khutulun from the agent's own changes. */
 import { sameJson } from "../../../base/mod.ts";
-import { type HostPlan, stepText } from "../../../plan/mod.ts";
+import { type HostPlan, type Step, stepText } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
 import type { PassState } from "./pass_state.ts";
 
 /**
- * Records a "repaired" event for each ready item whose files are written although its input is unchanged. The input can change
+ * Records a "repaired" event for each ready item whose input is unchanged, and whose files have changed since the last plan. The input can change
  * without a new generation, for example with the address of a server.
  */
 export async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
@@ -22,7 +22,9 @@ export async function recordRepairs(pass: PassState, plan: HostPlan): Promise<vo
     if (pass.memory.crashLoops.exitCount(item) > 0) continue;
     record.isRewritten = true;
     if (expected.has(item) || !await isAsLastApplied(pass, item)) continue;
-    const steps = plan.steps.filter((each) => each.item === item).map(stepText);
+    const own = plan.steps.filter((each) => each.item === item);
+    if (!(await Promise.all(own.map((step) => repairsFile(pass, step)))).includes(true)) continue;
+    const steps = own.map(stepText);
     await pass.record({ item, type: "repaired", data: { why: steps.join(", ") } });
   }
 }
@@ -37,6 +39,20 @@ async function isAsLastApplied(pass: PassState, id: string): Promise<boolean> {
     sameJson(inputOf(applied.item), inputOf(built.item));
 }
 
-function inputOf({ artifacts, properties, relations }: Item): unknown {
-  return [artifacts, properties, relations];
+/** A plugin also rewrites intact files, for example to change the restart delay. */
+async function repairsFile({ context, memory }: PassState, { do: effect }: Step): Promise<boolean> {
+  if (!("write" in effect) || context.hooks.call("ownsFile", effect.write.path).includes(true)) {
+    return false;
+  }
+  // If the file cannot be checked, its step reports the error.
+  return await context.files.stat(effect.write.path).then(
+    (info) =>
+      info === undefined || info.modifiedMs > memory.lastPlanAtMs ||
+      (info.mode & 0o7777) !== parseInt(effect.write.mode, 8),
+    () => false,
+  );
+}
+
+function inputOf({ artifacts, boot = {}, properties, relations }: Item): unknown {
+  return [artifacts, boot, properties, relations];
 }

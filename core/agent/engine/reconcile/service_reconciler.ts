@@ -106,6 +106,7 @@ export class ServiceReconciler {
       unknownSince: new Map(),
       unitNames: new Set(),
       changedUnits: new Set(),
+      lastPlanAtMs: context.clock.nowMs(),
       unitChangeCount: 0,
       neighbours: new Set(),
       checks: [],
