@@ -47,7 +47,8 @@ export class ContainerChecks {
     const name = enter.at(-1)!;
     const known = this.#containers.get(`${name} ${pid}`) ?? {};
     this.#containers.set(`${name} ${pid}`, known);
-    const isDirect = known.isHealthy && !known.needsPodman;
+    // A timeout stops a command of the runtime, but a command of podman keeps running in the container.
+    const isDirect = known.bundle !== undefined || known.isHealthy && !known.needsPodman;
     const bundle = isDirect ? known.bundle ?? await this.#inspect(name, signal) : undefined;
     const direct = bundle && await this.#runDirectly(bundle, args, timeoutMs, signal);
     if (direct?.exit === 0) known.bundle = bundle;

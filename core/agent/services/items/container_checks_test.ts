@@ -39,12 +39,12 @@ Deno.test("the runtime checks a healthy container with the container's own right
     equal(await it.check(), expected);
   }
   it.crun = it.podman = { exit: 1 };
-  for (const expected of ["crun podman 1", "podman 1"]) equal(await it.check(), expected);
+  for (const expected of ["crun podman 1", "crun podman 1"]) equal(await it.check(), expected);
   it.crun = it.podman = { exit: 0 };
   it.pid++;
   for (const expected of ["podman 0", "inspect crun 0"]) equal(await it.check(), expected);
   it.crun = { exit: undefined, failure: "timeout" };
-  equal(await it.check(), "crun timeout");
+  for (const expected of ["crun timeout", "crun timeout"]) equal(await it.check(), expected);
 });
 
 Deno.test("a runtime that does not work is tried once, and never for rootless podman", async () => {
