@@ -890,7 +890,9 @@ export class SystemdProvider extends Provider {
 function reloadOf(definition: Definition): string {
   const last = definition.needs.length > 0 ? definition.needs[definition.needs.length - 1] : "";
   const isLong = definition.text.length > 0 && last.length > 0 && !last.startsWith("write ");
-  return isLong ? `${reload} after ${last}` : reload;
+  // The pins of a node's replicas differ only after their last hyphen, and are added together.
+  const shared = last.startsWith("tag ") ? last.substring(0, last.lastIndexOf("-")) : last;
+  return isLong ? `${reload} after ${shared}` : reload;
 }
 
 /**

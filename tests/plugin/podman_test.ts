@@ -85,7 +85,7 @@ for (const [version, path, golden] of forms) {
         "write /etc/systemd/system/khutulun.shop.db-0.podman.env",
         `write ${unit}`,
         ...enable,
-        `daemon-reload after tag ${pin}`,
+        `daemon-reload after tag ${pin.replace("-0.1", "")}`,
         `start ${unit}`,
       ]);
       const text = host.machine.disk.texts()[path];
@@ -163,7 +163,7 @@ Deno.test("an image change restarts only that container, and keeps the previous 
       note("localhost/db:2"),
       "tag localhost/khutulun.shop.db:db-2-2f69cbd5-0.1",
       `write ${unit}`,
-      "daemon-reload after tag localhost/khutulun.shop.db:db-2-2f69cbd5-0.1",
+      "daemon-reload after tag localhost/khutulun.shop.db:db-2-2f69cbd5",
       `restart ${unit}`,
     ]);
     const images = () => [...new Set(podman.contents.values())];
@@ -248,7 +248,7 @@ Deno.test("with pull: always, the image is pulled again for each revision", asyn
       `pull ${image}`,
       `tag ${pin.replace(/1$/, "2")}`,
       `write ${unit}`,
-      `daemon-reload after tag ${pin.replace(/1$/, "2")}`,
+      `daemon-reload after tag ${pin.replace("-0.1", "")}`,
       `restart ${unit}`,
     ]);
   });
