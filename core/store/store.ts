@@ -28,9 +28,29 @@ import type { FilePart } from "./packages/uploaded_files.ts";
 import type { MaintenanceFiles } from "./shared/maintenance_files.ts";
 
 /** The shared storage of a cluster. Every operation may throw a `ProblemError` with a `STATE_…` code. */
-export interface Store {
+export interface Store extends ServiceStore, HostStore, TrustStore {
   cluster(): Promise<ClusterSpec>;
 
+  /**
+   * Removes all files of a service, as the last step of a deletion. Events stay in the hosts' logs. Throws
+   * `STATE_CONFLICT` if the graph is no longer `decidedOn`, which is `undefined` if there was no graph.
+   */
+  removeService(ref: ServiceRef, decidedOn: StateDocument<GraphSpec> | undefined): Promise<void>;
+
+  /** Finds manual edits in current documents and in their readable copies. */
+  handEdits(): Promise<HandEdit[]>;
+
+  readonly events: EventLog;
+  readonly packages: Packages;
+  readonly chunks: Chunks;
+  readonly runs: RunStore;
+  readonly maintenance: MaintenanceFiles;
+  readonly mirror: MirrorFiles;
+
+  readonly audit: AuditLog;
+}
+
+export interface ServiceStore {
   namespaces(): Promise<string[]>;
   /**
    * Lists the services of one or all namespaces, sorted by name. A service whose first write was interrupted has no
@@ -49,21 +69,17 @@ export interface Store {
   graph(ref: ServiceRef): Generations<GraphSpec>;
   relocation(ref: ServiceRef): Generations<RelocationSpec>;
   observed(ref: ServiceRef, host: string): SingleWriterDocument<ObservedSpec>;
-  rollout(ref: ServiceRef): SingleWriterDocument<RolloutSpec>;
   reported(ref: ServiceRef, host: string): SingleWriterDocument<ReportedSpec>;
   /** The history of the service's jobs on a host. */
   jobs(ref: ServiceRef, host: string): SingleWriterDocument<JobsSpec>;
+  rollout(ref: ServiceRef): SingleWriterDocument<RolloutSpec>;
   /** Hosts that have run jobs of the service. */
   jobHosts(ref: ServiceRef): Promise<string[]>;
   jobRequests(ref: ServiceRef): Generations<JobRequestsSpec>;
   /** The hosts that have written a status for the service. */
   observers(ref: ServiceRef): Promise<string[]>;
-  /**
-   * Removes all files of a service, as the last step of a deletion. Events stay in the hosts' logs. Throws
-   * `STATE_CONFLICT` if the graph is no longer `decidedOn`, which is `undefined` if there was no graph.
-   */
-  removeService(ref: ServiceRef, decidedOn: StateDocument<GraphSpec> | undefined): Promise<void>;
-
+  /** The images that the service's hosts have published. They are removed with the service. */
+  images(ref: ServiceRef): ImageFiles;
   /**
    * Returns the directory in which the service's items store files that all hosts need. Writers must create the
    * directory.
@@ -73,20 +89,9 @@ export interface Store {
   removeKept(ref: ServiceRef, name: string): Promise<void>;
   /** Returns the paths of the item folders that were rescued from deletion because they had a keep marker. */
   rescued(): Promise<string[]>;
+}
 
-  /** The images that the service's hosts have published. They are removed with the service. */
-  images(ref: ServiceRef): ImageFiles;
-
-  /** Finds manual edits in current documents and in their readable copies. */
-  handEdits(): Promise<HandEdit[]>;
-
-  readonly events: EventLog;
-  readonly packages: Packages;
-  readonly chunks: Chunks;
-  readonly runs: RunStore;
-  readonly maintenance: MaintenanceFiles;
-  readonly mirror: MirrorFiles;
-
+export interface HostStore {
   hosts(): Promise<string[]>;
   host(host: string): SingleWriterDocument<HostSpec>;
   /** Removes all files of a host. A missing host is not an error. */
@@ -108,7 +113,12 @@ export interface Store {
       readonly shares?: readonly { at: string; source: string }[];
     }
   >;
+  /** The list of set-aside directories that a host publishes. */
+  data(host: string): SingleWriterDocument<HostDataSpec>;
+  keptData(host: string): SingleWriterDocument<KeptDataSpec>;
+}
 
+export interface TrustStore {
   /** Lists the ids of the join tokens. */
   tokens(): Promise<string[]>;
   token(id: string): Generations<TokenSpec>;
@@ -127,10 +137,6 @@ export interface Store {
   removeTrusted(ref: ServiceRef): Promise<void>;
   /** The certificate used to encrypt secrets for a host. */
   sealOf(host: string): SingleWriterDocument<SealSpec>;
-  readonly audit: AuditLog;
-  /** The list of set-aside directories that a host publishes. */
-  data(host: string): SingleWriterDocument<HostDataSpec>;
-  keptData(host: string): SingleWriterDocument<KeptDataSpec>;
 }
 
 /** Stores the runs of operations and workflows. Runs are removed with their service. */

@@ -11,7 +11,7 @@ import { stateFormat } from "../schemas/documents.ts";
 import type { ClusterSpec } from "../schemas/hosts.ts";
 import { Layout } from "../files/layout.ts";
 import { restrictRoot } from "./open_store.ts";
-import { SharedStore } from "./shared_store.ts";
+import { sharedStore } from "./shared_store.ts";
 import type { Store } from "../store.ts";
 
 /**
@@ -45,7 +45,7 @@ export function createCluster(
       format: stateFormat,
       created: new Date(context.clock.nowMs()).toISOString(),
     });
-    return new SharedStore(whileMounted(context, id));
+    return sharedStore(whileMounted(context, id));
   });
 }
 

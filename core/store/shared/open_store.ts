@@ -4,7 +4,7 @@ import { contextOf, type StoreContext, type StoreOptions } from "../files/contex
 import { listNames, removeIfThere } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { whileMounted } from "../mount/mount_guard.ts";
-import { SharedStore } from "./shared_store.ts";
+import { sharedStore } from "./shared_store.ts";
 import type { Store } from "../store.ts";
 
 /**
@@ -30,7 +30,7 @@ export function openStore(
     }
     await tryWriting(context);
     await restrictRoot(context);
-    const store = new SharedStore(whileMounted(context, cluster.id));
+    const store = sharedStore(whileMounted(context, cluster.id));
     await store.sweep();
     return store;
   });
@@ -53,7 +53,7 @@ export function openHeartbeats(
   options: StoreOptions,
   cluster: string,
 ): Pick<Store, "beat" | "heartbeat"> {
-  return new SharedStore(whileMounted(contextOf(options), cluster));
+  return sharedStore(whileMounted(contextOf(options), cluster));
 }
 
 const groupAndOthers = 0o077;
