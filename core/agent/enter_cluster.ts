@@ -1,6 +1,7 @@
 import {
   fail,
   formatEndpoint,
+  Mutex,
   ownCapabilities,
   parseEndpoint,
   type ProblemCode,
@@ -33,7 +34,6 @@ import { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { HostLoads } from "./runtime/members/host_loads.ts";
 import { StateLocation } from "./runtime/members/state_location.ts";
 import { Pauses } from "./runtime/context/pauses.ts";
-import { Mutex } from "./runtime/controllers/mutex.ts";
 
 /**
  * Startup: opens local and shared storage, starts gossip, and writes the host document. `apiBefore` and

@@ -55,7 +55,7 @@ export { livenessText } from "./liveness.ts";
 export { lowerFirst, upperFirst } from "./lower_first.ts";
 export { didYouMean, nearest } from "./nearest.ts";
 export { isSubnet, parseIp } from "./parse_ip.ts";
-export { joinPath, normalPath, parentOf, relativePath } from "./paths.ts";
+export { absoluteParentOf, joinPath, normalPath, parentOf, relativePath } from "./paths.ts";
 export {
   fail,
   formatProblem,
@@ -116,3 +116,12 @@ export {
   isCompose,
   problemInComposeTerms,
 } from "./compose_terms.ts";
+export { Mutex } from "./mutex.ts";
+export {
+  ArchiveError,
+  blockBytes,
+  decodeName,
+  readPaxRecords,
+  readTarHeader,
+  type TarHeader,
+} from "./tar_header.ts";

@@ -4,6 +4,11 @@ export function parentOf(path: string): string {
   return at < 0 ? "" : path.slice(0, at);
 }
 
+/** Like `parentOf`, but the parent of `/srv` is `/`. */
+export function absoluteParentOf(path: string): string {
+  return parentOf(path) || "/";
+}
+
 /** Joins a directory and a name. The directory `""` means the working directory. */
 export function joinPath(folder: string, name: string): string {
   return folder === "" || name.startsWith("/") ? name : `${folder}/${name}`;

@@ -54,11 +54,6 @@ export function difference(before: Clout, after: Clout): CloutDifference {
   };
 }
 
-export function isEmptyDifference(diff: CloutDifference): boolean {
-  return diff.order === undefined &&
-    [diff.service, diff.added, diff.removed, diff.changed].every((each) => each.length === 0);
-}
-
 /** Applies a diff: `apply(difference(before, after), before)` equals `after`. */
 export function apply({ service, ...diff }: CloutDifference, before: Clout): Clout {
   const removed = new Set(diff.removed);

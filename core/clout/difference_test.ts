@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { arbitraryClout } from "./_arbitrary.ts";
-import { apply, difference, isEmptyDifference } from "./difference.ts";
+import { apply, difference } from "./difference.ts";
 import { CloutIndex } from "./query.ts";
 import { jsonToClout } from "./read.ts";
 import { writeClout } from "./write.ts";
+import { isEmptyDifference } from "../../tests/support/empty_difference.ts";
 
 const shop = jsonToClout({
   format: 1,

@@ -31,7 +31,6 @@ export {
   type Change,
   type CloutDifference,
   difference,
-  isEmptyDifference,
   type VertexDifference,
 } from "./difference.ts";
 export { CloutIndex, edgeKey, hasType, type IncomingEdge } from "./query.ts";

@@ -1,4 +1,4 @@
-import { fail, ProblemError } from "../base/mod.ts";
+import { absoluteParentOf, fail, ProblemError } from "../base/mod.ts";
 import { FileError } from "../ports/mod.ts";
 import { receiveResponse } from "./framing.ts";
 import { compareCopy } from "./compare.ts";
@@ -11,7 +11,6 @@ import {
   isMounted,
   moveDirectory,
   nearestExisting,
-  parentOf,
   stagingPath,
 } from "./staging.ts";
 import { type ProgressOptions, ProgressTracker } from "./progress.ts";
@@ -172,7 +171,7 @@ export class IncomingCopy {
       }
       if (root !== this.#target.path) {
         await files.removeDirectory(root);
-        await files.syncDirectory(parentOf(root));
+        await files.syncDirectory(absoluteParentOf(root));
       }
     }
     await this.#state.remove();
@@ -290,7 +289,7 @@ const fullCodes: ReadonlySet<string> = new Set(["COPY_DISK_FULL", "COPY_NO_ROOM"
 /** Converts a full-disk error from writing the state files to `COPY_DISK_FULL`. */
 function toDiskFull(error: unknown): unknown {
   const isFull = error instanceof FileError && /^(ENOSPC|EDQUOT)$/.test(error.code);
-  return isFull ? new ProblemError(diskFull(parentOf(error.path), error.message)) : error;
+  return isFull ? new ProblemError(diskFull(absoluteParentOf(error.path), error.message)) : error;
 }
 
 /** Yields the paths of a listing that are direct children of the listed directory. */

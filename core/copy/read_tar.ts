@@ -1,7 +1,6 @@
 import { decodeLatin1 } from "./entry.ts";
 import type { Chunks } from "./trees.ts";
-
-const blockBytes = 512;
+import { blockBytes, readPaxRecords, readTarHeader, type TarHeader } from "../base/mod.ts";
 
 /** The header of a tar entry. The content follows in the stream. */
 export interface TarEntry {
@@ -45,17 +44,17 @@ export class TarReader {
     await this.#bytes.skip(this.#left + this.#padding);
     let records: ReadonlyMap<string, string> = new Map();
     for (;;) {
-      const header = decodeLatin1(await this.#bytes.take(blockBytes));
-      if (header[0] === "\0") return await this.#bytes.end();
-      const type = header[156] === "\0" ? "0" : header[156];
-      const size = Number(records.get("size") ?? readNumber(header.slice(124, 136)));
+      const header = readTarHeader(await this.#bytes.take(blockBytes), decodeLatin1);
+      if (header === undefined) return await this.#bytes.end();
+      const { type } = header;
+      const size = Number(records.get("size") ?? header.sizeBytes);
       const isFile = type === "0" || type === "7";
       this.#left = isFile || type === "x" || type === "g" ? size : 0;
       this.#padding = paddingOf(this.#left);
-      if (type !== "x" && type !== "g") return await this.#entry(header, type, records);
-      const text = decodeLatin1(await this.#bytes.take(size));
+      if (type !== "x" && type !== "g") return await this.#entry(header, records);
+      const bytes = await this.#bytes.take(size);
+      if (type === "x") records = readPaxRecords(bytes, decodeLatin1);
       await this.#bytes.skip(this.#padding);
-      if (type === "x") records = readRecords(text);
     }
   }
 
@@ -66,13 +65,10 @@ export class TarReader {
   }
 
   async #entry(
-    header: string,
-    type: string,
+    { name, type }: TarHeader,
     records: ReadonlyMap<string, string>,
   ): Promise<TarEntry> {
-    const prefix = textUntilZero(header.slice(345, 500));
-    const short = textUntilZero(header.slice(0, 100));
-    const plain = records.get("path") ?? (prefix ? `${prefix}/${short}` : short);
+    const plain = records.get("path") ?? name;
     const entry = { name: plain.replace(/(.)\/$/, "$1"), type, records };
     if (records.get("GNU.sparse.major") !== "1") {
       const sizeBytes = this.#left;
@@ -109,33 +105,6 @@ export class TarReader {
     }
     return extents;
   }
-}
-
-/** Parses a numeric header field: octal digits, or a base-256 number if the top bit is set. */
-function readNumber(field: string): number {
-  if (field.charCodeAt(0) < 0x80) return parseInt(textUntilZero(field).trim() || "0", 8);
-  let value = field.charCodeAt(0) & 0x3f;
-  for (let at = 1; at < field.length; at++) value = value * 256 + field.charCodeAt(at);
-  return value;
-}
-
-/** Parses pax records, each of which is `LENGTH KEY=VALUE` and a newline. A value can contain any bytes. */
-function readRecords(text: string): Map<string, string> {
-  const records = new Map<string, string>();
-  for (let at = 0; at < text.length;) {
-    const blank = text.indexOf(" ", at);
-    const end = at + Number(text.slice(at, blank));
-    if (blank < 0 || !(end > blank)) break;
-    const equals = text.indexOf("=", blank);
-    records.set(text.slice(blank + 1, equals), text.slice(equals + 1, end - 1));
-    at = end;
-  }
-  return records;
-}
-
-function textUntilZero(text: string): string {
-  const end = text.indexOf("\0");
-  return end < 0 ? text : text.slice(0, end);
 }
 
 function paddingOf(length: number): number {

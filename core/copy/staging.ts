@@ -1,4 +1,4 @@
-import { fail } from "../base/mod.ts";
+import { absoluteParentOf, fail } from "../base/mod.ts";
 import { FileError, type Files } from "../ports/mod.ts";
 import type { CopyState } from "./copy_state.ts";
 import type { CopyParts } from "./source.ts";
@@ -86,17 +86,15 @@ export async function moveDirectory(files: Files, from: string, to: string): Pro
       why: error.message,
     });
   }
-  await files.syncDirectory(parentOf(to));
-  if (parentOf(from) !== parentOf(to)) await files.syncDirectory(parentOf(from));
+  await files.syncDirectory(absoluteParentOf(to));
+  if (absoluteParentOf(from) !== absoluteParentOf(to)) {
+    await files.syncDirectory(absoluteParentOf(from));
+  }
 }
 
 /** Returns the path if it exists, or else its nearest existing ancestor. */
 export async function nearestExisting(files: Files, path: string): Promise<string> {
   let at = path;
-  while (at !== "/" && await files.stat(at) === undefined) at = parentOf(at);
+  while (at !== "/" && await files.stat(at) === undefined) at = absoluteParentOf(at);
   return at;
-}
-
-export function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/")) || "/";
 }

@@ -102,12 +102,6 @@ function nameOf({ clout }: KnownService, vertex: string): string {
   return clout.vertexes.get(vertex)?.name ?? vertex;
 }
 
-/** Returns the view of a whole service, for DNS, which cannot identify the client. */
-export function viewOfAll(service: KnownService): ServiceView {
-  const { ref, generation, asOf } = service;
-  return { ...ref, generation, asOf, ...replicasOfService(service) };
-}
-
 /** Returns the replicas of each node of a service, excluding ports and directories. */
 export function replicasOfService(service: ObservedService): Pick<ServiceView, "to" | "all"> {
   const { clout, instances } = service;

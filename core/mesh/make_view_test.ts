@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { JsonObject } from "../base/mod.ts";
 import { jsonToClout } from "../clout/mod.ts";
 import { type Instance, Targets } from "../plan/mod.ts";
-import { type KnownService, viewFrom, viewOfAll } from "./make_view.ts";
+import { type KnownService, replicasOfService, viewFrom } from "./make_view.ts";
 import type { Replica, ReplicasByNode } from "./view.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
@@ -115,7 +115,11 @@ Deno.test("a node without replicas has an empty list, so that templates can iter
   const gone = { want: "absent" } as const;
   const { service, front } = shop({}, { "web-0": gone, "web-1": gone, "web-2": gone });
   assert.deepEqual(ids(viewFrom(service, front).to), { web: [] });
-  assert.deepEqual(ids(viewOfAll(service).all), { web: [], db: ["db-0"], front: ["front-0"] });
+  assert.deepEqual(ids(replicasOfService(service).all), {
+    web: [],
+    db: ["db-0"],
+    front: ["front-0"],
+  });
 });
 
 Deno.test("an instance that is being removed is not in the view", () => {
@@ -123,11 +127,10 @@ Deno.test("an instance that is being removed is not in the view", () => {
   assert.deepEqual(ids(viewFrom(service, front).all), { web: ["web-0", "web-2"] });
 });
 
-Deno.test("viewOfAll() lists the replicas of every program in the service", () => {
+Deno.test("replicasOfService() lists the replicas of every program in the service", () => {
   const { service } = shop({ "db-0": "failed" });
-  const view = viewOfAll(service);
+  const view = replicasOfService(service);
   assert.deepEqual(ids(view.to), {
     ...{ front: ["front-0"], db: ["db-0?"], web: ["web-0", "web-1", "web-2"] },
   });
-  assert.equal(view.namespace, "default");
 });

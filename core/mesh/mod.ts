@@ -37,7 +37,6 @@ export {
   type ObservedService,
   replicasOfService,
   viewFrom,
-  viewOfAll,
 } from "./make_view.ts";
 export { FlapDamper } from "./flap_damper.ts";
 export { abbreviateValue, competingWriters, type PastChange } from "./input_rate_limit.ts";

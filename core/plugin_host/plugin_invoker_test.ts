@@ -12,7 +12,7 @@ import {
   RecordingLogger,
   VirtualClock,
 } from "../sim/mod.ts";
-import { bytesDigest, largeBytesMin } from "../store/mod.ts";
+import { largeBytesMin, sha256 } from "../store/mod.ts";
 import type { HostServices, PluginSource } from "./invocation.ts";
 import { PluginInvoker } from "./plugin_invoker.ts";
 
@@ -303,5 +303,5 @@ Deno.test("read_file hashes a large file on shared storage through the shared fi
     (path) => new MemoryFiles(path.startsWith("/state/") ? shared : own),
   );
   await clock.run(invoker.call({ name: "outer" }, request("observe", [web])));
-  assert.deepEqual(digests, [bytesDigest(new Uint8Array(largeBytesMin))]);
+  assert.deepEqual(digests, [sha256(new Uint8Array(largeBytesMin))]);
 });

@@ -77,7 +77,6 @@ export { fileClock } from "./files/file_time.ts";
 export { FileDigests, partBytes, readPieces } from "./files/file_digests.ts";
 export { sha256 } from "./files/sha256.ts";
 export {
-  bytesDigest,
   checkPackageFiles,
   digestOfFile,
   largeBytesMin,

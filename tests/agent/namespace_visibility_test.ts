@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { type AnyOperation, declarations, toscaLanguage } from "../../core/agent/mod.ts";
 import { addressOf, type OperationName, operations } from "../../core/api/operations.ts";
 import type { Caller } from "../../core/api/server/mod.ts";
-import { bytesDigest } from "../../core/store/packages/package_digest.ts";
 import { serveInMemory } from "../support/fake_agent.ts";
 import { SimulatedHost, uploadOf } from "../support/simulation/simulated_host.ts";
 import { readTree } from "../tosca/files.ts";
+import { sha256 } from "../../core/store/mod.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 /** Every name in the other namespace contains this word. */
@@ -203,7 +203,7 @@ Deno.test("no response to a limited context names another namespace, and only a 
     assert.deepEqual((await compare(changed)).differences, ["template", "inputs", "scale"]);
 
     // A deployer can refer only to large files that she has sent.
-    const file = { digest: bytesDigest(new Uint8Array(3)), executable: false };
+    const file = { digest: sha256(new Uint8Array(3)), executable: false };
     const part = {
       executable: false,
       sizeBytes: 3,

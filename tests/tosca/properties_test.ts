@@ -1,9 +1,10 @@
 import { deepEqual, equal } from "node:assert/strict";
 import fc from "fast-check";
-import { difference, isEmptyDifference, readClout, writeClout } from "../../core/clout/mod.ts";
+import { difference, readClout, writeClout } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { testSize } from "../support/test_size.ts";
 import { folderFiles, readTree } from "./files.ts";
+import { isEmptyDifference } from "../support/empty_difference.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 

@@ -1,7 +1,7 @@
 /** The layers of a UDP packet, from the inside out: compression, checksum, encryption, label. */
+import { crc32 } from "node:zlib";
 import { bounds } from "./bounds.ts";
 import { concatBytes, uint32At, uint32Bytes } from "./bytes.ts";
-import { crc32 } from "./crc.ts";
 import { decrypt, encrypt, type EncryptionVersion } from "./encryption.ts";
 import { compressIfShorter } from "./envelope.ts";
 import type { Keyring } from "./keyring.ts";

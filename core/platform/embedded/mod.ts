@@ -9,7 +9,6 @@ export {
   type EmbeddedFiles,
   readDashboardFile,
   readEmbedded,
-  readExample,
   readKits,
   readLibrary,
 } from "./embedded_files.ts";

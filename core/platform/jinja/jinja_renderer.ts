@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import { fail, type JsonObject } from "../../base/mod.ts";
+import { fail, type JsonObject, Mutex } from "../../base/mod.ts";
 import type { JinjaFile, Renderer } from "../../ports/mod.ts";
 import type { Rendered } from "./render.ts";
 import type { RenderRequest } from "./render_worker.ts";
@@ -28,7 +28,7 @@ export class JinjaRenderer implements Renderer {
   readonly #idleMs: number;
   #worker: Worker | undefined;
   #idle: ReturnType<typeof setTimeout> | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #isClosed = false;
   /** Settles the running render. A string is the reason why the worker did not return a result. */
   #answer: ((answer: Rendered | string) => void) | undefined;
@@ -39,15 +39,13 @@ export class JinjaRenderer implements Renderer {
   }
 
   render(file: JinjaFile, values: JsonObject): Promise<string> {
-    const rendering = this.#last.then(() => this.#render(file, values));
-    this.#last = rendering.catch(() => {});
-    return rendering;
+    return this.#mutex.run(() => this.#render(file, values));
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#answer?.("Khutulun is shutting down");
-    await this.#last;
+    await this.#mutex.idle();
     this.#end();
   }
 

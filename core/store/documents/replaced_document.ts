@@ -1,7 +1,7 @@
-import { type JsonObject, ProblemError } from "../../base/mod.ts";
+import { type JsonObject, parentOf, ProblemError } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
 import type { StoreContext } from "../files/context.ts";
-import { makeDurableDirectory, parentOf, readIfThere } from "../files/directories.ts";
+import { makeDurableDirectory, readIfThere } from "../files/directories.ts";
 import type { DocumentCache } from "./document_cache.ts";
 import {
   checkFormat,

@@ -1,5 +1,6 @@
 import type { StoreContext } from "./context.ts";
 import { isFileError } from "./file_problems.ts";
+import { parentOf } from "../../base/mod.ts";
 
 /**
  * Creates a directory and its missing parents, and syncs them so that they survive a power loss.
@@ -82,11 +83,7 @@ async function readOrUndefined<T>(read: () => Promise<T>): Promise<T | undefined
   }
 }
 
-/** Returns the parent directory of a path. */
-export function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/"));
-}
-
-function ignoreAbsence(error: unknown): undefined {
+/** Ignores only `ENOENT`. Unlike in `ifMissing`, a file in place of a directory is an error. */
+export function ignoreAbsence(error: unknown): undefined {
   if (!isFileError(error, "ENOENT")) throw error;
 }

@@ -1,6 +1,6 @@
 import { equal } from "node:assert/strict";
 import { FileDigests } from "./file_digests.ts";
-import { bytesDigest } from "../packages/package_digest.ts";
+import { sha256 } from "./sha256.ts";
 
 const info = {
   kind: "file",
@@ -18,14 +18,14 @@ Deno.test("FileDigests caches a digest only once another write would change the 
   let [content, reads, nowMs] = [new Uint8Array([1]), 0, 50_000 as number | undefined];
   const readPart = () => Promise.resolve((reads++, content));
   const digests = new FileDigests({ readPart }, () => Promise.resolve(nowMs));
-  equal(await digests.of("/image", info), bytesDigest(content));
+  equal(await digests.of("/image", info), sha256(content));
   // The file is rewritten within the same tick of the file system's clock.
   content = new Uint8Array([2]);
-  equal(await digests.of("/image", info), bytesDigest(content));
+  equal(await digests.of("/image", info), sha256(content));
   nowMs = undefined;
-  equal(await digests.of("/image", info), bytesDigest(content));
+  equal(await digests.of("/image", info), sha256(content));
   equal(reads, 3);
   nowMs = 60_000;
-  for (const _ of [1, 2, 3]) equal(await digests.of("/image", info), bytesDigest(content));
+  for (const _ of [1, 2, 3]) equal(await digests.of("/image", info), sha256(content));
   equal(reads, 4);
 });

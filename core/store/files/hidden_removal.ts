@@ -1,7 +1,8 @@
 /** Removes a directory under a hidden name, so that a partly deleted directory is never listed. */
 import { type StoreContext, uniqueName } from "./context.ts";
-import { parentOf, removeTree } from "./directories.ts";
+import { removeTree } from "./directories.ts";
 import { isFileError } from "./file_problems.ts";
+import { parentOf } from "../../base/mod.ts";
 
 const prefix = ".removed-";
 

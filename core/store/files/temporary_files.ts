@@ -1,6 +1,7 @@
 import { type StoreContext, uniqueName } from "./context.ts";
 import { isFileError } from "./file_problems.ts";
-import { parentOf, removeIfThere, removeTree } from "./directories.ts";
+import { removeIfThere, removeTree } from "./directories.ts";
+import { parentOf } from "../../base/mod.ts";
 
 /** A temporary file that is unchanged for this long is removed, because its writer has died. */
 const abandonedMs = 60 * 60 * 1_000;

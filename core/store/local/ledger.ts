@@ -1,11 +1,6 @@
-import { LruCache, type ServiceRef } from "../../base/mod.ts";
+import { LruCache, parentOf, type ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
-import {
-  makeDurableDirectory,
-  parentOf,
-  readIfThere,
-  removeIfThere,
-} from "../files/directories.ts";
+import { makeDurableDirectory, readIfThere, removeIfThere } from "../files/directories.ts";
 import { guarded } from "../files/file_problems.ts";
 import { servicesIn } from "./service_files.ts";
 import { replaceFile } from "../files/temporary_files.ts";

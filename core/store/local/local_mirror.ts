@@ -2,11 +2,10 @@
  * The local half of the mirror: `index.json`, `services/<ns>/<name>.json` and `templates/<ns>/<name>.json`. A damaged file is read
  * as missing, so that the next save replaces it, and is listed in `damaged` until then.
  */
-import type { ServiceRef } from "../../base/mod.ts";
+import { parentOf, type ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import {
   makeDurableDirectory,
-  parentOf,
   readIfThere,
   removeIfThere,
   removeTree,

@@ -10,7 +10,7 @@
  *
  * Older agents write all entries to `<host>.jsonl`. They read every file of the directory, so it has no subdirectories.
  */
-import { compareStrings, type Json, type JsonObject } from "../../base/mod.ts";
+import { compareStrings, type Json, type JsonObject, Mutex } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { listNames, makeDurableDirectory } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
@@ -29,7 +29,7 @@ const refusedShareMax = 0.25;
 export class HostAuditLog implements AuditLog {
   readonly #context: StoreContext;
   readonly #directory: string;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
   /** The logs that end with a complete line. In any other log, a crash or a full disk may have truncated the last line. */
   readonly #complete = new Set<string>();
 
@@ -40,9 +40,7 @@ export class HostAuditLog implements AuditLog {
 
   append(entry: AuditEntry): Promise<void> {
     // Serialise appends, so that lines stay in order and rotation never interrupts a write.
-    const done = this.#last.then(() => this.#append(entry));
-    this.#last = done.catch(() => {});
-    return done;
+    return this.#mutex.run(() => this.#append(entry));
   }
 
   read(limit: number, filter: AuditFilter = {}): Promise<AuditEntry[]> {

@@ -1,4 +1,4 @@
-import { formatServiceRef, mapConcurrently } from "../../base/mod.ts";
+import { formatServiceRef, mapConcurrently, Mutex } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { mergeByTime, parseEvent } from "./event_lines.ts";
 import { listNames, makeDurableDirectory, readIfThere } from "../files/directories.ts";
@@ -36,7 +36,7 @@ export class HostEventLog implements EventLog {
   readonly #context: StoreContext;
   readonly #layout: Layout;
   #sequence: number | undefined;
-  #lastWrite: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
   /** The next batch, which collects the events that arrive while the previous append is in progress. */
   #next: { readonly events: TimedEvent[]; readonly written: Promise<StateEvent[]> } | undefined;
 
@@ -56,11 +56,10 @@ export class HostEventLog implements EventLog {
   /** Starts a batch. Batches are written in sequence, so that ids increase in line order. */
   #startBatch(): { events: TimedEvent[]; written: Promise<StateEvent[]> } {
     const events: TimedEvent[] = [];
-    const written = this.#lastWrite.then(() => {
+    const written = this.#mutex.run(() => {
       this.#next = undefined;
       return guarded(this.#context, "write an event", () => this.#appendWhenFree(events));
     });
-    this.#lastWrite = written.catch(() => {});
     return { events, written };
   }
 

@@ -1,7 +1,7 @@
 /** Checks of the state's mount that need only the mount table and the directories above the mount point. */
 import type { Files } from "../../ports/mod.ts";
-import { parentOf } from "../files/directories.ts";
 import { leaseSecondsOf, type Mount, unfitOptions } from "./mount_table.ts";
+import { parentOf } from "../../base/mod.ts";
 
 export interface CheckResult {
   readonly status: "ok" | "warning" | "failed" | "skipped";

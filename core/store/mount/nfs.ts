@@ -5,12 +5,12 @@
  * 2. A change to a file waits until other clients have returned their delegations, and a dead client never does. The kernel locks the
  *    directory during that wait, so the delegations are recalled by a separate call first.
  */
-import { LruCache } from "../../base/mod.ts";
+import { LruCache, parentOf } from "../../base/mod.ts";
 import type { Files } from "../../ports/mod.ts";
 import type { StoreContext } from "../files/context.ts";
-import { parentOf } from "../files/directories.ts";
 import { isFileError } from "../files/file_problems.ts";
 import { isTemporary } from "../files/temporary_files.ts";
+import { ignoreAbsence } from "../files/directories.ts";
 
 /** `stat()` trusts the names of a directory for this long after the directory was opened. Missing names are never trusted. */
 const revalidatedMs = 1_000;
@@ -92,8 +92,4 @@ export function filesOnNfs(
     rename: (...args) => recalled(args, () => files.rename(...args)),
     remove: (path) => recalled([path], () => files.remove(path)),
   };
-}
-
-function ignoreAbsence(error: unknown): void {
-  if (!isFileError(error, "ENOENT")) throw error;
 }

@@ -1,10 +1,15 @@
 import { assert, fail, folderLimits, ProblemError } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
-import { listNames, makeDurableDirectory, removeIfThere } from "../files/directories.ts";
-import { guarded, isFileError } from "../files/file_problems.ts";
+import {
+  ignoreAbsence,
+  listNames,
+  makeDurableDirectory,
+  removeIfThere,
+} from "../files/directories.ts";
+import { guarded } from "../files/file_problems.ts";
 import { decodeName, encodeName, Layout } from "../files/layout.ts";
 import { listAndSweep, temporaryPath } from "../files/temporary_files.ts";
-import { bytesDigest } from "./package_digest.ts";
+import { sha256 } from "../files/sha256.ts";
 
 /** The suffix of a chunk that is about to be deleted. Such a chunk can still be read, but counts as missing for uploads. */
 const doomedSuffix = ".unused";
@@ -40,7 +45,7 @@ export class Chunks {
       const directory = this.#directory(namespace);
       await makeDurableDirectory(this.#context, directory);
       for (const bytes of chunks) {
-        const path = this.#path(namespace, bytesDigest(bytes));
+        const path = this.#path(namespace, sha256(bytes));
         const temporary = temporaryPath(this.#context, path);
         try {
           await files.writeNew(temporary, bytes);
@@ -60,9 +65,9 @@ export class Chunks {
       const path = this.#path(namespace, digest);
       // The third attempt finds a chunk that was restored between the first two.
       for (const each of [path, path + doomedSuffix, path]) {
-        const bytes = await this.#context.files.readBytes(each).catch(ignoreMissing);
+        const bytes = await this.#context.files.readBytes(each).catch(ignoreAbsence);
         if (bytes === undefined) continue;
-        if (bytesDigest(bytes) === digest) return bytes;
+        if (sha256(bytes) === digest) return bytes;
         await removeIfThere(this.#context, each);
         fail("STATE_PACKAGE_DAMAGED", {
           what: "Cannot read a folder: a part of it does not match its digest",
@@ -131,7 +136,7 @@ export class Chunks {
     const directory = this.#directory(namespace);
     const doomed = await this.#guarded(async () => {
       for (const path of digests.map((digest) => this.#path(namespace, digest))) {
-        await files.rename(path, path + doomedSuffix).catch(ignoreMissing);
+        await files.rename(path, path + doomedSuffix).catch(ignoreAbsence);
       }
       return (await listNames(this.#context, directory)).filter((it) => it.endsWith(doomedSuffix));
     });
@@ -141,7 +146,7 @@ export class Chunks {
       for (const name of doomed) {
         const [path, digest] = [`${directory}/${name}`, `sha256:${name.slice(0, 64)}`];
         if (!used.has(digest)) await removeIfThere(this.#context, path);
-        else await files.rename(path, this.#path(namespace, digest)).catch(ignoreMissing);
+        else await files.rename(path, this.#path(namespace, digest)).catch(ignoreAbsence);
       }
     });
   }
@@ -170,10 +175,6 @@ export class Chunks {
 function nameOf(digest: string): string {
   assert(/^sha256:[0-9a-f]{64}$/.test(digest), "the caller has validated the digest");
   return digest.slice("sha256:".length);
-}
-
-function ignoreMissing(error: unknown): undefined {
-  if (!isFileError(error, "ENOENT")) throw error;
 }
 
 function failMissing(digest: string): never {

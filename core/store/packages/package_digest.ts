@@ -1,5 +1,5 @@
-import { createHash } from "node:crypto";
 import { compareStrings, fail, formatBytes } from "../../base/mod.ts";
+import { sha256 } from "../files/sha256.ts";
 
 export interface PackageFile {
   /** The file's content. Empty if `large` is set. */
@@ -33,15 +33,11 @@ export const packageLimits = {
 
 /** Returns the `sha256:…` digest of a file's content. */
 export function digestOfFile({ bytes, large }: PackageFile): string {
-  return large?.digest ?? bytesDigest(bytes);
+  return large?.digest ?? sha256(bytes);
 }
 
 export function sizeOfFile({ bytes, large }: PackageFile): number {
   return large?.sizeBytes ?? bytes.length;
-}
-
-export function bytesDigest(bytes: Uint8Array): string {
-  return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 }
 
 /**
@@ -55,7 +51,7 @@ export function packageDigest(files: ReadonlyMap<string, PackageFile>): string {
     const hex = digestOfFile(file).slice("sha256:".length);
     return `${file.executable ? "755" : "644"} ${hex} ${path}\n`;
   });
-  return bytesDigest(new TextEncoder().encode(lines.join("")));
+  return sha256(new TextEncoder().encode(lines.join("")));
 }
 
 /** Rejects a package that is empty or too large, or whose paths are ambiguous or lead outside the package. */

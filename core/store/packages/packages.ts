@@ -1,7 +1,7 @@
-import { compareStrings, fail, type JsonObject, ProblemError } from "../../base/mod.ts";
+import { compareStrings, fail, type JsonObject, parentOf, ProblemError } from "../../base/mod.ts";
 import { type FileInfo, ifMissing } from "../../ports/mod.ts";
 import type { StoreContext } from "../files/context.ts";
-import { makeDurableDirectory, parentOf, removeTree } from "../files/directories.ts";
+import { makeDurableDirectory, removeTree } from "../files/directories.ts";
 import { plainCodec } from "../documents/serialization.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { listAndSweep, temporaryPath } from "../files/temporary_files.ts";

@@ -5,12 +5,8 @@ import { makeDurableDirectory, removeIfThere } from "../files/directories.ts";
 import { listAndSweep } from "../files/temporary_files.ts";
 import { type FileDigests, readPieces } from "../files/file_digests.ts";
 import { Layout } from "../files/layout.ts";
-import {
-  bytesDigest,
-  checkPackageSize,
-  type LargeFile,
-  type PackageFile,
-} from "./package_digest.ts";
+import { checkPackageSize, type LargeFile, type PackageFile } from "./package_digest.ts";
+import { sha256 } from "../files/sha256.ts";
 
 /** An uploaded file is deleted after this host has seen it unused by any package for this long. */
 const unusedMsMax = 24 * 60 * 60 * 1_000;
@@ -34,7 +30,7 @@ const receiptSuffix = ".by-";
 
 /** Returns the path of the empty file that records that a sender has uploaded the file at `path`. */
 function receiptOf(path: string, sender: string): string {
-  return `${path}${receiptSuffix}${bytesDigest(new TextEncoder().encode(sender)).slice(-32)}`;
+  return `${path}${receiptSuffix}${sha256(new TextEncoder().encode(sender)).slice(-32)}`;
 }
 
 /** Returns a `LargeFile` that streams its content from `path`. */

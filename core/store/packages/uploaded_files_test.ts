@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { MemoryState, problemCodeOf } from "../../../tests/support/simulation/memory_store.ts";
 import { partBytes } from "../files/file_digests.ts";
 import { openStore } from "../shared/open_store.ts";
-import { bytesDigest, largeBytesMin } from "./package_digest.ts";
+import { largeBytesMin } from "./package_digest.ts";
+import { sha256 } from "../files/sha256.ts";
 
 const where = { namespace: "default", kind: "template", name: "shop" } as const;
 const content = new Uint8Array(largeBytesMin + 10).map((_, at) => at % 251);
-const digest = bytesDigest(content);
+const digest = sha256(content);
 const whole = { digest, executable: false, sizeBytes: content.length };
 const dayMs = 24 * 60 * 60 * 1_000;
 
@@ -55,7 +56,7 @@ Deno.test("a damaged upload is rejected or uploaded again, and an unused upload 
   const { packages } = await state.clock.run(openStore(state.life().options));
   const sendOther = async (byte: number) => {
     const bytes = new Uint8Array([byte]);
-    const part = { digest: bytesDigest(bytes), executable: true, sizeBytes: 1, attempt: "two" };
+    const part = { digest: sha256(bytes), executable: true, sizeBytes: 1, attempt: "two" };
     assert.equal(await packages.takePart({ ...part, offset: 0, bytes }), 1);
   };
   await state.clock.run((async () => {
@@ -93,7 +94,7 @@ for (const skewMs of [2 * dayMs, -2 * dayMs]) {
     await clock.run((async () => {
       const { packages } = await openStore(state.life().options);
       const sent = new Uint8Array([1, 2, 3]);
-      const one = { digest: bytesDigest(sent), executable: false, sizeBytes: 3, attempt: "one" };
+      const one = { digest: sha256(sent), executable: false, sizeBytes: 3, attempt: "one" };
       assert.equal(await packages.takePart({ ...one, offset: 0, bytes: sent }), 3);
       const part = { ...whole, attempt: "one" };
       assert.equal(await packages.takePart({ ...part, offset: 0, bytes: content.slice(0, 9) }), 9);
@@ -101,7 +102,7 @@ for (const skewMs of [2 * dayMs, -2 * dayMs]) {
       const { options } = state.life({}, { host: "b", boot: "b1" });
       const other = await openStore({ ...options, clock: skewed });
       const more = new Uint8Array([4]);
-      const two = { digest: bytesDigest(more), executable: false, sizeBytes: 1, attempt: "two" };
+      const two = { digest: sha256(more), executable: false, sizeBytes: 1, attempt: "two" };
       assert.equal(await other.packages.takePart({ ...two, offset: 0, bytes: more }), 1);
 
       assert.equal(await packages.takePart({ ...part, offset: 0, bytes: new Uint8Array() }), 9);
@@ -115,7 +116,7 @@ Deno.test("a named sender can use a stored file only after sending its whole con
   await state.clock.run((async () => {
     const { packages } = await openStore(state.life().options);
     const bytes = new Uint8Array([1, 2]);
-    const file = { digest: bytesDigest(bytes), executable: false, sizeBytes: 2, attempt: "one" };
+    const file = { digest: sha256(bytes), executable: false, sizeBytes: 2, attempt: "one" };
     const send = (sender: string | undefined, sent: Uint8Array) =>
       packages.takePart({ ...file, offset: 0, bytes: sent, sender });
     const find = (sender: string) => packages.sentFile(file.digest, false, sender);

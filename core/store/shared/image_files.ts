@@ -1,9 +1,9 @@
-import { formatServiceRef, type ServiceRef } from "../../base/mod.ts";
+import { formatServiceRef, parentOf, type ServiceRef } from "../../base/mod.ts";
 import { changeDocument } from "../documents/change_document.ts";
 import { LinkedGenerations } from "../documents/generations.ts";
 import { plainCodec } from "../documents/serialization.ts";
 import { type StoreContext, uniqueName } from "../files/context.ts";
-import { listNames, parentOf, removeIfThere, removeTree } from "../files/directories.ts";
+import { listNames, removeIfThere, removeTree } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { decodeName, encodeName, type Layout } from "../files/layout.ts";
 import type { ImageIndexSpec } from "../schemas/images.ts";

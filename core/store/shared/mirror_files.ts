@@ -1,10 +1,9 @@
 /** The shared half of the mirror: copies the documents of a service out of the state, and back into a restored state. */
-import { fail, type ServiceRef } from "../../base/mod.ts";
+import { fail, parentOf, type ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import {
   listNames,
   makeDurableDirectory,
-  parentOf,
   readIfThere,
   removeIfThere,
 } from "../files/directories.ts";

@@ -1,7 +1,7 @@
 /** The documents of each service on shared storage. */
 import { compareStrings, type ServiceRef } from "../../base/mod.ts";
 import { removeTree } from "../files/directories.ts";
-import { DocumentCache } from "../documents/document_cache.ts";
+import type { DocumentCache } from "../documents/document_cache.ts";
 import { plainCodec } from "../documents/serialization.ts";
 import { guarded } from "../files/file_problems.ts";
 import { rescueKept, type ServiceRemoval } from "./service_removal.ts";

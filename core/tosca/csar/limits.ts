@@ -1,3 +1,5 @@
+import { ArchiveError } from "../../base/mod.ts";
+
 /** Size limits for archives. Exceeding a limit is reported as a problem instead of exhausting memory. */
 export const archiveLimits = {
   /** The maximum number of files and folders in an archive. */
@@ -5,13 +7,6 @@ export const archiveLimits = {
   /** The maximum total size of the unpacked files. */
   bytesMax: 512 * 1024 * 1024,
 } as const;
-
-/** Thrown if an archive cannot be read. `why` is a lower-case sentence fragment. */
-export class ArchiveError extends Error {
-  constructor(readonly why: string, readonly entry?: string) {
-    super(why);
-  }
-}
 
 /**
  * Normalises an entry name to a path relative to the archive root. Returns `undefined` for folders.

@@ -1,6 +1,13 @@
-import { didYouMean, fetchedPath, type Outcome, type Problem, problem } from "../../base/mod.ts";
+import {
+  ArchiveError,
+  didYouMean,
+  fetchedPath,
+  type Outcome,
+  type Problem,
+  problem,
+} from "../../base/mod.ts";
 import type { SourceFiles } from "../resolve/source_files.ts";
-import { ArchiveError, ExtractionBudget } from "./limits.ts";
+import { ExtractionBudget } from "./limits.ts";
 import { type ArchiveMeta, readMeta } from "./meta.ts";
 import { type ArchiveMember, type ArchiveSource, memorySource } from "./source.ts";
 

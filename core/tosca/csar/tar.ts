@@ -1,5 +1,5 @@
 import { joinPath } from "../resolve/source_files.ts";
-import { ArchiveError, entryPath, ExtractionBudget } from "./limits.ts";
+import { entryPath, ExtractionBudget } from "./limits.ts";
 import {
   type ArchiveMember,
   type ArchiveSource,
@@ -8,12 +8,13 @@ import {
   SourceStream,
 } from "./source.ts";
 import {
+  ArchiveError,
   blockBytes,
   decodeName,
   readPaxRecords,
   readTarHeader,
   type TarHeader,
-} from "./tar_header.ts";
+} from "../../base/mod.ts";
 
 /** The maximum size of an extended header. These headers mainly hold file names, so 1 MiB is ample. */
 const extendedBytesMax = 1024 * 1024;

@@ -1,7 +1,8 @@
-import { ArchiveError, ExtractionBudget } from "./limits.ts";
+import { ExtractionBudget } from "./limits.ts";
 import { type ArchiveSource, type ByteStream, GunzipStream } from "./source.ts";
 import { headersOf } from "./tar.ts";
 import { readDirectory } from "./zip_directory.ts";
+import { ArchiveError } from "../../base/mod.ts";
 
 /**
  * The number of unpacked bytes of a tar archive to inspect. Errors beyond this point are left to the extracting

@@ -1,7 +1,8 @@
 import { Inflate } from "fflate";
-import { ArchiveError, entryPath, type ExtractionBudget } from "./limits.ts";
+import { entryPath, type ExtractionBudget } from "./limits.ts";
 import type { ArchiveMember, ArchiveSource } from "./source.ts";
 import { readDirectory, viewOf, type ZipEntry } from "./zip_directory.ts";
+import { ArchiveError } from "../../base/mod.ts";
 
 /**
  * Lists the files of a zip archive (ISO/IEC 21320-1: stored or deflated, unencrypted, single volume).

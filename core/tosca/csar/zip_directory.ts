@@ -1,6 +1,6 @@
-import { ArchiveError, archiveLimits } from "./limits.ts";
+import { archiveLimits } from "./limits.ts";
 import type { ArchiveSource } from "./source.ts";
-import { decodeName } from "./tar_header.ts";
+import { ArchiveError, decodeName } from "../../base/mod.ts";
 
 /** An entry of a zip archive's central directory. */
 export interface ZipEntry {

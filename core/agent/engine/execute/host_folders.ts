@@ -1,8 +1,7 @@
-import { commonNamespace, joinBytes, parentOf, toProblem } from "../../../base/mod.ts";
+import { commonNamespace, joinBytes, Mutex, parentOf, toProblem } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import { ifMissing, type Logger } from "../../../ports/mod.ts";
 import { removeTree, type Store } from "../../../store/mod.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { folderCacheOf, foldersNamedIn } from "../../services/items/artifact_names.ts";
 import { syncFolder, unpackFolder, type UnpackPorts } from "./unpack_folder.ts";
 import { isBuildStep } from "./build_output.ts";

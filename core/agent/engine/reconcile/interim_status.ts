@@ -1,8 +1,7 @@
-import type { WaitReason } from "../../../base/mod.ts";
+import { Mutex, type WaitReason } from "../../../base/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { isEarlierBoot } from "../../services/state/current_status.ts";
 import { isFailing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";

@@ -1,9 +1,8 @@
-import { type JsonObject, type Problem, sameJson } from "../../../base/mod.ts";
+import { type JsonObject, Mutex, type Problem, sameJson } from "../../../base/mod.ts";
 import type { ResourceId } from "../../../plan/mod.ts";
 import type { Item, ItemResponse } from "../../../plugin/mod.ts";
 import { CommandCache } from "../../../plugin_host/mod.ts";
 import type { EndSpec, ObservedItem } from "../../../store/mod.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import {
   readRunState,

@@ -1,5 +1,5 @@
 /** Keeps the unit file of each namespace's slice equal to its quotas, on the hosts that run its services. */
-import { type Problem, toProblem } from "../../../base/mod.ts";
+import { Mutex, type Problem, toProblem } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import { ifMissing } from "../../../ports/mod.ts";
 import type { Quotas } from "../../../store/mod.ts";
@@ -8,7 +8,6 @@ import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { sliceOf } from "../../services/confinement/slices.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 
 const timeoutMs = 90_000;
 

@@ -5,11 +5,10 @@
  * Each restore gives its copy a higher serial, and each host gossips the serial of its copy. A host records the highest serial on its
  * own disk, and is isolated while its copy has a lower one. `copy_poll.ts` covers the hosts that gossip does not reach.
  */
-import { type Problem, problem, sameJson } from "../../../base/mod.ts";
+import { Mutex, type Problem, problem, sameJson } from "../../../base/mod.ts";
 import { type AgentSpec, isDamaged } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 
 /** A mount can be replaced between two heartbeats, so the copy is checked regularly after a restore. */

@@ -5,7 +5,7 @@
  * Each batch of saves first increases the mirror's sequence number in the state. An entry whose number is higher than the number in
  * the restored state is therefore newer than the backup, regardless of clocks.
  */
-import { fail, formatServiceRef, type ServiceRef, toProblem } from "../../../base/mod.ts";
+import { fail, formatServiceRef, Mutex, type ServiceRef, toProblem } from "../../../base/mod.ts";
 import {
   changeDocument,
   type MirrorEntry,
@@ -19,7 +19,6 @@ import {
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Signal } from "../../runtime/context/bus.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { secretsNamedIn } from "../../services/state/secrets_read.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";

@@ -1,11 +1,10 @@
 /** Backs up the shared state on request and on this host's schedule. A failed scheduled backup becomes an alert. */
-import { didYouMean, fail, toProblem } from "../../../base/mod.ts";
+import { didYouMean, fail, Mutex, toProblem } from "../../../base/mod.ts";
 import { isEverDue, parseCalendar } from "../../../plan/mod.ts";
 import { changeDocument, type StateBackupSpec } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../runtime/context/long_tasks.ts";
 import { afterMs, type Controller, onStart } from "../../runtime/controllers/controller.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { recordMaintenanceFailure } from "../../services/overview/failures.ts";
 import { dueMs } from "../data/backups/series.ts";

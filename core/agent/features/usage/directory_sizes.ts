@@ -1,7 +1,6 @@
 /** Measures directories with du(1), one at a time. A request gets the last known sizes if the measurements take longer. */
-import { LruCache, waitAtMost } from "../../../base/mod.ts";
+import { LruCache, Mutex, waitAtMost } from "../../../base/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 
 const waitMs = 2_000;
 const timeoutMs = 10 * 60_000;

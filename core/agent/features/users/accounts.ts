@@ -1,10 +1,9 @@
 /** Creates and removes the local accounts of service users. */
-import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, Mutex, type ServiceRef } from "../../../base/mod.ts";
 import { resourceName, type Step } from "../../../plan/mod.ts";
 import { ifMissing } from "../../../ports/mod.ts";
 import { runStep } from "../../engine/execute/effects.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 import {
   accountComment,
   findConflict,

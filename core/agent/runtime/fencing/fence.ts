@@ -1,9 +1,8 @@
-import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, Mutex, type ServiceRef } from "../../../base/mod.ts";
 import { fenceMs, type Step } from "../../../plan/mod.ts";
 import { FileError } from "../../../ports/mod.ts";
 import type { AgentOptions, AgentPorts } from "../context/agent_ports.ts";
 import { readPidFile } from "../context/commands.ts";
-import { Mutex } from "../controllers/mutex.ts";
 
 /** The guard's poll interval. The guard acts one to two intervals after the last feed. */
 const guardEverySeconds = fenceMs / 2_000;

@@ -2,11 +2,10 @@
  * Protection against split brain. `Heartbeat` proves that this host can write to shared storage. If the writes fail,
  * `Isolation` pauses the controllers, and `Fence` stops exclusive instances before other hosts take them over.
  */
-import { type Problem, toProblem } from "../../../base/mod.ts";
+import { Mutex, type Problem, toProblem } from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import type { Counters } from "../context/counters.ts";
-import { Mutex } from "../controllers/mutex.ts";
 import { restartWord } from "../members/heartbeat_words.ts";
 import { formatLoad, type HostLoad } from "../members/host_load.ts";
 import type { Fence } from "./fence.ts";

@@ -1,7 +1,7 @@
 import type { JsonObject } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
-import { bytesDigest } from "../../../store/mod.ts";
+import { sha256 } from "../../../store/mod.ts";
 
 /** The environment variable that holds the path of a program's mesh socket. */
 const meshVariable = "KHUTULUN_MESH";
@@ -69,7 +69,7 @@ export function meshDirectory(runtime: string, item: string): string {
 function short(name: string, bytesMax: number): string {
   if (bytesOf(name) <= bytesMax) return name;
   const start = "sha256:".length;
-  return bytesDigest(new TextEncoder().encode(name)).slice(start, start + digitsShown);
+  return sha256(new TextEncoder().encode(name)).slice(start, start + digitsShown);
 }
 
 function bytesOf(text: string): number {

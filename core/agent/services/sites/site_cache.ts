@@ -9,6 +9,7 @@ import {
   formatServiceRef,
   formatSite,
   mapConcurrently,
+  Mutex,
   parseSite,
   ProblemError,
   type ServiceRef,
@@ -20,7 +21,6 @@ import { FlapDamper, type ServedSite } from "../../../mesh/mod.ts";
 import { type Instance, sitesIn } from "../../../plan/mod.ts";
 import { isDamaged, sha256, type SiteHolderSpec } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
-import { Mutex } from "../../runtime/controllers/mutex.ts";
 import type { ClusterSites } from "../items/built_item.ts";
 import { observedService } from "../items/known_service.ts";
 import { observedAttributes } from "../items/observed_attributes.ts";

@@ -4,12 +4,11 @@
  * `BackupHandler` sends requests to hosts, `BackupController` runs requested and scheduled backups, `BackupQueue`
  * orders the hosts that share a repository, and `BackupRun` makes one backup.
  */
-import { formatServiceRef, type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import { formatServiceRef, Mutex, type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import { hasBackups } from "../../../../plan/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
 import { afterMs, type Controller } from "../../../runtime/controllers/controller.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import type { BackupResult, BackupTask } from "../../../runtime/members/maintenance_requests.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";

@@ -7,7 +7,7 @@
  *
  * A host that was wrongly declared dead can overlap with the next holder. The locks of restic and borg still protect the repository then.
  */
-import { describeOtherService, formatServiceRef, sameJson } from "../../../../base/mod.ts";
+import { describeOtherService, formatServiceRef, Mutex, sameJson } from "../../../../base/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
 import {
   type BackupClaimSpec,
@@ -17,7 +17,6 @@ import {
 } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 
 const pollIntervalMs = 1_000;

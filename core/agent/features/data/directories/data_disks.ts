@@ -1,7 +1,6 @@
-import { isMemoryFileSystem, isSharedFileSystem, toProblem } from "../../../../base/mod.ts";
+import { isMemoryFileSystem, isSharedFileSystem, Mutex, toProblem } from "../../../../base/mod.ts";
 import { type DiskSpec, mountOf, skipDamaged } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { realPathOf } from "./local_directories.ts";
 import { readMounts } from "./read_mounts.ts";
 import { fstabEntries, readFstab } from "../../../services/data/host_shares.ts";

@@ -1,4 +1,4 @@
-import { formatServiceRef, sameJson, type ServiceRef } from "../../../../base/mod.ts";
+import { formatServiceRef, Mutex, sameJson, type ServiceRef } from "../../../../base/mod.ts";
 import { parseItemName, partsOfInstanceId } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import {
@@ -8,7 +8,6 @@ import {
 } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { overlaps } from "../../../services/data/kept_data.ts";
 import { LocalDirectories } from "./local_directories.ts";

@@ -1,4 +1,4 @@
-import { compareStrings, ProblemError, sameJson } from "../../../../base/mod.ts";
+import { compareStrings, Mutex, ProblemError, sameJson } from "../../../../base/mod.ts";
 import type { Clock, Processes } from "../../../../ports/mod.ts";
 import {
   type AsideSpec,
@@ -8,7 +8,6 @@ import {
   type SingleWriterDocument,
 } from "../../../../store/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 
 /** The maximum number of paths in one du(1) call. */
 const measureBatchMax = 200;

@@ -1,5 +1,7 @@
 import {
+  absoluteParentOf,
   formatServiceRef,
+  Mutex,
   ProblemError,
   type ServiceRef,
   toProblem,
@@ -10,7 +12,6 @@ import { FileError, type Files } from "../../../../ports/mod.ts";
 import { type AsideSpec, type Mount, mountOf, type Store } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { isDiskMissing, isUnreadable, readMounts } from "./read_mounts.ts";
 import {
@@ -76,12 +77,13 @@ export class SetAsideStore {
   ): Promise<boolean> {
     const { files } = this.#parts;
     if (await removeEmpty(files, path)) {
-      await files.syncDirectory(parentOf(path));
+      await files.syncDirectory(absoluteParentOf(path));
       return false;
     }
     const copy = aside.slice(aside.lastIndexOf("-") + 1);
     const { at, hours } = await this.#stamp();
-    const mount = mountOf(await readMounts(files), await files.realPath(parentOf(path)))?.at;
+    const mount = mountOf(await readMounts(files), await files.realPath(absoluteParentOf(path)))
+      ?.at;
     const optional = { ...(mount !== undefined && { mount }), ...(wasNewest && { wasNewest }) };
     const record = { copy, namespace, service, item, path, aside, ...optional, at, hours };
     await this.#renameWithNested(copy, path, aside, async () => {
@@ -94,7 +96,7 @@ export class SetAsideStore {
         throw new ProblemError({ ...error.problem, fix });
       });
       await files.rename(path, aside);
-      await files.syncDirectory(parentOf(path));
+      await files.syncDirectory(absoluteParentOf(path));
     });
     return true;
   }
@@ -151,7 +153,9 @@ export class SetAsideStore {
    */
   async #syncEarlierRenames(): Promise<void> {
     if (this.#areRenamesSynced) return;
-    const parents = new Set((await this.#records.all()).map(({ aside }) => parentOf(aside)));
+    const parents = new Set(
+      (await this.#records.all()).map(({ aside }) => absoluteParentOf(aside)),
+    );
     this.#areRenamesSynced = true;
     for (const parent of parents) {
       await this.#parts.files.syncDirectory(parent).catch((error) => {
@@ -175,7 +179,7 @@ export class SetAsideStore {
       }
       await this.#renameWithNested(copy, path, aside, async () => {
         await files.rename(path, aside);
-        await files.syncDirectory(parentOf(path));
+        await files.syncDirectory(absoluteParentOf(path));
       });
     }
     const { at, hours } = await this.#stamp();
@@ -220,8 +224,10 @@ export class SetAsideStore {
     const { files } = this.#parts;
     await this.#renameWithNested(copy, aside, path, async () => {
       await files.rename(aside, path);
-      await files.syncDirectory(parentOf(path));
-      if (parentOf(aside) !== parentOf(path)) await files.syncDirectory(parentOf(aside));
+      await files.syncDirectory(absoluteParentOf(path));
+      if (absoluteParentOf(aside) !== absoluteParentOf(path)) {
+        await files.syncDirectory(absoluteParentOf(aside));
+      }
     });
     await this.#records.remove(copy);
   }
@@ -247,7 +253,7 @@ export class SetAsideStore {
       if (exists) {
         mounts ??= await readMounts(files);
         // An administrator may have moved the copy to another disk.
-        const mount = mountOf(mounts, await files.realPath(parentOf(each.aside)))?.at;
+        const mount = mountOf(mounts, await files.realPath(absoluteParentOf(each.aside)))?.at;
         if (mount !== each.mount) await this.#records.change(each.copy, { mount });
       }
       if (isUnmounted) known.push({ ...each, unmounted: each.mount });
@@ -387,10 +393,6 @@ export class SetAsideStore {
     const { what, why } = toProblem(error, action);
     this.#parts.logger.log("warning", what, { why });
   }
-}
-
-function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/")) || "/";
 }
 
 /** Removes an empty directory. Returns false if the path has files or is not a directory. */

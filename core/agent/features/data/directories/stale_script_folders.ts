@@ -9,12 +9,11 @@
  *
  * The agent does this instead of the `script` plugin, because a service keeps the plugin version that it was deployed with.
  */
-import { type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import { Mutex, type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import { skipDamaged, type StaleFolderSpec } from "../../../../store/mod.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import type { DataContext } from "./data_context.ts";
 import { isDiskMissing, readMounts } from "./read_mounts.ts";
 import { asidePath, copyName } from "./set_aside_records.ts";

@@ -1,6 +1,5 @@
-import { fail, toProblem } from "../../../../base/mod.ts";
+import { fail, Mutex, toProblem } from "../../../../base/mod.ts";
 import type { Clock, Connection, Transport, Transports } from "../../../../ports/mod.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import type { Challenges } from "../../../runtime/members/maintenance_requests.ts";
 
 /** Challenge responses expire after this time, because the host that ordered the certificate may have crashed. */

@@ -1,5 +1,5 @@
 /** Keeps other users of the host out of the data directory, and gives each workload access to its own files. */
-import { SharedRuns } from "../../../../base/mod.ts";
+import { Mutex, SharedRuns } from "../../../../base/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import {
   FileError,
@@ -10,7 +10,6 @@ import {
 } from "../../../../ports/mod.ts";
 import { type LocalStore, skipDamaged } from "../../../../store/mod.ts";
 import { runProbe } from "../../../runtime/context/run_probe.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { restrictInstanceFiles, setArtifactModes } from "./instance_files.ts";
 import { type HostUsers, runningUsers, type UserItem, usersOfService } from "./workload_users.ts";
 

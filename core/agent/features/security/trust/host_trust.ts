@@ -1,4 +1,4 @@
-import { fail, type Problem } from "../../../../base/mod.ts";
+import { fail, Mutex, type Problem } from "../../../../base/mod.ts";
 import type { Clock, Files, Logger, Random } from "../../../../ports/mod.ts";
 import {
   type Authority,
@@ -20,7 +20,6 @@ import {
   renewalOf,
   type SealKey,
 } from "../../../../trust/mod.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import {
   type Authorities,
   backupDirectoryOf,

@@ -1,6 +1,6 @@
 import type { Clock } from "../../../../ports/mod.ts";
 import type { EventTail, StateEvent, Store } from "../../../../store/mod.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
+import { Mutex } from "../../../../base/mod.ts";
 
 /** The number of recent events that are summarised. */
 const eventsMax = 2_000;

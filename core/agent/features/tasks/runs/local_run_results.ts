@@ -1,8 +1,7 @@
-import { formatDurationMs, problem } from "../../../../base/mod.ts";
+import { formatDurationMs, Mutex, problem } from "../../../../base/mod.ts";
 import type { RunTask } from "../../../../plan/mod.ts";
 import type { TaskResult } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { notifyRunChanged, type RunState } from "./run_state.ts";
 
 /** The time that a task waits for an unresolved value before it fails. */

@@ -1,4 +1,4 @@
-import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import { formatServiceRef, Mutex, type ServiceRef } from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
 import {
   type InstanceRunStateSpec,
@@ -6,7 +6,6 @@ import {
   skipDamaged,
 } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 
 /**

@@ -1,4 +1,13 @@
-import { ArchiveError } from "./limits.ts";
+/** The headers of tar archives. */
+
+/** Thrown if an archive cannot be read. `why` is a lower-case sentence fragment. */
+export class ArchiveError extends Error {
+  constructor(readonly why: string, readonly entry?: string) {
+    super(why);
+  }
+}
+
+type Decode = (bytes: Uint8Array) => string;
 
 /** The 512-byte header of a tar entry (POSIX.1-2017, pax, "ustar Interchange Format"). */
 export interface TarHeader {
@@ -11,11 +20,16 @@ export interface TarHeader {
 
 export const blockBytes = 512;
 
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
 /** Parses a tar header. Returns `undefined` for an all-zero block, which marks the end of the archive. */
-export function readTarHeader(block: Uint8Array): TarHeader | undefined {
+export function readTarHeader(
+  block: Uint8Array,
+  decode: Decode = decodeName,
+): TarHeader | undefined {
   if (block.every((each) => each === 0)) return undefined;
   if (block.length < blockBytes) throw new ArchiveError("it is cut off in a header");
-  const name = textAt(block, 0, 100);
+  const name = textAt(block, 0, 100, decode);
   if (readNumber(block, 148, 8) !== checksum(block)) {
     throw new ArchiveError("a header is damaged: its checksum is wrong", name || undefined);
   }
@@ -25,18 +39,18 @@ export function readTarHeader(block: Uint8Array): TarHeader | undefined {
   }
   // The GNU format pads the magic field with spaces and stores other data in the prefix field.
   const isPosix = block[262] === 0;
-  const prefix = isPosix ? textAt(block, 345, 155) : "";
+  const prefix = isPosix ? textAt(block, 345, 155, decode) : "";
   return {
     name: prefix === "" ? name : `${prefix}/${name}`,
     type: block[156] === 0 ? "0" : String.fromCharCode(block[156]),
     sizeBytes: readNumber(block, 124, 12),
-    linkName: textAt(block, 157, 100),
+    linkName: textAt(block, 157, 100, decode),
   };
 }
 
 function checksum(block: Uint8Array): number {
   let sum = 8 * 0x20;
-  for (const [at, each] of block.entries()) if (at < 148 || at >= 156) sum += each;
+  for (let at = 0; at < blockBytes; at++) if (at < 148 || at >= 156) sum += block[at];
   return sum;
 }
 
@@ -57,28 +71,36 @@ function readNumber(block: Uint8Array, at: number, length: number): number {
   return value;
 }
 
-function textAt(block: Uint8Array, at: number, length: number): string {
+function textAt(
+  block: Uint8Array,
+  at: number,
+  length: number,
+  decode: Decode = decodeName,
+): string {
   const field = block.subarray(at, at + length);
   const end = field.indexOf(0);
-  return decodeName(end < 0 ? field : field.subarray(0, end));
+  return decode(end < 0 ? field : field.subarray(0, end));
 }
 
 /** Decodes a file name as UTF-8. Falls back to one character per byte, so that distinct names stay distinct. */
 export function decodeName(bytes: Uint8Array): string {
   try {
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
+    return utf8.decode(bytes);
   } catch {
     return Array.from(bytes, (each) => String.fromCharCode(each)).join("");
   }
 }
 
 /** Parses length-prefixed pax records, such as `25 path=a/long/name`. */
-export function readPaxRecords(bytes: Uint8Array): ReadonlyMap<string, string> {
+export function readPaxRecords(
+  bytes: Uint8Array,
+  decode: Decode = decodeName,
+): ReadonlyMap<string, string> {
   const records = new Map<string, string>();
   for (let at = 0; at < bytes.length;) {
     const blank = bytes.indexOf(0x20, at);
     const length = blank < 0 ? NaN : Number(decodeName(bytes.subarray(at, blank)));
-    const record = decodeName(bytes.subarray(blank + 1, at + length - 1));
+    const record = decode(bytes.subarray(blank + 1, at + length - 1));
     const equals = record.indexOf("=");
     if (!(length > 0) || at + length > bytes.length || equals < 0) {
       throw new ArchiveError("an extended header is damaged");

@@ -1,5 +1,5 @@
 import { deepEqual, rejects } from "node:assert/strict";
-import { VirtualClock } from "../../../sim/virtual_clock.ts";
+import { VirtualClock } from "../sim/virtual_clock.ts";
 import { Mutex } from "./mutex.ts";
 
 Deno.test("a mutex runs work in order, continues after a failure, and runs different keys concurrently", async () => {
