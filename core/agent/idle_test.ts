@@ -1,7 +1,7 @@
 /** Measures, in virtual time, the work of idle agents and the effect of one service's change on other services. */
 import assert from "node:assert/strict";
 import type { Attempt } from "../sim/mod.ts";
-import { SimulatedCluster } from "../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../tests/support/simulation/test_cluster.ts";
 import { helloRequest } from "../../tests/support/simulation/simulated_service.ts";
 import { testSize } from "../../tests/support/test_size.ts";
 
@@ -14,10 +14,10 @@ class IdleCluster {
   /** The file operations and commands performed, such as `stat /state/cluster.yaml`. */
   readonly operations: string[] = [];
 
-  private constructor(readonly cluster: SimulatedCluster) {}
+  private constructor(readonly cluster: TestCluster) {}
 
   static async started(hosts: number, services: number): Promise<IdleCluster> {
-    const quiet = new IdleCluster(await SimulatedCluster.started(hosts));
+    const quiet = new IdleCluster(await TestCluster.started(hosts));
     for (let index = 0; index < services; index++) await quiet.deploy(`s${index}`, index);
     // Skip the first periodic checks of each service, which run soon after its deploy.
     await quiet.cluster.clock.advance(600_000);

@@ -10,7 +10,7 @@ import {
   traces,
 } from "../support/simulation/simulated_service.ts";
 import { models } from "../support/plugins/model_plugins.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { helloGraph } from "../support/fixtures/hello_graph.ts";
 import type { PluginModel } from "../../core/sim/mod.ts";
 import type { Agent } from "../../core/agent/agent.ts";
@@ -311,7 +311,7 @@ Deno.test("a broken instance is not reported as failed while a background comman
 });
 
 Deno.test("other hosts wait for a background command and report its progress", async () => {
-  const cluster = await SimulatedCluster.started(2, { process: pulled });
+  const cluster = await TestCluster.started(2, { process: pulled });
   const pulls: string[] = [];
   const { host } = cluster.of("bravo");
   host.surroundings = { ...host.surroundings, commands: { pull: pulling(pulls, { lines: 600 }) } };

@@ -4,7 +4,7 @@ import {
   helloRef,
   helloRequest,
 } from "../support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 
 const three = [{
   name: "copies",
@@ -14,14 +14,14 @@ const three = [{
 }];
 
 /** Returns the host and state of each instance, as reported by one host. */
-async function instancesSeenBy(cluster: SimulatedCluster, by: string): Promise<string[]> {
+async function instancesSeenBy(cluster: TestCluster, by: string): Promise<string[]> {
   const views = await cluster.clock.run(cluster.agent(by).handlers.services.instances({}));
   return views.filter(({ id }) => /^(web|client)/.test(id))
     .map(({ id, host, want, phase }) => `${id} ${host} ${want} ${phase}`);
 }
 
 Deno.test("a service deployed through one host runs on all hosts, and every host reports the same status", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { end } = await cluster.clock.run(
     deployAndFollow(cluster.agent("bravo"), { policies: three }),
   );
@@ -36,7 +36,7 @@ Deno.test("a service deployed through one host runs on all hosts, and every host
 });
 
 Deno.test("a gossip notification makes other hosts apply a new generation immediately", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const answer = await cluster.clock.run(
     cluster.agent("alpha").handlers.services.deploy(
       helloRequest({ policies: three, isAlone: true }),
@@ -49,7 +49,7 @@ Deno.test("a gossip notification makes other hosts apply a new generation immedi
 });
 
 Deno.test("plan() returns the same steps on every host, and reports hosts that are unreachable", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const plan = (name: string) =>
     cluster.clock.run(
       cluster.agent(name).handlers.services.plan(helloRequest({ policies: three })),
@@ -59,7 +59,7 @@ Deno.test("plan() returns the same steps on every host, and reports hosts that a
   assert.equal(plans[0].hosts.length, 3);
   for (const each of plans) assert.deepEqual(each.hosts, plans[0].hosts);
   assert.deepEqual(new Set(plans.map(({ saved }) => saved.digest)).size, 1);
-  cluster.network.cut("10.0.0.3");
+  cluster.cut("10.0.0.3");
   const cut = await plan("alpha");
   assert.deepEqual(cut.problems.map(({ code, where }) => `${code} ${where?.host}`), [
     "AGENT_HOST_UNKNOWN charlie", // its programs
@@ -69,7 +69,7 @@ Deno.test("plan() returns the same steps on every host, and reports hosts that a
 });
 
 Deno.test("delete() on any host removes the service from all hosts", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   await cluster.clock.run(cluster.agent("charlie").handlers.services.delete(helloRef, {}));
   await cluster.clock.advance(10_000);
@@ -84,7 +84,7 @@ Deno.test("delete() on any host removes the service from all hosts", async () =>
 });
 
 Deno.test("if a host dies, its instances fail over and why() explains it; the host stops its old instances when it returns", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {}));
   const [dead] = cluster.running("web");
   const [first, second] = ["alpha", "bravo", "charlie"].filter((each) => each !== dead);
@@ -158,7 +158,7 @@ Deno.test("if a host dies, its instances fail over and why() explains it; the ho
 });
 
 Deno.test("an agent that was down for a long time stops the instances that failed over meanwhile", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true }));
   const [before] = cluster.running("web");
   await cluster.stopAgent(before);
@@ -176,7 +176,7 @@ Deno.test("an agent that was down for a long time stops the instances that faile
 });
 
 Deno.test("a returning host stops the instances that failed over before it starts any instance", async () => {
-  const cluster = await SimulatedCluster.started(
+  const cluster = await TestCluster.started(
     3,
     {},
     (argv) => argv[0] === "web" ? { endsAfterTermMs: 8_000 } : {},
@@ -213,21 +213,21 @@ Deno.test("a returning host stops the instances that failed over before it start
 });
 
 Deno.test("a network partition causes no failover while shared storage is reachable", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   const before = await instancesSeenBy(cluster, "alpha");
-  for (const { address } of cluster.hosts) cluster.network.cut(address);
+  for (const { address } of cluster.hosts) cluster.cut(address);
   await cluster.clock.advance(600_000);
   assert.deepEqual(await instancesSeenBy(cluster, "alpha"), before);
   assert.deepEqual(await instancesSeenBy(cluster, "charlie"), before);
-  for (const { address } of cluster.hosts) cluster.network.mend(address);
+  for (const { address } of cluster.hosts) cluster.mend(address);
   await cluster.clock.advance(60_000);
   assert.deepEqual(await instancesSeenBy(cluster, "bravo"), before);
   await cluster.close();
 });
 
 Deno.test("an outage of shared storage on all hosts stops and moves no instances, and the agents recover afterwards", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   const before = await instancesSeenBy(cluster, "alpha");
   const started = cluster.hosts.map(({ host }) => host.machine.started.length);
@@ -241,7 +241,7 @@ Deno.test("an outage of shared storage on all hosts stops and moves no instances
 });
 
 Deno.test("the last surviving host runs all replicas and accepts deploys", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   await cluster.powerOff("alpha");
   await cluster.powerOff("bravo");

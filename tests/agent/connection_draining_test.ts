@@ -3,7 +3,7 @@
  * replicas.
  */
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
@@ -45,8 +45,8 @@ function requestOf(count: number, hasReplicaFile = true) {
 }
 
 /** Starts three hosts whose renderer writes the names of all available replicas into the client's file. */
-async function threeHosts(): Promise<SimulatedCluster> {
-  const cluster = await SimulatedCluster.started(3);
+async function threeHosts(): Promise<TestCluster> {
+  const cluster = await TestCluster.started(3);
   for (const { host, name } of cluster.hosts) {
     await cluster.stopAgent(name);
     host.surroundings = {
@@ -66,7 +66,7 @@ async function threeHosts(): Promise<SimulatedCluster> {
 }
 
 async function deploy(
-  cluster: SimulatedCluster,
+  cluster: TestCluster,
   from: string,
   count: number,
   hasReplicaFile = true,
@@ -80,7 +80,7 @@ async function deploy(
 }
 
 async function settle(
-  cluster: SimulatedCluster,
+  cluster: TestCluster,
   from: string,
   count: number,
   hasReplicaFile?: boolean,
@@ -91,7 +91,7 @@ async function settle(
 }
 
 /** Advances time until the condition holds, and returns the elapsed milliseconds. */
-async function msUntil({ clock }: SimulatedCluster, condition: () => boolean): Promise<number> {
+async function msUntil({ clock }: TestCluster, condition: () => boolean): Promise<number> {
   for (let ms = 0; ms < 60_000; ms += 50) {
     if (condition()) return ms;
     await clock.advance(50);

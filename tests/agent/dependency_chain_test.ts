@@ -6,7 +6,7 @@ import {
   helloRef,
   helloRequest,
 } from "../support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
@@ -59,7 +59,7 @@ function request(hosts: readonly string[], openTo: string) {
 }
 
 /** Advances time until the condition holds, and returns the elapsed seconds. */
-async function secondsUntil(cluster: SimulatedCluster, condition: () => boolean): Promise<number> {
+async function secondsUntil(cluster: TestCluster, condition: () => boolean): Promise<number> {
   for (let tenths = 0; tenths < 2_000; tenths++) {
     if (condition()) return tenths / 10;
     await cluster.clock.advance(100);
@@ -76,7 +76,7 @@ for (
   ]] as const
 ) {
   Deno.test(`a dependency chain across ${hosts.join(", ")} with ports open to ${openTo} starts and stops without extra delay`, async () => {
-    const cluster = await SimulatedCluster.started(2);
+    const cluster = await TestCluster.started(2);
     const { handlers } = cluster.agent("alpha");
     const plan = await cluster.clock.run(handlers.services.plan(request(hosts, openTo)));
     assert.deepEqual(plan.problems, []);
@@ -95,7 +95,7 @@ for (
 }
 
 Deno.test("scaling away the replica on a consumer's host takes only seconds, and the plan shows the change", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { handlers } = cluster.agent("alpha");
   const policies: JsonObject[] = [
     {
@@ -138,7 +138,7 @@ Deno.test("scaling away the replica on a consumer's host takes only seconds, and
 });
 
 Deno.test("clients use a host's new address after the host returns with a different address", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const { handlers } = cluster.agent("alpha");
   const text = chain(["alpha", "bravo"], "all").replace('"next","port"]', '"next","address"]');
   const template = { upload: uploadOf({ "service.yaml": text }) };
@@ -157,7 +157,7 @@ Deno.test("clients use a host's new address after the host returns with a differ
 });
 
 Deno.test("changing a port updates its clients on other hosts, and the plan shows these updates", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const { handlers } = cluster.agent("alpha");
   const policies = [["web", "alpha"], ["client", "bravo"]].map(([node, host]) => ({
     name: node,

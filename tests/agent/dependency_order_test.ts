@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../core/base/mod.ts";
 import { deployAndFollow, helloRef } from "../support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 
 const policies: JsonObject[] = [
   {
@@ -19,8 +19,8 @@ const policies: JsonObject[] = [
 ];
 
 /** Starts two hosts. The web server takes five seconds to listen, and the client takes five seconds to stop. */
-async function twoHosts(): Promise<SimulatedCluster> {
-  const cluster: SimulatedCluster = await SimulatedCluster.started(2, {}, (argv, env) => {
+async function twoHosts(): Promise<TestCluster> {
+  const cluster: TestCluster = await TestCluster.started(2, {}, (argv, env) => {
     if (argv[0] === "client") return { endsAfterTermMs: 5_000 };
     if (argv[0] !== "web") return {};
     const bornMs = cluster.clock.nowMs();
@@ -34,7 +34,7 @@ async function twoHosts(): Promise<SimulatedCluster> {
 }
 
 /** Advances time by `seconds`, and returns the running programs after each change. */
-async function watch(cluster: SimulatedCluster, seconds: number): Promise<string[]> {
+async function watch(cluster: TestCluster, seconds: number): Promise<string[]> {
   const seen: string[] = [];
   for (let tick = 0; tick < seconds * 10; tick++) {
     const now = ["web", "client"].filter((name) => cluster.running(name).length > 0).join("+");

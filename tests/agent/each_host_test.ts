@@ -1,7 +1,7 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { helloGraph, type HelloOptions } from "../support/fixtures/hello_graph.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { follow, helloRef, helloRequest } from "../support/simulation/simulated_service.ts";
 
 const policies = [{
@@ -11,8 +11,8 @@ const policies = [{
   targets: ["web"],
 }];
 
-async function everywhere(count: number, options: HelloOptions = {}): Promise<SimulatedCluster> {
-  const cluster = await SimulatedCluster.started(count);
+async function everywhere(count: number, options: HelloOptions = {}): Promise<TestCluster> {
+  const cluster = await TestCluster.started(count);
   const { handlers } = cluster.agent("alpha");
   const end = await cluster.clock.run((async () => {
     const { generation } = await handlers.services.deploy(
@@ -25,7 +25,7 @@ async function everywhere(count: number, options: HelloOptions = {}): Promise<Si
 }
 
 /** Advances time until exactly one web server runs on each of these hosts. */
-async function runsOn(cluster: SimulatedCluster, ...hosts: string[]): Promise<void> {
+async function runsOn(cluster: TestCluster, ...hosts: string[]): Promise<void> {
   for (let seconds = 0; seconds < 120; seconds++) {
     if (cluster.running("web").sort().join() === hosts.join()) return;
     await cluster.clock.advance(1_000);
@@ -126,7 +126,7 @@ Deno.test("an each_host node starts on a joining host even if another service is
 });
 
 Deno.test("a client in another service uses the host_local replica on its own host, which outlasts the client in a drain", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { handlers } = cluster.agent("alpha");
   const type = (name: string) => `org.khutulun:1.0::${name}`;
   const deploy = async (service: string, graph: unknown) => {

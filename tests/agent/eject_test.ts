@@ -1,6 +1,6 @@
 /** Tests of `eject`, which removes a service from shared storage but leaves its processes and files on the hosts. */
 import { deepEqual, equal, rejects } from "node:assert/strict";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { follow, helloRef, helloRequest } from "../support/simulation/simulated_service.ts";
 import { makeAgentOlder } from "../support/simulation/older_agent.ts";
 
@@ -12,8 +12,8 @@ const policies = [{
 }];
 
 /** Starts two hosts that run one web server each. */
-async function served(): Promise<SimulatedCluster> {
-  const cluster = await SimulatedCluster.started(2);
+async function served(): Promise<TestCluster> {
+  const cluster = await TestCluster.started(2);
   const { handlers } = cluster.agent("alpha");
   const end = await cluster.clock.run((async () => {
     const request = helloRequest({ policies, isAlone: true });
@@ -26,7 +26,7 @@ async function served(): Promise<SimulatedCluster> {
 }
 
 /** Replaces text in a host's record in shared storage. */
-function change({ shared }: SimulatedCluster, host: string, from: string, to: string): void {
+function change({ shared }: TestCluster, host: string, from: string, to: string): void {
   const path = `/hosts/${host}/host.yaml`;
   const text = shared.texts()[path];
   equal(text.includes(from), true, `${path} has "${from}"`);
@@ -34,12 +34,12 @@ function change({ shared }: SimulatedCluster, host: string, from: string, to: st
   shared.writeNew(path, new TextEncoder().encode(text.replace(from, to)), 0o644);
 }
 
-const pids = (cluster: SimulatedCluster) =>
+const pids = (cluster: TestCluster) =>
   cluster.hosts.flatMap(({ host, name }) =>
     host.machine.running().map(({ pid }) => `${name} ${pid}`)
   );
 
-async function isForgotten(cluster: SimulatedCluster): Promise<void> {
+async function isForgotten(cluster: TestCluster): Promise<void> {
   const { handlers } = cluster.agent("alpha");
   for (let seconds = 0; seconds < 120; seconds += 5) {
     if ((await cluster.clock.run(handlers.services.list())).length === 0) break;

@@ -1,7 +1,7 @@
 /** Tests of programs hosted inside other instances, on three simulated hosts. */
 import { deepEqual, equal } from "node:assert/strict";
 import type { JsonObject } from "../../core/base/mod.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
@@ -36,7 +36,7 @@ function boxes(version: string): string {
 }
 
 Deno.test("a hosted program starts after its hosting instance and stops before it, even if that instance moves", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const homes =
     () => [cluster.running(programs.box).sort(), cluster.running(programs.inner).sort()];

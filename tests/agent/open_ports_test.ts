@@ -4,7 +4,7 @@ import { models } from "../support/plugins/model_plugins.ts";
 import { helloGraph } from "../support/fixtures/hello_graph.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { deployAndFollow, helloRequest } from "../support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 
 const port = { open_to: ["connections"] };
 const type = (name: string) => `org.khutulun:1.0::${name}`;
@@ -25,7 +25,7 @@ const on = (client: string) => ({
 /** Starts three hosts with a fake firewall that applies the requested rules unless `isStuck` is set. */
 async function threeHosts() {
   const firewall = { isStuck: false, callers: "" };
-  const cluster = await SimulatedCluster.started(3, {
+  const cluster = await TestCluster.started(3, {
     tcp: async (request, ...rest) => {
       const { items } = await models.tcp(request, ...rest);
       const callersOf = (id: string) =>

@@ -2,13 +2,13 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { parentOf } from "../../core/base/mod.ts";
 import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
-import type { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import type { TestCluster } from "../support/simulation/test_cluster.ts";
 import { deployHello } from "../support/simulation/simulated_service.ts";
 
 const unit = "khutulun.hello.web-0.service";
 
 /** The service runs on alpha, and the overview is read on bravo. */
-async function started(cluster: SimulatedCluster) {
+async function started(cluster: TestCluster) {
   const facts = { used: 10, inodes: 10, journal: "" };
   cluster.surroundingsOf = (name) =>
     name !== "alpha" ? {} : {

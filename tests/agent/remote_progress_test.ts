@@ -5,7 +5,7 @@ import {
   helloRef,
   helloRequest,
 } from "../support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 
 function onHost(name: string) {
   return [{
@@ -17,7 +17,7 @@ function onHost(name: string) {
 }
 
 Deno.test("follow() immediately reports a failure on another host", async () => {
-  const cluster = await SimulatedCluster.started(
+  const cluster = await TestCluster.started(
     2,
     {},
     (argv) =>
@@ -35,7 +35,7 @@ Deno.test("follow() immediately reports a failure on another host", async () => 
 });
 
 Deno.test("follow() reports that another host rolled back an update, as well as the failure that caused it", async () => {
-  const cluster = await SimulatedCluster.started(
+  const cluster = await TestCluster.started(
     2,
     {},
     (argv, env) =>
@@ -54,7 +54,7 @@ Deno.test("follow() reports that another host rolled back an update, as well as 
 });
 
 Deno.test("follow() reports the progress of instances on other hosts", async () => {
-  const cluster: SimulatedCluster = await SimulatedCluster.started(2, {}, (argv, env) => {
+  const cluster: TestCluster = await TestCluster.started(2, {}, (argv, env) => {
     if (argv[0] !== "web") return {};
     const bornMs = cluster.clock.nowMs();
     return {
@@ -88,7 +88,7 @@ Deno.test("follow() reports the progress of instances on other hosts", async () 
 });
 
 Deno.test("watchEvents() delivers the events of all hosts, each exactly once", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const stop = new AbortController();
   const seen: string[] = [];
   const watching = (async () => {

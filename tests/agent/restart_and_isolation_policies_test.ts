@@ -6,7 +6,7 @@ import {
   follow,
   helloRef,
 } from "../support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { SimulatedHost } from "../support/simulation/simulated_host.ts";
 
 function policy(type: string, properties: JsonObject) {
@@ -86,7 +86,7 @@ for (const says of ["stop", "keep"] as const) {
       says === "stop" ? "stops its targets within a minute" : "lets its targets run"
     } while shared storage is unreachable`,
     async () => {
-      const cluster = await SimulatedCluster.started(2);
+      const cluster = await TestCluster.started(2);
       await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {
         policies: policy("Isolation", { on_isolation: says }),
       }));
@@ -106,7 +106,7 @@ for (const says of ["stop", "keep"] as const) {
 }
 
 Deno.test("an instance is no longer fenced after its Isolation policy changes from stop to keep", async () => {
-  const cluster = await SimulatedCluster.started(1);
+  const cluster = await TestCluster.started(1);
   const deploy = (says: string) =>
     cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {
       isAlone: true,

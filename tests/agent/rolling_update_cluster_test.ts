@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../core/base/mod.ts";
 import { deployAndFollow } from "../support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 
 function policy(type: string, properties: JsonObject = {}): JsonObject {
   return { name: type, types: [`org.khutulun:1.0::${type}`], properties, targets: ["web"] };
@@ -9,7 +9,7 @@ function policy(type: string, properties: JsonObject = {}): JsonObject {
 
 /** Starts three hosts on which a web server with the greeting "weak" exits after two seconds. */
 function cluster() {
-  return SimulatedCluster.started(
+  return TestCluster.started(
     3,
     {},
     (argv, { GREETING }) =>
@@ -20,7 +20,7 @@ function cluster() {
 }
 
 /** Returns the hosts that run a web server with this greeting. */
-function greeting(hosts: SimulatedCluster, text: string): string[] {
+function greeting(hosts: TestCluster, text: string): string[] {
   return hosts.hosts.filter(({ host }) =>
     host.machine.running().some(({ env }) => env.GREETING === text)
   ).map(({ name }) => name);
@@ -30,7 +30,7 @@ function greeting(hosts: SimulatedCluster, text: string): string[] {
  * Deploys a version that crashes. Returns the minimum number of old-version servers that ran during and after the
  * deploy.
  */
-async function deployWeak(hosts: SimulatedCluster, policies: readonly JsonObject[]) {
+async function deployWeak(hosts: TestCluster, policies: readonly JsonObject[]) {
   let least = Infinity;
   const stops = hosts.hosts.map(({ host }) =>
     host.machine.onExit(() => least = Math.min(least, greeting(hosts, "hello").length))

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Faults, MemoryDisk, MemoryFiles, MemoryLocks, SeededRandom } from "../../core/sim/mod.ts";
 import { openStore } from "../../core/store/mod.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
@@ -28,7 +28,7 @@ const graphOf = (version: string) => ({
 });
 
 /** Returns a store that writes to shared storage as the given host. */
-function storeOf({ clock, shared }: SimulatedCluster, host: string) {
+function storeOf({ clock, shared }: TestCluster, host: string) {
   const faults = new Faults({ clock });
   const files = new MemoryFiles(new MemoryDisk(() => clock.nowMs()), faults, [{
     at: "/state",
@@ -41,7 +41,7 @@ function storeOf({ clock, shared }: SimulatedCluster, host: string) {
 }
 
 Deno.test("a host abandons its interrupted task for an instance that moved to another host before the agent stopped", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const deploy = async (name: string, version: string) => {
     const text = JSON.stringify(graphOf(version));

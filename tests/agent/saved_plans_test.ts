@@ -1,7 +1,7 @@
 /** Tests of saved plans on simulated hosts: a saved plan is either applied exactly as shown or rejected. */
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import type { ApiHandlers, DeployAnswer, PlannedChange, PlanView } from "../../core/agent/mod.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   follow,
@@ -22,7 +22,7 @@ function wantedBy({ service }: PlanView): string[] {
 }
 
 Deno.test("planning any service change has no side effects, and the plan can be applied exactly once, as shown", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const { handlers } = cluster.agent("alpha");
   const { services } = handlers;
@@ -58,7 +58,7 @@ Deno.test("planning any service change has no side effects, and the plan can be 
 });
 
 Deno.test("a saved plan is rejected for a different operation, or after the service has changed", async () => {
-  const cluster = await SimulatedCluster.started(1);
+  const cluster = await TestCluster.started(1);
   const { clock } = cluster;
   const { services } = cluster.agent("alpha").handlers;
   await clock.run(deployAndFollow(cluster.agent("alpha")));
@@ -77,7 +77,7 @@ Deno.test("a saved plan is rejected for a different operation, or after the serv
 });
 
 /** Deploys a service under several names. */
-async function deployAll(cluster: SimulatedCluster, names: readonly string[]): Promise<void> {
+async function deployAll(cluster: TestCluster, names: readonly string[]): Promise<void> {
   const { services } = cluster.agent("alpha").handlers;
   for (const service of names) {
     const request = helloRequest({ isAlone: true });
@@ -86,14 +86,14 @@ async function deployAll(cluster: SimulatedCluster, names: readonly string[]): P
   await cluster.clock.advance(10_000);
 }
 
-async function instancesOf(cluster: SimulatedCluster): Promise<string[]> {
+async function instancesOf(cluster: TestCluster): Promise<string[]> {
   const { services } = cluster.agent("alpha").handlers;
   return (await cluster.clock.run(services.instances({}))).filter(({ want }) => want !== "absent")
     .map(({ ref, id, host, claims }) => `${ref.service} ${id} ${host} ${claims}`).sort();
 }
 
 Deno.test("a drain plan places services one after the other, and matches the actual placement", async () => {
-  const cluster = await SimulatedCluster.started(1);
+  const cluster = await TestCluster.started(1);
   const { clock } = cluster;
   const { hosts } = cluster.agent("alpha").handlers;
   await deployAll(cluster, ["one", "two", "three"]);
@@ -123,7 +123,7 @@ Deno.test("a drain plan places services one after the other, and matches the act
 });
 
 Deno.test("the plans for cordoning and uncordoning a host include each_host nodes", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const { clock } = cluster;
   const { hosts, services }: ApiHandlers = cluster.agent("alpha").handlers;
   await clock.run(hosts.change("bravo", { cordoned: true }));
@@ -154,7 +154,7 @@ Deno.test("the plans for cordoning and uncordoning a host include each_host node
 });
 
 Deno.test("a drain plan shows which data stays on the host and which data is moved first", async () => {
-  const cluster = await SimulatedCluster.started(1);
+  const cluster = await TestCluster.started(1);
   const { clock } = cluster;
   const { hosts } = cluster.agent("alpha").handlers;
   await clock.run(deployAndFollow(cluster.agent("alpha"), { content: "data", isAlone: true }));

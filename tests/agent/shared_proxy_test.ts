@@ -50,7 +50,7 @@ Deno.test("a proxy in another service lists only healthy replicas on hosts that 
 Deno.test("a proxy follows a status whose notification was lost", async () => {
   for (const fault of ["partition", "lost notification"]) {
     const web = await WebCluster.started(2);
-    const { clock, network } = web.cluster;
+    const { clock } = web.cluster;
     await web.deploy("shop", appTemplate(2));
     await web.deploy("front", frontTemplate("shop"));
     await clock.advance(10_000);
@@ -59,9 +59,9 @@ Deno.test("a proxy follows a status whose notification was lost", async () => {
     web.unhealthyHosts.add("bravo");
     if (fault === "partition") {
       const { address } = web.cluster.of("bravo");
-      network.cut(address);
+      web.cluster.cut(address);
       await clock.advance(20_000);
-      network.mend(address);
+      web.cluster.mend(address);
       await clock.advance(8_000);
     } else {
       web.cluster.agent("bravo").membership.hint = () => {};

@@ -6,11 +6,11 @@ import {
   helloRef,
   helloRequest,
 } from "../support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import type { HelloOptions } from "../support/fixtures/hello_graph.ts";
 
 async function deployed(options: HelloOptions = {}) {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   await clock.run(deployAndFollow(cluster.agent("alpha"), options));
   const [home] = cluster.running("web");

@@ -1,13 +1,13 @@
 /** Tests of the alerts that a simulated cluster sends to receivers. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { testSize } from "../support/test_size.ts";
 
 const minuteMs = 60_000;
 
 /** Starts three hosts that deliver mail to one shared list. Sending fails on the hosts in `down`. */
 async function started(receiver = {}) {
-  const cluster = new SimulatedCluster();
+  const cluster = new TestCluster();
   const mails: string[] = [];
   const down = new Set<string>();
   cluster.surroundingsOf = (name) => ({

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { PluginModel } from "../../core/sim/mod.ts";
 import { processWithJobs } from "../support/plugins/job_model.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
@@ -28,7 +28,7 @@ function requestOf(schedules: Readonly<Record<string, string>>) {
 const program = () => ({ exitsAfterMs: 60_000 });
 
 /** Returns the name of the host for each start of a job. */
-function startsOf({ hosts }: SimulatedCluster, id: string): string[] {
+function startsOf({ hosts }: TestCluster, id: string): string[] {
   return hosts.flatMap(({ name, host }) =>
     host.machine.started.filter(({ argv }) => argv[1] === id)
       .map(({ startTicks }) => ({ name, startTicks }))
@@ -39,7 +39,7 @@ async function started(
   schedules: Readonly<Record<string, string>>,
   process: PluginModel = processWithJobs,
 ) {
-  const cluster = await SimulatedCluster.started(3, { process }, program);
+  const cluster = await TestCluster.started(3, { process }, program);
   const { handlers } = cluster.agent("alpha");
   await cluster.clock.run((async () => {
     const { generation } = await handlers.services.deploy(requestOf(schedules));

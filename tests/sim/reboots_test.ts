@@ -1,7 +1,7 @@
 /** Tests of rolling reboots in a simulated cluster. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import type { ApiHandlers } from "../../core/agent/mod.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import type { HelloOptions } from "../support/fixtures/hello_graph.ts";
 import { deployAndFollow, helloRef } from "../support/simulation/simulated_service.ts";
 
@@ -25,7 +25,7 @@ async function started(
     service = { policies, isAlone: true } as HelloOptions,
   } = {},
 ) {
-  const cluster = new SimulatedCluster();
+  const cluster = new TestCluster();
   const { clock } = cluster;
   const log: string[] = [];
   const rebooting = new Set<string>();

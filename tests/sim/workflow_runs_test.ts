@@ -1,7 +1,7 @@
 /** Tests of workflow runs whose tasks span several hosts, while agents and hosts fail. */
 import assert from "node:assert/strict";
 import type { FakeCommand } from "../../core/sim/mod.ts";
-import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 import { makeAgentOlder } from "../support/simulation/older_agent.ts";
@@ -66,10 +66,10 @@ class WorkflowCluster {
   /** The environment variables of the most recently started script. */
   variables: Readonly<Record<string, string>> | undefined;
 
-  private constructor(readonly cluster: SimulatedCluster) {}
+  private constructor(readonly cluster: TestCluster) {}
 
   static async started(options: GraphOptions = {}): Promise<WorkflowCluster> {
-    const cluster = await SimulatedCluster.started(3);
+    const cluster = await TestCluster.started(3);
     const fixture = new WorkflowCluster(cluster);
     for (const { host, name } of cluster.hosts) {
       await cluster.stopAgent(name);

@@ -18,16 +18,16 @@ export interface SimulatedClusterOptions {
 }
 
 /** A deterministic cluster in one process: hosts with their agents, the network, and the shared disk. */
-export class SimulatedCluster {
+export class SimulatedCluster<Host = ClusterHost> {
   readonly clock = new VirtualClock({ idleTurns: 0 });
   readonly random: SeededRandom;
   readonly network: SimNetwork;
   readonly shared: WatchedDisk;
   readonly nfs?: NfsServer;
-  readonly hosts: readonly ClusterHost[];
+  readonly hosts: Host[] = [];
   id = "";
 
-  private constructor(options: SimulatedClusterOptions) {
+  protected constructor(options: Pick<SimulatedClusterOptions, "seed" | "faults" | "nfs">) {
     const { clock } = this;
     this.random = new SeededRandom(options.seed);
     this.shared = new WatchedDisk(() => clock.nowMs());
@@ -37,16 +37,15 @@ export class SimulatedCluster {
       random: this.random.stream("network"),
       faults: options.faults,
     });
-    this.hosts = Array.from({ length: options.hosts }, (_, index) => {
-      const number = index + 1;
-      const address = `10.${number >> 16}.${(number >> 8) & 255}.${number & 255}`;
-      return new ClusterHost(`h${number}`, address, this, options.parts);
-    });
   }
 
   /** Creates the cluster on the first host and joins the other hosts to it. Does not start the agents. */
   static async formed(options: SimulatedClusterOptions): Promise<SimulatedCluster> {
     const cluster = new SimulatedCluster(options);
+    for (let number = 1; number <= options.hosts; number++) {
+      const address = `10.${number >> 16}.${(number >> 8) & 255}.${number & 255}`;
+      cluster.hosts.push(new ClusterHost(`h${number}`, address, cluster, options.parts));
+    }
     const [first, ...others] = cluster.hosts;
     const form = async () => {
       const { ports, agentProcess: life } = first.open();
@@ -67,7 +66,7 @@ export class SimulatedCluster {
   }
 
   /** Starts all agents, `spreadMs` apart. */
-  async start(spreadMs = 100): Promise<void> {
+  async start(this: SimulatedCluster, spreadMs = 100): Promise<void> {
     for (const host of this.hosts) {
       host.start();
       await this.clock.advance(spreadMs);
@@ -75,7 +74,7 @@ export class SimulatedCluster {
   }
 
   /** Returns the invariant violations recorded on all hosts so far. */
-  findings(): string[] {
+  findings(this: SimulatedCluster): string[] {
     return this.hosts.flatMap((host) => host.findings);
   }
 }

@@ -1,5 +1,5 @@
 import { Gunzip } from "fflate";
-import { type ExtractionBudget } from "./limits.ts";
+import type { ExtractionBudget } from "./limits.ts";
 import { ArchiveError } from "../../base/mod.ts";
 
 /** Random access to the bytes of an archive, on disk or in memory. */

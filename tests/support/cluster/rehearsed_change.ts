@@ -5,7 +5,7 @@
 import type { DeployRequest, RehearsalView } from "../../../core/agent/mod.ts";
 import { formatServiceRef, type Json, type JsonObject } from "../../../core/base/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
-import { SimulatedCluster } from "../simulation/simulated_cluster.ts";
+import { TestCluster } from "../simulation/test_cluster.ts";
 import { uploadOf } from "../simulation/simulated_host.ts";
 
 export interface RehearsalOptions {
@@ -34,7 +34,7 @@ export async function rehearseAndChange(
   { seed, change }: RehearsalOptions,
 ): Promise<RehearsalComparison> {
   const random = new SeededRandom(seed);
-  const cluster = await SimulatedCluster.started(random.integer(3, 5));
+  const cluster = await TestCluster.started(random.integer(3, 5));
   await assignCapacity(cluster, random);
   const { handlers } = cluster.agent("alpha");
   const count = random.integer(4, 7);
@@ -88,7 +88,7 @@ function compare(
 }
 
 /** Assigns random CPU and memory capacities to the hosts. Agents publish the capacities at startup. */
-async function assignCapacity(cluster: SimulatedCluster, random: SeededRandom): Promise<void> {
+async function assignCapacity(cluster: TestCluster, random: SeededRandom): Promise<void> {
   for (const { name, host } of cluster.hosts) {
     const facts = { cpus: random.pick([4, 8]), memoryBytes: random.pick([8, 16]) * gibibyte };
     host.options = { ...host.options, facts };

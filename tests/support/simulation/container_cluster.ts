@@ -4,7 +4,7 @@ import type { ApiHandlers, Progress } from "../../../core/agent/mod.ts";
 import type { JsonObject } from "../../../core/base/mod.ts";
 import { FakePodman } from "../plugins/fake_podman.ts";
 import { IncludedPluginsHost } from "./included_plugins_host.ts";
-import type { SimulatedCluster } from "./simulated_cluster.ts";
+import type { TestCluster } from "./test_cluster.ts";
 import { type HostDependencies, uploadOf } from "./simulated_host.ts";
 import { follow, helloRef as ref } from "./simulated_service.ts";
 
@@ -31,7 +31,7 @@ export class ContainerCluster {
   freeBytes = 2 ** 40;
   readonly #podmans = new Map<string, FakePodman>();
 
-  constructor(readonly cluster: SimulatedCluster) {}
+  constructor(readonly cluster: TestCluster) {}
 
   /** Runs `work` on a cluster that has one host for each of the architectures. */
   static with(

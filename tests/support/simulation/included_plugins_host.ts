@@ -13,7 +13,7 @@ import {
 import { buildPlugins } from "../../../scripts/build/plugins.ts";
 import { diskCommands } from "../plugins/plugin_host.ts";
 import { unitDirectory } from "./service_lifecycle.ts";
-import { SimulatedCluster } from "./simulated_cluster.ts";
+import { TestCluster } from "./test_cluster.ts";
 import { SimulatedHost } from "./simulated_host.ts";
 import { sharedRuntime } from "../plugins/plugins.ts";
 import { replayingRuntime } from "../plugins/replaying_runtime.ts";
@@ -66,11 +66,11 @@ export class IncludedPluginsHost extends SimulatedHost {
 
   /** Runs `work` with a cluster that has no hosts yet. The hosts that are added have the built-in plugins. */
   static async withCluster(
-    work: (cluster: SimulatedCluster) => Promise<void>,
+    work: (cluster: TestCluster) => Promise<void>,
     program?: Program,
   ): Promise<void> {
     const plugins = await (packages ??= builtPackages());
-    const cluster = new SimulatedCluster();
+    const cluster = new TestCluster();
     const builtIn = {
       digest: "sha256:0",
       read: () => Promise.resolve({ profiles: cluster.profiles, plugins }),

@@ -1,10 +1,10 @@
 import { parse, stringify } from "yaml";
 import type { CapabilityFields } from "../../../core/base/mod.ts";
-import type { SimulatedCluster } from "./simulated_cluster.ts";
+import type { TestCluster } from "./test_cluster.ts";
 
 /** Rewrites a host's document as an agent of version 0.1.0 without the given field would have written it. */
 export function makeAgentOlder(
-  { shared }: SimulatedCluster,
+  { shared }: TestCluster,
   host: string,
   field: keyof CapabilityFields,
 ): void {

@@ -65,7 +65,7 @@ export interface AgentProcess {
 export interface HostDependencies {
   /** The disk that is mounted at the state's directory. */
   readonly shared?: MemoryDisk;
-  readonly transports?: () => AgentPorts["transports"];
+  readonly transports?: (process: Faults) => AgentPorts["transports"];
   readonly peers?: AgentPorts["peers"];
   /** Replaces the default health probes, which check the machine's listening sockets. */
   readonly probes?: AgentPorts["probes"];
@@ -195,7 +195,7 @@ export class SimulatedHost {
       background: new FakeBackgroundCommands(machine, faults, processes),
       probes: this.surroundings.probes ?? machineProbes(machine),
       http: { request: () => Promise.resolve({ failure: "a simulated host has no network" }) },
-      transports: this.surroundings.transports?.() ?? loneTransports,
+      transports: this.surroundings.transports?.(faults) ?? loneTransports,
       peers,
       unitWatch: new FakeUnitWatch(machine),
       gauges: this.surroundings.gauges,

@@ -5,7 +5,7 @@ import { formatSite, type JsonObject } from "../../../core/base/mod.ts";
 import type { View } from "../../../core/mesh/mod.ts";
 import type { FakeProcess, PluginModel, Program } from "../../../core/sim/mod.ts";
 import { readTree } from "../../tosca/files.ts";
-import { SimulatedCluster } from "./simulated_cluster.ts";
+import { TestCluster } from "./test_cluster.ts";
 import { uploadOf } from "./simulated_host.ts";
 
 const profilePath = new URL("../../../profiles/org.khutulun", import.meta.url).pathname;
@@ -89,7 +89,7 @@ export class WebCluster {
   startMs = 0;
   /** How long a health check takes. */
   checkMs = 0;
-  readonly cluster = new SimulatedCluster();
+  readonly cluster = new TestCluster();
   /** The time at which each web server becomes healthy, by host and pid. */
   readonly #readyAtMs = new Map<string, number>();
 

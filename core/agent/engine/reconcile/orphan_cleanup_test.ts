@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
@@ -21,7 +21,7 @@ const onCharlie = [{
 }];
 
 /** Returns the claims that a host holds for all services. */
-async function owned(cluster: SimulatedCluster, name: string): Promise<string[]> {
+async function owned(cluster: TestCluster, name: string): Promise<string[]> {
   const { claims } = (await cluster.clock.run(cluster.agent("alpha").handlers.hosts.list()))
     .find(({ id }) => id === name)!;
   const report = await cluster.clock.run(cluster.agent(name).handlers.doctor());
@@ -30,7 +30,7 @@ async function owned(cluster: SimulatedCluster, name: string): Promise<string[]>
 }
 
 Deno.test("a host that was forgotten during a deletion removes the leftover instances when its agent returns", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   assert.equal(cluster.running("web").length, 3);
   const { handlers } = cluster.agent("alpha");
@@ -62,7 +62,7 @@ Deno.test("a host that was forgotten during a deletion removes the leftover inst
 });
 
 Deno.test("a host that was declared lost removes only the instances that have been moved to other hosts", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {}));
   const [lost] = cluster.running("web");
   const other = ["alpha", "bravo", "charlie"].find((each) => each !== lost)!;
@@ -82,7 +82,7 @@ Deno.test("a host that was declared lost removes only the instances that have be
 
 Deno.test("a deletion does not wait for a lost host, whether the host is declared lost before or after the deletion", async () => {
   for (const order of ["delete, lose", "lose, delete"]) {
-    const cluster = await SimulatedCluster.started(3);
+    const cluster = await TestCluster.started(3);
     await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: onCharlie }));
     assert.deepEqual(cluster.running("web"), ["charlie"]);
     await cluster.powerOff("charlie");
@@ -105,7 +105,7 @@ Deno.test("a deletion does not wait for a lost host, whether the host is declare
 });
 
 Deno.test("a host removes instances started by an interrupted pass if the service was deleted while the host was down", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const deployed = deployAndFollow(cluster.agent("alpha"), { policies: onCharlie }).catch(() => {});
   for (let poll = 0; poll < 2_000 && cluster.running("web").length === 0; poll++) {
     await cluster.clock.advance(5);

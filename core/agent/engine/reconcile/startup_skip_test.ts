@@ -1,6 +1,6 @@
 /** Tests which services a host reads after its agent restarts, in virtual time. */
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
 import type { Files } from "../../../ports/mod.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -10,8 +10,8 @@ import { remoteServices } from "./reconcile_queue.ts";
 const services = ["s0", "s1", "s2", "s3", "s4", "s5"];
 
 /** Returns a converged cluster of three hosts, each with two services and a published summary. */
-async function settled(): Promise<SimulatedCluster> {
-  const cluster = await SimulatedCluster.started(3);
+async function settled(): Promise<TestCluster> {
+  const cluster = await TestCluster.started(3);
   for (const [index, service] of services.entries()) {
     // Two services with the same port are placed on different hosts.
     await deploy(cluster, service, 10_000 + Math.floor(index / 3));
@@ -24,7 +24,7 @@ async function settled(): Promise<SimulatedCluster> {
 }
 
 async function deploy(
-  cluster: SimulatedCluster,
+  cluster: TestCluster,
   service: string,
   port: number,
   greeting = "hello",
@@ -38,7 +38,7 @@ async function deploy(
   await cluster.clock.advance(5_000);
 }
 
-async function servicesOn(cluster: SimulatedCluster, name: string): Promise<string[]> {
+async function servicesOn(cluster: TestCluster, name: string): Promise<string[]> {
   const views = await cluster.clock.run(cluster.agent("alpha").handlers.services.instances({}));
   return [...new Set(views.filter(({ host }) => host === name).map(({ ref }) => ref.service))]
     .sort();
@@ -46,7 +46,7 @@ async function servicesOn(cluster: SimulatedCluster, name: string): Promise<stri
 
 /** Restarts a host's agent. Returns the services whose graphs the agent reads soon afterwards. */
 async function restarted(
-  cluster: SimulatedCluster,
+  cluster: TestCluster,
   name: string,
   meanwhile: () => Promise<void> = () => Promise.resolve(),
 ): Promise<string[]> {

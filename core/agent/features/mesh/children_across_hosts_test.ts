@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { client } from "../../../../tests/support/fixtures/self_modifying_hello.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { helloRef } from "../../../../tests/support/simulation/simulated_service.ts";
 import { deployParent, site } from "../../../../tests/support/fixtures/tenants.ts";
 
@@ -8,7 +8,7 @@ const eve = { namespace: "default", service: "tenant-eve" };
 
 /** Three hosts: the first runs the parent, the second runs the child, and the third receives user requests. */
 async function withFamily() {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const { handlers } = cluster.agent("charlie");
   const only = async (...hosts: string[]) => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { helloRef } from "../../../../tests/support/simulation/simulated_service.ts";
 import { client, greet, request } from "../../../../tests/support/fixtures/self_modifying_hello.ts";
 
@@ -10,12 +10,12 @@ const apart = {
   targets: ["web", "client"],
 };
 
-async function codeOf(cluster: SimulatedCluster, work: Promise<unknown>): Promise<string> {
+async function codeOf(cluster: TestCluster, work: Promise<unknown>): Promise<string> {
   return await cluster.clock.run(work.then(() => "none", (error) => error.problem?.code));
 }
 
 Deno.test("an instance sees instances on other hosts, and keeps using the mesh after a failover", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const asked = request({}, { policies: [apart] });
   await clock.run(cluster.agent("alpha").handlers.services.deploy(asked));

@@ -15,8 +15,7 @@ import type { Recorder } from "./recorder.ts";
 import type { Counters } from "./counters.ts";
 import type { Redactors } from "./redactors.ts";
 import type { Pauses } from "./pauses.ts";
-import type { Mutex } from "../controllers/mutex.ts";
-import { Mutex } from "../../../base/mod.ts";
+import type { Mutex } from "../../../base/mod.ts";
 
 /** The runtime layer's context, which every part of the agent can use. `ServicesContext` and `EngineContext` extend it. */
 export interface AgentContext extends

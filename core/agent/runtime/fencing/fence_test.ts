@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { silent } from "../../../../tests/support/fake_agent.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
 import {
   deployAndFollow,
@@ -25,7 +25,7 @@ const only = { isAlone: true, ...exclusive };
  * Advances time until the web server runs on another host, and returns the elapsed time. Asserts that it never runs on
  * two hosts.
  */
-async function whenTakenOver(cluster: SimulatedCluster, from: string): Promise<number> {
+async function whenTakenOver(cluster: TestCluster, from: string): Promise<number> {
   const beginMs = cluster.clock.monotonicMs();
   for (let second = 0; second < 300; second++) {
     await cluster.clock.advance(1_000);
@@ -37,7 +37,7 @@ async function whenTakenOver(cluster: SimulatedCluster, from: string): Promise<n
 }
 
 /** Starts counting calls to the process plugin. */
-function countPlans(cluster: SimulatedCluster): () => number {
+function countPlans(cluster: TestCluster): () => number {
   let count = 0;
   for (const { life } of cluster.hosts) {
     if (life === undefined) continue;
@@ -51,7 +51,7 @@ function countPlans(cluster: SimulatedCluster): () => number {
 }
 
 Deno.test("a dead host's exclusive instance fails over only after the fencing deadline", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
   await cluster.powerOff(first);
@@ -67,7 +67,7 @@ Deno.test("a dead host's exclusive instance fails over only after the fencing de
 });
 
 Deno.test("the guard of a killed agent stops exclusive instances before failover", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
   await cluster.clock.advance(120_000);
@@ -81,15 +81,15 @@ Deno.test("the guard of a killed agent stops exclusive instances before failover
 });
 
 Deno.test("a host without shared storage and network stops exclusive instances before failover", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
   const away = cluster.of(first);
   away.isStoreAway = true;
-  cluster.network.cut(away.address);
+  cluster.cut(away.address);
   await whenTakenOver(cluster, first);
   away.isStoreAway = false;
-  cluster.network.mend(away.address);
+  cluster.mend(away.address);
   for (let second = 0; second < 60; second++) {
     await cluster.clock.advance(1_000);
     assert.ok(cluster.running("web").length <= 1);
@@ -98,7 +98,7 @@ Deno.test("a host without shared storage and network stops exclusive instances b
 });
 
 Deno.test("a cluster-wide storage outage stops only exclusive instances, which restart afterwards", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), exclusive));
   const [first] = cluster.running("web");
   for (const each of cluster.hosts) each.isStoreAway = true;
@@ -140,7 +140,7 @@ Deno.test("an exclusive instance restarts as soon as full shared storage accepts
 
 for (const leftover of ["nothing", "directories of its own"]) {
   Deno.test(`a host whose state is unmounted, with ${leftover} below, is isolated and writes nothing there`, async () => {
-    const cluster = await SimulatedCluster.started(2);
+    const cluster = await TestCluster.started(2);
     await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), exclusive));
     const [first] = cluster.running("web");
     const entry = cluster.of(first);
@@ -164,7 +164,7 @@ for (const leftover of ["nothing", "directories of its own"]) {
 }
 
 Deno.test("a redeployed exclusive instance stays on its host, and can be deleted normally", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
   const { end } = await cluster.clock.run(
@@ -249,12 +249,12 @@ Deno.test("admit() accepts several instances concurrently", async () => {
   assert.deepEqual(list.trim().split("\n").map((line) => line.split(" ")[1]).sort(), items);
 });
 
-function guardsOn(cluster: SimulatedCluster, host: string) {
+function guardsOn(cluster: TestCluster, host: string) {
   return cluster.of(host).host.machine.running().filter(({ argv }) => argv.includes(guardName));
 }
 
 Deno.test("a killed guard is restarted, so that it covers a later agent crash", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
   const [guard] = guardsOn(cluster, first);
@@ -267,7 +267,7 @@ Deno.test("a killed guard is restarted, so that it covers a later agent crash", 
 });
 
 Deno.test("an agent that stops right after its guard was killed starts a new guard", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
   await cluster.clock.advance(10_000);
@@ -279,7 +279,7 @@ Deno.test("an agent that stops right after its guard was killed starts a new gua
 });
 
 Deno.test("a guard that has fired and is about to exit is replaced before the next instance starts", async () => {
-  const cluster = await SimulatedCluster.started(1);
+  const cluster = await TestCluster.started(1);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [spent] = guardsOn(cluster, "alpha");
   await cluster.killAgent("alpha");

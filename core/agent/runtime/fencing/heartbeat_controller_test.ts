@@ -1,8 +1,8 @@
 import { notEqual } from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 
 Deno.test("the heartbeat continues while periodic maintenance hangs", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const { clock, shared } = cluster;
   const { faults } = cluster.of("alpha").life!;
   const resume = faults.add({ subject: /\/listeners\.yaml$/, fault: { hang: true } });

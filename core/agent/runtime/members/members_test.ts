@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 
-async function livenessOn(cluster: SimulatedCluster, name: string): Promise<string> {
+async function livenessOn(cluster: TestCluster, name: string): Promise<string> {
   const hosts = await cluster.clock.run(cluster.agent(name).handlers.hosts.list());
   return hosts.map(({ id, liveness }) => `${id} ${liveness}`).join(", ");
 }
 
 Deno.test("hosts.list() reports every host's liveness on every host", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   for (const name of ["alpha", "bravo", "charlie"]) {
     assert.equal(await livenessOn(cluster, name), "alpha alive, bravo alive, charlie alive");
   }
@@ -21,19 +21,19 @@ Deno.test("hosts.list() reports every host's liveness on every host", async () =
 });
 
 Deno.test("a host that is cut off from the network is suspect, not dead, while it writes its heartbeat", async () => {
-  const cluster = await SimulatedCluster.started(3);
-  cluster.network.cut("10.0.0.2");
+  const cluster = await TestCluster.started(3);
+  cluster.cut("10.0.0.2");
   await cluster.clock.advance(300_000);
   assert.equal(await livenessOn(cluster, "alpha"), "alpha alive, bravo suspect, charlie alive");
   assert.equal(await livenessOn(cluster, "bravo"), "alpha suspect, bravo alive, charlie suspect");
-  cluster.network.mend("10.0.0.2");
+  cluster.mend("10.0.0.2");
   await cluster.clock.advance(60_000);
   assert.equal(await livenessOn(cluster, "alpha"), "alpha alive, bravo alive, charlie alive");
   await cluster.close();
 });
 
 Deno.test("a host that announces its departure has the liveness left", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   await cluster.clock.run(cluster.agent("bravo").membership.leave());
   await cluster.clock.advance(1_000);
   assert.equal(await livenessOn(cluster, "alpha"), "alpha alive, bravo left");
@@ -41,7 +41,7 @@ Deno.test("a host that announces its departure has the liveness left", async () 
 });
 
 Deno.test("a removed host is forgotten after its gossip entry expires", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { handlers, membership } = cluster.agent("alpha");
   await cluster.powerOff("bravo");
   await cluster.clock.advance(60_000);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { models } from "../../../../tests/support/plugins/model_plugins.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
 import { deployAndFollow } from "../../../../tests/support/simulation/simulated_service.ts";
 import type { PluginModel } from "../../../sim/mod.ts";
@@ -33,7 +33,7 @@ const listing: PluginModel = async (request, host) => {
 };
 
 Deno.test("a contract 2 plugin is called again if a host joins, but not if a host goes down", async () => {
-  const cluster = await SimulatedCluster.started(2, { directory: listing });
+  const cluster = await TestCluster.started(2, { directory: listing });
   const { handlers } = cluster.agent("alpha");
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "lists" });
   const where = { namespace: "common" };

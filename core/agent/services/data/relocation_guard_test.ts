@@ -1,9 +1,9 @@
 import { deepEqual } from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { helloRef, helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
 
 Deno.test("an instance that starts during a move without data starts on one host only", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const { clock, hosts } = cluster;
   const startedOn = new Set<string>();
   for (const { name, host } of hosts) {

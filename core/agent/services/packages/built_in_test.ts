@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { modelPackages, models } from "../../../../tests/support/plugins/model_plugins.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
 import {
   deployAndFollow,
@@ -27,7 +27,7 @@ function brought(version: string): Embedded {
   return { profiles: new Map(), plugins: new Map(plugins) };
 }
 
-async function upgrade(cluster: SimulatedCluster, name: string, embedded: Embedded) {
+async function upgrade(cluster: TestCluster, name: string, embedded: Embedded) {
   const entry = cluster.of(name);
   await cluster.stopAgent(name);
   entry.host.builtIn = { digest: builtInDigest(embedded), read: () => Promise.resolve(embedded) };
@@ -35,17 +35,17 @@ async function upgrade(cluster: SimulatedCluster, name: string, embedded: Embedd
   await cluster.clock.advance(2_000);
 }
 
-async function versions(cluster: SimulatedCluster): Promise<Record<string, string>> {
+async function versions(cluster: TestCluster): Promise<Record<string, string>> {
   const { plugins } = await cluster.clock.run(cluster.agent("alpha").handlers.status());
   return Object.fromEntries(plugins.map(({ name, version }) => [name, version]));
 }
 
-async function noteOnVersions(cluster: SimulatedCluster): Promise<string> {
+async function noteOnVersions(cluster: TestCluster): Promise<string> {
   const { notes } = await cluster.clock.run(cluster.agent("alpha").handlers.cluster());
   return notes.filter((note) => note.includes("version")).join();
 }
 
-async function findingOnVersions(cluster: SimulatedCluster): Promise<string | undefined> {
+async function findingOnVersions(cluster: TestCluster): Promise<string | undefined> {
   const findings = await cluster.clock.run(cluster.agent("alpha").handlers.doctor());
   return findings.find(({ check }) => check === "versions")?.status;
 }
@@ -53,7 +53,7 @@ async function findingOnVersions(cluster: SimulatedCluster): Promise<string | un
 const old = { directory: "0.1.0", process: "0.1.0", tcp: "0.1.0" };
 
 Deno.test("an upgrade registers its plugins once every host is upgraded, and changes no service", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha")));
   // The first release did not record who had registered a package.
   for (const [path, text] of Object.entries(cluster.shared.texts())) {
@@ -92,7 +92,7 @@ Deno.test("an upgrade registers its plugins once every host is upgraded, and cha
 });
 
 Deno.test("builds with the same plugins count as different versions, and do not delay the plugins", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   for (const [name, version] of [["bravo", "0.2.0+old"], ["alpha", "0.2.0+fix"]]) {
     const { host } = cluster.of(name);
     host.options = { ...host.options, version };
@@ -114,7 +114,7 @@ Deno.test("builds with the same plugins count as different versions, and do not 
 });
 
 Deno.test("an upgrade waits for a lost host that has returned", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   await cluster.powerOff("bravo");
   await cluster.clock.advance(60_000);
   await cluster.clock.run(cluster.agent("alpha").handlers.hosts.lose("bravo"));
@@ -129,7 +129,7 @@ Deno.test("an upgrade waits for a lost host that has returned", async () => {
 });
 
 Deno.test("a host cannot be drained while its agent has an older version that would delete directories", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true }));
   const [home] = cluster.running("web");
   const other = home === "alpha" ? "bravo" : "alpha";
@@ -147,7 +147,7 @@ Deno.test("a host cannot be drained while its agent has an older version that wo
 });
 
 Deno.test("an upgrade keeps a plugin that a user has registered", async () => {
-  const cluster = await SimulatedCluster.started(1);
+  const cluster = await TestCluster.started(1);
   const own = brought("9.9.9").plugins.get("tcp")!;
   const texts = Object.fromEntries(
     [...own].map(([path, bytes]) => [path, new TextDecoder().decode(bytes)]),
@@ -290,7 +290,7 @@ Deno.test("a service of the released profile keeps running through an upgrade, a
 });
 
 Deno.test("an agent stops reading its built-in files once they are registered", async () => {
-  const cluster = await SimulatedCluster.started(1);
+  const cluster = await TestCluster.started(1);
   const { profiles, plugins } = brought("0.2.0");
   let reads = 0;
   await upgrade(cluster, "alpha", {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ProblemError } from "../../../base/mod.ts";
 import { helloGraph } from "../../../../tests/support/fixtures/hello_graph.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { helloRef, helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
 import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
 import { makeAgentOlder } from "../../../../tests/support/simulation/older_agent.ts";
@@ -76,7 +76,7 @@ Deno.test("register() warns if the first call of a plugin fails", async () => {
 });
 
 Deno.test("a host that supports only contract 1 blocks the registration of contract 2 plugins, and gets no instance that needs one", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const { clock } = cluster;
   const { handlers } = cluster.agent("alpha");
   const files = uploadOf({

@@ -1,6 +1,6 @@
 /** Backups of a simulated cluster to one shared borg repository. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
@@ -18,7 +18,7 @@ const policyOf = (type: string, target: string, properties: JsonObject = {}): Js
 
 /** Deploys one replica with data on each host. */
 async function deployReplicas(count: number, properties: JsonObject = {}) {
-  const cluster = new SimulatedCluster();
+  const cluster = new TestCluster();
   const { clock } = cluster;
   const borg = new FakeBorg(clock, 8_000);
   // A replica serves 5 s after it was first seen running.

@@ -3,7 +3,7 @@ import {
   helloGraph,
   type HelloOptions,
 } from "../../../../../tests/support/fixtures/hello_graph.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import { SimulatedHost, uploadOf } from "../../../../../tests/support/simulation/simulated_host.ts";
 import {
   deployAndFollow,
@@ -67,7 +67,7 @@ Deno.test("deploy() and rollback() need confirmation to give a program an empty 
 });
 
 Deno.test("a failover needs no confirmation after a confirmed deploy was interrupted", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const types = ["org.khutulun:1.0::Placement"];
   const policies = [

@@ -5,12 +5,12 @@ import {
   follow,
   helloRef,
 } from "../../../../../tests/support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 
 const never = new AbortController().signal;
 
 async function serving() {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   await clock.run(deployAndFollow(cluster.agent("alpha"), { content: "data", isAlone: true }));
   const [home] = cluster.running("web");

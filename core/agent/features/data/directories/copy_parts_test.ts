@@ -1,6 +1,6 @@
 /** Tests copying set-aside data between two simulated hosts. */
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   deleteAndFollow,
   deployAndFollow,
@@ -10,7 +10,7 @@ import { IncomingCopy, receiveResponse } from "../../../../copy/mod.ts";
 import { copyParts } from "./copy_parts.ts";
 
 Deno.test("another host can copy set-aside data, but only by its id", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const { clock } = cluster;
   await clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data" }));
   const [home] = cluster.running("web");

@@ -5,14 +5,14 @@ import {
   helloRef,
   helloRequest,
 } from "../../../../../tests/support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import type { DataView } from "../../../mod.ts";
 
 const names = ["alpha", "bravo", "charlie"];
 
 /** A cluster with a web server that has written a page into its directory. */
 async function written() {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   await clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data" }));
   const home = cluster.running("web")[0];
@@ -174,7 +174,7 @@ Deno.test("a restore completes, whenever the agent is killed", async () => {
 });
 
 Deno.test("the data of removed replicas stays in place, and is reused after scaling up", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const { handlers } = cluster.agent("alpha");
   const many = [{
@@ -215,7 +215,7 @@ Deno.test("the data of removed replicas stays in place, and is reused after scal
 });
 
 Deno.test("a host that returns after the service was deleted sets its unused data aside", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const { handlers } = cluster.agent("alpha");
   const policies = [{
@@ -506,7 +506,7 @@ Deno.test("a purged and redeployed service does not report its deleted data as m
 });
 
 Deno.test("data.list() shows the path of data on a host that went down before its instance was scaled up", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const { handlers } = cluster.agent("alpha");
   const policies = [{
@@ -536,7 +536,7 @@ Deno.test("data.list() shows the path of data on a host that went down before it
 });
 
 Deno.test("a returning replica does not start empty if its earlier data is missing", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const { handlers } = cluster.agent("alpha");
   const policies = [{

@@ -1,7 +1,7 @@
 /** Tests data on unmounted disks, on a simulated cluster of three hosts. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { directoryByCommands } from "../../../../../tests/support/plugins/model_plugins.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
@@ -24,7 +24,7 @@ const site = "/own/data/khutulun.hello.site-0";
  */
 async function withoutDisk(path?: string, isNews = false) {
   const plugins = { directory: directoryByCommands };
-  const cluster = await SimulatedCluster.started(3, plugins, undefined, "/own/data");
+  const cluster = await TestCluster.started(3, plugins, undefined, "/own/data");
   const { clock } = cluster;
   for (const { host } of cluster.hosts) {
     if (path !== undefined) host.machine.disk.makeDirectory(path, 0o755, true);
@@ -179,7 +179,7 @@ Deno.test("mounting a replacement disk ends the wait for the lost disk's data", 
 Deno.test("a service starts with an empty directory on a new disk only on request", async () => {
   const path = "/own/data/disk";
   const plugins = { directory: directoryByCommands };
-  const cluster = await SimulatedCluster.started(3, plugins, undefined, path);
+  const cluster = await TestCluster.started(3, plugins, undefined, path);
   const { clock } = cluster;
   const options = { isAlone: true, content: "data", path, disk: "/dev/sdb1" } as const;
   await clock.run(deployAndFollow(cluster.agent("alpha"), options));

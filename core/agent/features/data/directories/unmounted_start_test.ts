@@ -1,7 +1,7 @@
 /** No program starts while the disk of its data directory is not mounted, even if the directory has never been used. */
 import { deepEqual, match, ok } from "node:assert/strict";
 import { directoryByCommands } from "../../../../../tests/support/plugins/model_plugins.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
@@ -16,7 +16,7 @@ const site = "/own/data/khutulun.hello.site-0";
 /** Starts hosts that have a data disk on `/own/data`. */
 async function started(hosts = 1) {
   const plugins = { directory: directoryByCommands };
-  const cluster = await SimulatedCluster.started(hosts, plugins, undefined, "/own/data");
+  const cluster = await TestCluster.started(hosts, plugins, undefined, "/own/data");
   const { clock } = cluster;
   const { machine } = cluster.of("alpha").host;
   const handlers = () => cluster.agent("alpha").handlers;
@@ -88,7 +88,7 @@ Deno.test("data restore --empty does not give up a disk that goes missing after 
 
 Deno.test("a slow request for an empty directory does not give up a disk that goes missing meanwhile", async () => {
   const plugins = { directory: directoryByCommands };
-  const cluster = await SimulatedCluster.started(2, plugins, undefined, "/own/data");
+  const cluster = await TestCluster.started(2, plugins, undefined, "/own/data");
   const { clock } = cluster;
   await clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data" }));
   const [home] = cluster.running("web");

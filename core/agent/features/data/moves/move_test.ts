@@ -1,6 +1,6 @@
 /** Tests moving instances with their data, on a simulated cluster of three hosts. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
@@ -14,7 +14,7 @@ const names = ["alpha", "bravo", "charlie"];
 
 /** Simulates a web server that periodically writes a line on its current host, and tracks the written lines. */
 async function writing(content: "data" | "scratch" = "data") {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   await clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true, content }));
   const home = cluster.running("web")[0];
@@ -103,7 +103,7 @@ Deno.test("after a move and a delete, the data that was in use last is restored"
 });
 
 Deno.test("a move is refused if the data is on a disk that the template mounts", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const options = { isAlone: true, content: "data", disk: "/dev/sdb1" } as const;
   await clock.run(deployAndFollow(cluster.agent("alpha"), options));
@@ -298,7 +298,7 @@ Deno.test("a moved instance waits for its new host, even if that host goes down 
 });
 
 Deno.test("a move includes data that the source host starts writing while the move is planned", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { clock } = cluster;
   const delay = (name: string, subject: RegExp, delayMs: number) =>
     cluster.of(name).life!.faults.add({ operations: ["writeNew"], subject, fault: { delayMs } });

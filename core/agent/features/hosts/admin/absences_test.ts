@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { runController } from "../../../../../tests/support/simulation/run_controllers.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import { takeoverOrder } from "../../../../plan/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import { openStore } from "../../../../store/mod.ts";
@@ -10,14 +10,14 @@ import { absenceController } from "./absences.ts";
 const downMs = 60_000;
 
 /** Returns the host events, such as `bravo: host-dead`. */
-async function told(cluster: SimulatedCluster, from = "alpha"): Promise<string[]> {
+async function told(cluster: TestCluster, from = "alpha"): Promise<string[]> {
   const events = await cluster.clock.run(cluster.agent(from).handlers.events({ limit: 1_000 }));
   return events.filter(({ type }) => ["host-dead", "host-back", "host-joined"].includes(type))
     .map(({ type, data }) => `${data!.host}: ${type}`);
 }
 
 Deno.test("the cluster records one event when a host goes down and one when it returns", async () => {
-  const cluster = await SimulatedCluster.started(4);
+  const cluster = await TestCluster.started(4);
   assert.deepEqual(
     await told(cluster),
     ["bravo", "charlie", "delta"].map((each) => `${each}: host-joined`),
@@ -38,7 +38,7 @@ Deno.test("the cluster records one event when a host goes down and one when it r
 });
 
 Deno.test("a dead host is recorded even if the host responsible for the event dies too", async () => {
-  const cluster = await SimulatedCluster.started(4);
+  const cluster = await TestCluster.started(4);
   const others = ["alpha", "bravo", "charlie"];
   const order = takeoverOrder({ namespace: "", service: "delta" }, others);
   await cluster.powerOff("delta");
@@ -50,7 +50,7 @@ Deno.test("a dead host is recorded even if the host responsible for the event di
 });
 
 Deno.test("the next host records an absence event if the first host crashed while recording it", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.powerOff("charlie");
   const { host, name } = cluster.of("alpha");
   const { ports } = host.ports();
@@ -66,7 +66,7 @@ Deno.test("the next host records an absence event if the first host crashed whil
 });
 
 Deno.test("an agent restart is not recorded as a host absence", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   await cluster.stopAgent("bravo");
   await cluster.boot("bravo");
   await cluster.clock.advance(downMs);
@@ -75,7 +75,7 @@ Deno.test("an agent restart is not recorded as a host absence", async () => {
 });
 
 Deno.test("a damaged absence document does not block the events of other hosts", async () => {
-  const cluster = await SimulatedCluster.started(4);
+  const cluster = await TestCluster.started(4);
   const { stateFiles: files } = cluster.of("alpha").host.ports().ports;
   for (const host of ["bravo", "charlie"]) {
     await cluster.clock.run(files.writeNew(`/state/hosts/${host}/absence.1`, "{"));

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import type { HelloOptions } from "../../../../../tests/support/fixtures/hello_graph.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import { deployAndFollow } from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { Program } from "../../../../sim/mod.ts";
 
 /** Drains a host whose service fits on another host, and returns the time until the host is empty. */
 async function drainMs(options: HelloOptions, program?: Program): Promise<number> {
-  const cluster = await SimulatedCluster.started(1, {}, program);
+  const cluster = await TestCluster.started(1, {}, program);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), options));
   await cluster.add({}, program);
   await cluster.clock.advance(15_000);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   follow,
   helloRef,
@@ -15,9 +15,9 @@ function policy(name: string, properties: JsonObject = {}): JsonObject {
 }
 
 /** Starts three hosts with one web server each. A server listens one second after its start. */
-async function shop(): Promise<SimulatedCluster> {
+async function shop(): Promise<TestCluster> {
   const time: { clock?: VirtualClock } = {};
-  const cluster = await SimulatedCluster.started(3, {}, (argv, env) => {
+  const cluster = await TestCluster.started(3, {}, (argv, env) => {
     if (argv[0] !== "web" || env.GREETING === "bad") return {};
     const bornMs = time.clock!.nowMs();
     return {
@@ -44,17 +44,17 @@ async function shop(): Promise<SimulatedCluster> {
 }
 
 /** Counts the listening web servers. */
-function answering({ hosts }: SimulatedCluster): number {
+function answering({ hosts }: TestCluster): number {
   return hosts.reduce((sum, { host }) => sum + host.machine.listeners().length, 0);
 }
 
-function greetings({ hosts }: SimulatedCluster): string[] {
+function greetings({ hosts }: TestCluster): string[] {
   return hosts.flatMap(({ host }) => host.machine.running().map(({ env }) => env.GREETING));
 }
 
 /** Advances time until a condition holds, and returns the lowest number of listening web servers. */
 async function fewestUntil(
-  cluster: SimulatedCluster,
+  cluster: TestCluster,
   isSo: () => boolean | Promise<boolean>,
 ): Promise<number> {
   let least = Infinity;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { deployAndFollow } from "../../../../../tests/support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import { restartStillMsMin } from "../../../runtime/members/liveness.ts";
 
 /** Starts three hosts and one instance. `seen` returns the liveness of the instance's host as a peer sees it. */
 async function served(): Promise<
-  { cluster: SimulatedCluster; home: string; seen: () => Promise<string> }
+  { cluster: TestCluster; home: string; seen: () => Promise<string> }
 > {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {}));
   const [home] = cluster.running("web");
   const other = cluster.hosts.find(({ name }) => name !== home)!.name;
@@ -30,11 +30,11 @@ async function movedMs({ clock, running }: Moving, home: string, maxMs: number) 
 }
 
 interface Moving {
-  readonly clock: SimulatedCluster["clock"];
+  readonly clock: TestCluster["clock"];
   readonly running: () => string[];
 }
 
-function moving(cluster: SimulatedCluster): Moving {
+function moving(cluster: TestCluster): Moving {
   return { clock: cluster.clock, running: () => cluster.running("web") };
 }
 

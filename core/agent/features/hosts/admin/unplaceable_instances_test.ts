@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   follow,
   helloRef,
@@ -31,7 +31,7 @@ function request(count: number, parts: Parameters<typeof helloRequest>[0] = {}) 
 
 /** Starts two hosts with a web server each, and a cordoned third host. `busy` also runs the client. */
 async function shop(parts: Parameters<typeof helloRequest>[0] = {}) {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { handlers } = cluster.agent("charlie");
   for (const name of ["alpha", "bravo"]) {
     await cluster.clock.run(handlers.hosts.change(name, { labels: { web: "yes" } }));
@@ -47,14 +47,14 @@ async function shop(parts: Parameters<typeof helloRequest>[0] = {}) {
 }
 
 /** Changes the service and waits until the change has finished. */
-async function done(cluster: SimulatedCluster, change: () => Promise<DeployAnswer>) {
+async function done(cluster: TestCluster, change: () => Promise<DeployAnswer>) {
   return await cluster.clock.run((async () => {
     const answer = await change();
     return { ...answer, end: await follow(cluster.agent("charlie").handlers, answer.generation) };
   })());
 }
 
-async function until(cluster: SimulatedCluster, isSo: () => boolean | Promise<boolean>) {
+async function until(cluster: TestCluster, isSo: () => boolean | Promise<boolean>) {
   for (let step = 0; !await isSo(); step++) {
     assert(step < 600, "it becomes so within ten minutes");
     await cluster.clock.advance(1_000);
@@ -66,13 +66,13 @@ function codes({ problems }: Pick<DeployAnswer, "problems">): string[] {
     .map(({ code, severity, where }) => `${code} ${severity} ${where?.subject} ${where?.host}`);
 }
 
-async function problemOf(cluster: SimulatedCluster, refused: Promise<unknown>): Promise<Problem> {
+async function problemOf(cluster: TestCluster, refused: Promise<unknown>): Promise<Problem> {
   const error = await cluster.clock.run(refused.then(() => undefined, (error) => error));
   assert.ok(error instanceof ProblemError);
   return error.problem;
 }
 
-async function placesOf(cluster: SimulatedCluster): Promise<Record<string, string>> {
+async function placesOf(cluster: TestCluster): Promise<Record<string, string>> {
   const instances = await cluster.clock.run(
     cluster.agent("charlie").handlers.services.instances({}),
   );
@@ -82,7 +82,7 @@ async function placesOf(cluster: SimulatedCluster): Promise<Record<string, strin
 }
 
 /** Powers a host off, and waits for the failover attempt. */
-async function lose(cluster: SimulatedCluster, name: string): Promise<void> {
+async function lose(cluster: TestCluster, name: string): Promise<void> {
   await cluster.powerOff(name);
   const { handlers } = cluster.agent("charlie");
   await until(cluster, async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ProblemError } from "../../../../base/mod.ts";
 import { MemoryDisk } from "../../../../sim/mod.ts";
 import { helloRequest } from "../../../../../tests/support/simulation/simulated_service.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
 import { type AgentOptions, type AgentPorts, joinCluster } from "../../../mod.ts";
 
@@ -18,11 +18,16 @@ interface Attempt {
 
 /** Joins `bravo` to the cluster of `alpha`, and returns the result or the problem's code and reason. */
 async function attempt(parts: Attempt): Promise<string> {
-  const cluster = await SimulatedCluster.started(1);
+  const cluster = await TestCluster.started(1);
   const { shared, clock } = cluster;
   if (!parts.isAlive) await cluster.stopAgent("alpha");
   const host = new SimulatedHost({}, {}, { name: "bravo", address: "10.0.0.9", clock });
-  host.surroundings = { shared, transports: () => cluster.network.transports() };
+  const joining = { ...cluster.of("alpha"), name: "bravo", address: "10.0.0.9" };
+  cluster.network.add(joining);
+  host.surroundings = {
+    shared,
+    transports: (process) => cluster.network.transports(joining, process),
+  };
   if (parts.edit) {
     const path = Object.keys(shared.texts()).find((each) => each.endsWith("/cluster.yaml"))!;
     const text = shared.texts()[path];
@@ -105,7 +110,7 @@ Deno.test("joinCluster() refuses a host that belongs to another cluster", async 
 });
 
 Deno.test("deploy() reports one problem per unplaceable instance, with the reason for each host", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const { handlers } = cluster.agent("alpha");
   const deploy = (policies: Parameters<typeof helloRequest>[0]) =>
     cluster.clock.run(handlers.services.deploy(helloRequest({ isAlone: true, ...policies })));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { rehearseAndChange } from "../../../../../tests/support/cluster/rehearsed_change.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
@@ -17,8 +17,8 @@ Deno.test("rehearse() predicts the actual placement after a host loss or a drain
 });
 
 /** Starts two hosts, with all instances of the hello service on `alpha`. */
-async function pair(options: Parameters<typeof deployAndFollow>[1]): Promise<SimulatedCluster> {
-  const cluster = await SimulatedCluster.started(1);
+async function pair(options: Parameters<typeof deployAndFollow>[1]): Promise<TestCluster> {
+  const cluster = await TestCluster.started(1);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), options));
   await cluster.add();
   await cluster.clock.advance(15_000);
@@ -67,7 +67,7 @@ Deno.test("rehearse() with ask reports the problems of the destination hosts", a
     return problems.map(({ code, where }) => [code, where?.host]);
   };
   assert.deepEqual(await rehearse(true), []);
-  cluster.network.cut(cluster.of("bravo").address);
+  cluster.cut(cluster.of("bravo").address);
   assert.deepEqual(await rehearse(true), [["AGENT_HOST_UNKNOWN", "bravo"]]);
   assert.deepEqual(await rehearse(false), []);
   const { problems } = await cluster.clock.run(hosts.rehearse({ drain: ["alpha"], memory: true }));

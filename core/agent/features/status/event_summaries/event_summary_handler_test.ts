@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import { helloRef } from "../../../../../tests/support/simulation/simulated_service.ts";
 
 Deno.test("an agent's event summaries follow hosts that join, go down and return", async () => {
-  const cluster = await SimulatedCluster.started(3);
+  const cluster = await TestCluster.started(3);
   const titles = async (filter: { host?: string; after?: string } = {}) => {
     const { stories } = cluster.agent("alpha").handlers;
     return (await cluster.clock.run(stories(filter))).map(({ title }) => title);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import { deployAndFollow } from "../../../../../tests/support/simulation/simulated_service.ts";
 
 /** Only this host has the label that the policy asks for. */
@@ -11,7 +11,7 @@ const there = {
 };
 
 Deno.test("placement failures for a drained host are computed without querying other hosts", async () => {
-  const cluster = await SimulatedCluster.started(2);
+  const cluster = await TestCluster.started(2);
   const { handlers } = cluster.agent("alpha");
   await cluster.clock.run(
     deployAndFollow(cluster.agent("alpha"), { policies: [there] }),

@@ -1,13 +1,5 @@
-/** A small cluster in virtual time, with shared storage and an in-memory network, for fast cluster tests. */
-import {
-  type Connection,
-  type Endpoint,
-  FileError,
-  type Files,
-  type Transport,
-  type TransportListener,
-  type Transports,
-} from "../../../core/ports/mod.ts";
+/** A `SimulatedCluster` for directed tests, which add its hosts and start and stop its agents themselves. */
+import { FileError, type Files } from "../../../core/ports/mod.ts";
 import { problem, ProblemError } from "../../../core/base/mod.ts";
 import {
   type Embedded,
@@ -17,128 +9,22 @@ import {
   type Peers,
 } from "../../../core/agent/mod.ts";
 import type { PluginModel, Program } from "../../../core/sim/mod.ts";
-import { MemoryDisk, MemoryFiles, VirtualClock } from "../../../core/sim/mod.ts";
+import { MemoryFiles } from "../../../core/sim/mod.ts";
 import {
   type AgentProcess,
   type HostDependencies,
   modelLanguage,
   SimulatedHost,
 } from "./simulated_host.ts";
+import { HostClock, type NetworkHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 
 const names = ["alpha", "bravo", "charlie", "delta", "echo"];
 const packetMs = 1;
 
-/** An in-memory network whose only fault is isolating a host. */
-class TestNetwork {
-  readonly #listeners = new Map<string, TransportListener>();
-  readonly #cut = new Set<string>();
-
-  constructor(readonly clock: VirtualClock) {}
-
-  cut(address: string): void {
-    this.#cut.add(address);
-  }
-
-  mend(address: string): void {
-    this.#cut.delete(address);
-  }
-
-  passes(from: string, to: string): boolean {
-    return from === to || (!this.#cut.has(from) && !this.#cut.has(to));
-  }
-
-  /** Returns one host's network transports. `powerOff` closes them all. */
-  transports(): Transports & { powerOff(): void } {
-    let isOff = false;
-    const opened: string[] = [];
-    return {
-      powerOff: () => {
-        isOff = true;
-        for (const key of opened) this.#listeners.delete(key);
-      },
-      listen: (at, listener) => {
-        const key = `${at.host}:${at.port}`;
-        this.#listeners.set(key, listener);
-        opened.push(key);
-        const transport: Transport = {
-          local: at,
-          sendPacket: (to, bytes) => {
-            const copy = bytes.slice();
-            this.clock.schedule(packetMs, () => {
-              if (!isOff) this.#find(at, to)?.packet(at, copy);
-            });
-          },
-          dial: async (to) => {
-            await this.clock.sleep(packetMs);
-            const listener = isOff ? undefined : this.#find(at, to);
-            if (!listener) throw new Error(`nobody answers at ${to.host}:${to.port}`);
-            const [here, there] = connect(at, to, this.clock);
-            listener.connection(there);
-            return here;
-          },
-          close: () => {
-            this.#listeners.delete(key);
-            return Promise.resolve();
-          },
-        };
-        return Promise.resolve(transport);
-      },
-    };
-  }
-
-  #find(from: Endpoint, to: Endpoint): TransportListener | undefined {
-    if (!this.passes(from.host, to.host)) return undefined;
-    return this.#listeners.get(`${to.host}:${to.port}`);
-  }
-}
-
-/** Returns the two ends of a connection. */
-function connect(from: Endpoint, to: Endpoint, clock: VirtualClock): [Connection, Connection] {
-  const ways = [new Way(clock), new Way(clock)];
-  const end = (peer: Endpoint, out: Way, into: Way): Connection => ({
-    peer,
-    read: () => into.read(),
-    write: (bytes) => out.write(bytes.slice()),
-    close: () => {
-      out.end();
-      into.end();
-    },
-  });
-  return [end(to, ways[0], ways[1]), end(from, ways[1], ways[0])];
-}
-
-class Way {
-  readonly #chunks: Uint8Array[] = [];
-  #isEnded = false;
-  #wake: (() => void) | undefined;
-
-  constructor(readonly clock: VirtualClock) {}
-
-  write(bytes: Uint8Array): Promise<void> {
-    this.#chunks.push(bytes);
-    this.clock.touch();
-    this.#wake?.();
-    return Promise.resolve();
-  }
-
-  end(): void {
-    this.#isEnded = true;
-    this.#wake?.();
-  }
-
-  async read(): Promise<Uint8Array | undefined> {
-    while (this.#chunks.length === 0 && !this.#isEnded) {
-      await new Promise<void>((resolve) => this.#wake = resolve);
-    }
-    return this.#chunks.shift();
-  }
-}
-
 /** A host of the cluster, with its current agent process. */
-export interface ClusterHost {
+export interface TestHost extends NetworkHost {
   readonly host: SimulatedHost;
-  readonly name: string;
-  readonly address: string;
+  address: string;
   life?: AgentProcess;
   /** Whether shared storage is unreachable from this host. */
   isStoreAway: boolean;
@@ -146,14 +32,10 @@ export interface ClusterHost {
   isUnmounted: boolean;
   /** Whether the service manager is stopping the agent in order to restart it. */
   isRestart: boolean;
-  transports?: ReturnType<TestNetwork["transports"]>;
 }
 
-export class SimulatedCluster {
-  readonly clock = new VirtualClock({ idleTurns: 0 });
-  readonly shared = new MemoryDisk(() => this.clock.nowMs());
-  readonly network = new TestNetwork(this.clock);
-  readonly hosts: ClusterHost[] = [];
+export class TestCluster extends SimulatedCluster<TestHost> {
+  readonly #cutOff = new Set<string>();
   /** Returns additional dependencies for hosts that are added later. */
   surroundingsOf: (name: string) => HostDependencies = () => ({});
   /** Creates the hosts that are added later. */
@@ -162,6 +44,16 @@ export class SimulatedCluster {
   /** The language and the profiles for hosts that are added later. */
   language: Language = modelLanguage;
   profiles: Embedded["profiles"] = new Map();
+
+  constructor() {
+    super({ seed: 0, faults: { delayMinMs: packetMs, delayMaxMs: packetMs } });
+    const isCutOff = (name: string): boolean =>
+      this.hosts.some((each) => each.name === name && this.#cutOff.has(each.address));
+    this.network.cut({
+      what: "all",
+      stops: (from, to) => from !== to && (isCutOff(from) || isCutOff(to)),
+    });
+  }
 
   /**
    * Creates a cluster on the first host, joins the other hosts and starts all agents. Each host may have a second disk,
@@ -172,8 +64,8 @@ export class SimulatedCluster {
     overrides: Readonly<Record<string, PluginModel>> = {},
     program?: Program,
     dataDisk?: string,
-  ): Promise<SimulatedCluster> {
-    const cluster = new SimulatedCluster();
+  ): Promise<TestCluster> {
+    const cluster = new TestCluster();
     for (let index = 0; index < count; index++) await cluster.add(overrides, program, dataDisk);
     // Wait until gossip has discovered all hosts.
     await cluster.clock.advance(15_000);
@@ -185,7 +77,7 @@ export class SimulatedCluster {
     overrides: Readonly<Record<string, PluginModel>> = {},
     program?: Program,
     dataDisk?: string,
-  ): Promise<ClusterHost> {
+  ): Promise<TestHost> {
     const name = names[this.hosts.length];
     const address = `10.0.0.${this.hosts.length + 1}`;
     const host = this.createHost({ ...(program && { program }), dataDisk }, overrides, {
@@ -195,11 +87,19 @@ export class SimulatedCluster {
     });
     host.language = this.language;
     const well = { isStoreAway: false, isUnmounted: false, isRestart: false };
-    const entry: ClusterHost = { host, name, address, ...well };
+    const entry: TestHost = {
+      host,
+      name,
+      address,
+      clock: new HostClock(this.clock),
+      isPowered: true,
+      ...well,
+    };
+    this.network.add(entry);
     host.surroundings = {
       ...this.surroundingsOf(name),
       shared: this.shared,
-      transports: () => entry.transports = this.network.transports(),
+      transports: (process) => this.network.transports(entry, process),
       peers: this.#peersOf(entry),
       isRestart: () => Promise.resolve(entry.isRestart),
       stateFiles: (files) => hanging(mounted(files, entry), () => entry.isStoreAway),
@@ -214,7 +114,7 @@ export class SimulatedCluster {
     return entry;
   }
 
-  of(name: string): ClusterHost {
+  of(name: string): TestHost {
     const found = this.hosts.find((each) => each.name === name);
     if (!found) throw new Error(`no host "${name}"`);
     return found;
@@ -226,6 +126,15 @@ export class SimulatedCluster {
     return life.agent;
   }
 
+  /** Disconnects a host from all other hosts. */
+  cut(address: string): void {
+    this.#cutOff.add(address);
+  }
+
+  mend(address: string): void {
+    this.#cutOff.delete(address);
+  }
+
   /** Boots a host, and starts its agent. */
   async boot(name: string): Promise<void> {
     this.of(name).host.machine.boot();
@@ -234,6 +143,9 @@ export class SimulatedCluster {
 
   async startAgent(name: string): Promise<void> {
     const entry = this.of(name);
+    // The test may have changed the host's address.
+    entry.address = entry.host.options.listen.api.host;
+    this.network.add(entry);
     entry.life = await entry.host.start();
     await this.clock.run(entry.life.agent.announce({ api: entry.host.options.listen.api }));
   }
@@ -249,7 +161,6 @@ export class SimulatedCluster {
   async killAgent(name: string): Promise<void> {
     const entry = this.of(name);
     entry.life!.faults.stop();
-    entry.transports!.powerOff();
     entry.life!.abandon();
     entry.life = undefined;
     await this.clock.settle();
@@ -275,13 +186,13 @@ export class SimulatedCluster {
     for (const { life } of this.hosts) await life?.stop();
   }
 
-  #peersOf(from: ClusterHost): Peers {
+  #peersOf(from: TestHost): Peers {
     return {
       of: ({ id }) => {
         const ask = <T>(question: (peer: PeerHandlers) => Promise<T>): Promise<T> => {
           const to = this.of(id);
           const peer: PeerHandlers | undefined = to.life?.agent.peer;
-          const isReached = peer && this.network.passes(from.address, to.address);
+          const isReached = peer && !this.network.isCutEitherWay(from, to);
           return isReached ? question(peer) : Promise.reject(unreachable(id));
         };
         return {
@@ -310,7 +221,7 @@ function unreachable(id: string): ProblemError {
 }
 
 /** Routes file operations to shared storage while it is mounted, and otherwise to the host's local disk. */
-function mounted(files: Files, entry: ClusterHost): Files {
+function mounted(files: Files, entry: TestHost): Files {
   const { disk } = entry.host.machine;
   disk.makeDirectory(entry.host.options.state, 0o755, true);
   const below = new MemoryFiles(disk);
