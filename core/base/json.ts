@@ -115,3 +115,9 @@ function assign(object: Record<string, unknown>, key: string, value: unknown): v
 export function compareStrings(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
+
+/** Returns the strings and numbers in a value, as text. */
+export function textsIn(value: Json): string[] {
+  if (value === null || typeof value === "boolean") return [];
+  return typeof value === "object" ? Object.values(value).flatMap(textsIn) : [String(value)];
+}

@@ -41,7 +41,14 @@ export {
 export { fetchedPath, isEnvFile, privateFilesName } from "./package_paths.ts";
 export { isMemoryFileSystem, isSharedFileSystem } from "./file_systems.ts";
 export { Float } from "./float.ts";
-export { compareStrings, type Json, type JsonObject, sameJson, stableJson } from "./json.ts";
+export {
+  compareStrings,
+  type Json,
+  type JsonObject,
+  sameJson,
+  stableJson,
+  textsIn,
+} from "./json.ts";
 export {
   commonNamespace,
   defaultNamespace,

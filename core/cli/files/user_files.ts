@@ -95,3 +95,10 @@ export function noSuchPath(path: string, similar?: string): never {
 export async function isReachable(env: CliEnvironment, path: string): Promise<boolean> {
   return await env.files.stat(path).then((info) => info !== undefined, () => false);
 }
+
+/** Writes a file that only this user can read. */
+export async function writePrivate(env: CliEnvironment, path: string, text: string): Promise<void> {
+  const file = await env.files.begin(path);
+  await file.write(new TextEncoder().encode(text));
+  await file.finish();
+}

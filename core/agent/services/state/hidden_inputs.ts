@@ -1,5 +1,5 @@
 /** Removes input values from responses, for the roles that may not read them. */
-import type { Json, JsonObject } from "../../../base/mod.ts";
+import { type JsonObject, textsIn } from "../../../base/mod.ts";
 
 const hiddenValue = "(hidden)";
 
@@ -17,10 +17,4 @@ export function hideValuesWithInputs(values: JsonObject, inputs: JsonObject): Js
       [name, value],
     ) => [name, textsIn(value).some(hasInput) ? hiddenValue : value]),
   );
-}
-
-/** Returns the strings and numbers in a value, as text. */
-function textsIn(value: Json): string[] {
-  if (value === null || typeof value === "boolean") return [];
-  return typeof value === "object" ? Object.values(value).flatMap(textsIn) : [String(value)];
 }

@@ -12,7 +12,7 @@ import { buildRequest, type SourcedRequest } from "../../client/deploy_request.t
 import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
-import { awaitWrite } from "../../files/user_files.ts";
+import { awaitWrite, writePrivate } from "../../files/user_files.ts";
 import { explainRejectedSecrets, withSources } from "../../client/with_upload.ts";
 
 export type PlanFlags = ServiceFlags & InputFlags & ComposeFlags & ImageFlags & OutputFlags & {
@@ -33,6 +33,7 @@ export async function planService(
     await awaitWrite(
       flags.save,
       plan.hasSecretInputs || request.body.secrets
+        // A saved plan repeats the inputs and secrets of its request.
         ? writePrivate(env, flags.save, text)
         : env.files.write(flags.save, text),
     );
@@ -43,13 +44,6 @@ export async function planService(
     );
   }
   return code;
-}
-
-/** Writes a file that only this user can read, because a saved plan repeats the inputs and secrets of its request. */
-async function writePrivate(env: CliEnvironment, path: string, text: string): Promise<void> {
-  const file = await env.files.begin(path);
-  await file.write(new TextEncoder().encode(text));
-  await file.finish();
 }
 
 export async function scriptService(

@@ -3,12 +3,26 @@ import type { OutputFlags } from "../../parser/flags.ts";
 import { printRows } from "../../render/output.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+import { fail } from "../../../base/mod.ts";
 
 /** Runs the agent's diagnostic checks. Exits with 1 if a check failed, for use in scripts. */
 export async function doctor(
   env: CliEnvironment,
-  flags: AgentFlags & OutputFlags,
+  flags: AgentFlags & OutputFlags & { readonly report?: string },
 ): Promise<number> {
+  if (flags.report !== undefined) {
+    if (flags.output !== "table" || flags.report === "") {
+      fail("CLI_USAGE", {
+        what: "Cannot write the report",
+        why: flags.report === ""
+          ? "The file name is empty"
+          : "The report is always plain text, so --output does not apply",
+        fix: "Run: khutulun doctor --report report.txt",
+      });
+    }
+    await (await import("../../report/write_report.ts")).writeReport(env, flags, flags.report);
+    return exitCodes.ok;
+  }
   const findings = await withAgent(env, flags, (client) => client.call("doctor", {}));
   await printRows(env, flags.output, findings, {
     plural: "checks",

@@ -91,11 +91,25 @@ export const whyCommand = command<AgentFlags & NamespaceFlags & OutputFlags, [st
   },
 });
 
-export const doctorCommand = command<QueryFlags, []>({
+export const doctorCommand = command<QueryFlags & { readonly report?: string }, []>({
   brief: "Check this host and the state directory",
-  details: "Also checks for files that were edited by hand. Exits with 1 if a check fails.",
+  details: "Also checks for files that were edited by hand. Exits with 1 if a check fails. " +
+    "--report writes versions, checks, recent events and this host's agent log, without secrets, input values or the output of " +
+    "workloads. It also works if the agent is down, and exits with 0 if the file was written.",
   load: async () => (await import("./doctor.ts")).doctor,
-  parameters: listFlags,
+  parameters: {
+    ...listFlags,
+    flags: {
+      ...listFlags.flags,
+      report: {
+        kind: "parsed",
+        parse: String,
+        optional: true,
+        placeholder: "FILE",
+        brief: "Write a bug report to this file, or with - to standard output",
+      },
+    },
+  },
 });
 
 export const topCommand = command<ServiceFlags, [string?]>({
