@@ -67,7 +67,12 @@ async function main(): Promise<void> {
   }
   const { repository, key, revision } = values;
   const { possible, lacking } = chooseFormats(values.format, repository !== undefined);
-  const made = await makeAll(possible, words.length > 0 ? words : known, revision);
+  const made = await makePackages(
+    possible,
+    words.length > 0 ? words : known,
+    revision,
+    `${root}dist`,
+  );
   for (const path of made) console.log(formatBuiltFile(await measure(path)));
   for (const format of lacking) console.log(`skipped: .${format}: it needs ${toolOf(format)}`);
   if (repository === undefined) return;
@@ -96,10 +101,11 @@ function chooseFormats(
 }
 
 /** Builds a package for each format and architecture, and returns the paths of the packages. */
-async function makeAll(
+export async function makePackages(
   wanted: readonly Format[],
   machines: readonly string[],
   revision: number | undefined,
+  folder: string,
 ): Promise<string[]> {
   const commit = await readCommit(root);
   const epoch = Deno.env.get("SOURCE_DATE_EPOCH");
@@ -115,7 +121,7 @@ async function makeAll(
   const made: string[] = [];
   for (const { path: executable, machine } of compiled) {
     for (const format of wanted) {
-      made.push(await builders[format].make({ ...about, executable, machine }, `${root}dist`));
+      made.push(await builders[format].make({ ...about, executable, machine }, folder));
     }
   }
   return made;

@@ -20,6 +20,7 @@ export const slowFiles: Readonly<Record<string, number>> = {
   "tests/release/dashboard/live_test.ts": 47,
   "tests/release/dashboard/pages_test.ts": 63,
   "tests/release/executable/try_executable_test.ts": 50,
+  "tests/release/scripts/release_test.ts": 400,
   "tests/sim/alerts_test.ts": 7,
   "tests/sim/cluster_regression_test.ts": 14,
   "tests/sim/container_sweep_test.ts": 6,

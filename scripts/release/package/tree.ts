@@ -56,7 +56,7 @@ export async function makeTree(
   for (const [path, text] of manPages(await readReference(), { version, date })) {
     texts[`usr/share/man/${path}`] = text;
   }
-  for (const path of walkFiles(root, ["README.md", "docs"], ".md")) {
+  for (const path of walkFiles(root, ["README.md", "CONTRIBUTING.md", "docs"], ".md")) {
     texts[`usr/share/doc/khutulun/${path}`] = await Deno.readTextFile(root + path);
   }
   for (const [path, text] of Object.entries(texts)) {
