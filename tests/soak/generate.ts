@@ -6,6 +6,10 @@ import { SeededRandom } from "../../core/sim/mod.ts";
 import { drawFault } from "./faults.ts";
 import { hosts, type Operation, Operations, serviceOf, sites } from "./operations.ts";
 import { type Storage, storages } from "./storages.ts";
+import { createCluster, firstDeploy, upgrade } from "./first_steps.ts";
+import { longOperationAt } from "./long_operations.ts";
+import { allDown, allHostsAlive, on, onAllHosts, type Step } from "./steps.ts";
+import { releasedCommits, releaseName } from "../lab/released.ts";
 
 export interface SoakOptions {
   readonly seed: number;
@@ -17,24 +21,32 @@ export interface SoakOptions {
   readonly storage?: Storage;
 }
 
-/** One numbered part of the scenario. */
-interface Step {
-  readonly title: string;
-  readonly effects: readonly string[];
-  readonly lines: readonly string[];
-}
-
 /** Only limits the time before the lab reports a hang. */
 const secondsPerOperation = 120;
-const allDown = `downtime=${sites.join()}`;
+
+/** Returns the released commit on which the cluster starts. Without `release`, a run with an odd seed upgrades from the last one. */
+export function firstRelease(
+  { seed, release }: Pick<SoakOptions, "seed" | "release">,
+): string | undefined {
+  return release ?? (seed % 2 === 1 ? releaseName(releasedCommits.at(-1)!) : undefined);
+}
 
 export function generateSoak(
   { seed, operations: count, release, keepGoing, storage = storages.bindfs }: SoakOptions,
 ): string {
   const random = new SeededRandom(seed).stream("soak");
-  const operations = new Operations(random);
-  const steps = [firstDeploy(random, operations)];
-  while (steps.length <= count) steps.push(drawStep(random, operations, storage));
+  const operations = new Operations(random, release === undefined);
+  const first = firstRelease({ seed, release });
+  const upgrades = first !== release;
+  const steps = [
+    firstDeploy(random, operations, { isReleased: first !== undefined, upgrades }),
+    ...upgrades ? upgrade(random, operations) : [],
+  ];
+  while (steps.length <= count) {
+    steps.push(
+      drawStep(random, operations, storage, release ? undefined : longOperationAt(steps.length)),
+    );
+  }
   return [
     `# Soak test with seed ${seed} and ${count} operations.`,
     "areas: cluster compose data sites status updates",
@@ -42,10 +54,10 @@ export function generateSoak(
     "debian: 13",
     "kernel: vxlan",
     `takes: ${count * secondsPerOperation}s`,
-    `needs: khutulun examples${release ? ` khutulun-released\nreleases: ${release}` : ""}`,
+    `needs: khutulun examples${first ? ` khutulun-released\nreleases: ${first}` : ""}`,
     `packages: ${storage.packages}`,
     "",
-    ...createCluster(release ? `khutulun-released-${release}` : "khutulun", storage),
+    ...createCluster(first ? `khutulun-released-${first}` : "khutulun", storage),
     ...steps.flatMap(({ title, effects, lines }, number) => [
       "",
       `h4# soak begin ${effects.join(" ")} # Operation ${number}: ${title}`,
@@ -59,42 +71,17 @@ export function generateSoak(
   ].join("\n");
 }
 
-function createCluster(executable: string, storage: Storage): string[] {
-  return [
-    ...onAllHosts(`/mnt/lab/examples/soak/prepare_host /mnt/lab/${executable}`),
-    "h4# /mnt/lab/examples/soak/prepare_host",
-    ...storage.setup,
-    "h1# khutulun seed --install --name lab --state /mnt/state && khutulun cluster token create > /mnt/lab/token",
-    ...onAllHosts("khutulun join @/mnt/lab/token --install --state /mnt/state").slice(1),
-    ...allHostsAlive(),
-    ...hosts.map((host) =>
-      `h1# khutulun host label ${host} ${
-        hosts.filter((each) => each !== host).map((each) => `not-${each}=yes`).join(" ")
-      }`
-    ),
-    ...onAllHosts("soak inventory"),
-    "h1# khutulun service deploy front library/front -i address=192.0.2.10/24",
-    "h1# khutulun certificate authority > /mnt/lab/soak/ca.pem",
-  ];
-}
-
-function firstDeploy(random: SeededRandom, operations: Operations): Step {
-  const lines = sites.flatMap((site) => [
-    site === "api"
-      ? "h1# cp -r /mnt/lab/examples/soak/api /mnt/lab/soak; khutulun secret set token <<< token-0"
-      : `h1# cp -r /mnt/lab/examples/soak/shop /mnt/lab/soak/${site}; printf '%s\\n' OWNER=${site} ` +
-        `DB_PASSWORD=secret-${site} FILES_HOST=${random.pick(hosts)} > /mnt/lab/soak/${site}/.env`,
-    `h1# ${operations.deployCommand(site)} && soak serves ${site} r0`,
-  ]);
-  lines.push("h1# soak recover", "h4# systemd-run -q -u client soak client");
-  return { title: "deploy the services", effects: [allDown], lines };
-}
-
-function drawStep(random: SeededRandom, operations: Operations, storage: Storage): Step {
+function drawStep(
+  random: SeededRandom,
+  operations: Operations,
+  storage: Storage,
+  fixed?: Operation,
+): Step {
   const host = random.pick(hosts);
   const draw = random.next();
-  if (draw < 0.12) return twoAtOnce(random, operations);
-  const operation = random.chance(0.1) ? operations.drain() : operations.next(random.pick(sites));
+  if (draw < 0.12 && !fixed) return twoAtOnce(random, operations);
+  const operation = fixed ??
+    (random.chance(0.1) ? operations.drain() : operations.next(random.pick(sites)));
   if (draw < 0.22) return interrupted(operation, host, random.integer(1, 6));
   return draw < 0.5 ? withFault(operation, host, random, storage) : undisturbed(operation, host);
 }
@@ -214,18 +201,4 @@ function checkOf({ check }: Operation): string[] {
 
 function succeeding(commands: readonly string[] = []): string[] {
   return commands.map((command) => `soak succeeds ${command}`);
-}
-
-function allHostsAlive(): string[] {
-  return hosts.map((host) =>
-    `${host} within 60s# test $(khutulun host list | grep -c alive) = 3 || ! sleep 1`
-  );
-}
-
-function on(host: string, commands: readonly string[]): string[] {
-  return commands.map((command) => `${host}# ${command}`);
-}
-
-function onAllHosts(command: string): string[] {
-  return hosts.map((host) => `${host}# ${command}`);
 }

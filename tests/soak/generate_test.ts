@@ -7,7 +7,7 @@ Deno.test("a long soak scenario parses, and has every operation and fault", () =
   equal(parseTranscript(text).entries.length, text.match(/^(h\d|lab>)/gm)!.length);
   const kinds =
     "crash,bad-migration,bad-build,roll back,scale,secret,move,drain,back up,restore,redeploy,Ctrl-C,at once," +
-    "agent,container,power,partitioned,hangs,full,starved";
+    "agent,container,power,partitioned,hangs,full,starved,upgrade,confined,restriction,move the state,point in time";
   for (const kind of kinds.split(",")) match(text, new RegExp(`# Operation .*${kind}`));
 });
 

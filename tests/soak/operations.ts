@@ -24,13 +24,15 @@ export interface Operation {
 }
 
 export function serviceOf(site: Site): string {
-  return site === "api" ? site : `${site}/shop`;
+  return site === "api" ? "team/api" : `${site}/shop`;
 }
 
 interface Version {
   readonly release: string;
   readonly build: string;
   readonly token: string;
+  /** Whether the client's network may reach the login of the path `/admin`. */
+  readonly admitsClient?: boolean;
 }
 
 /** Draws operations, and tracks the last good version and the backups of each site. */
@@ -41,23 +43,27 @@ export class Operations {
   readonly #backedUp = new Set<Site>();
   #count = 0;
 
-  constructor(private readonly random: SeededRandom) {}
+  constructor(private readonly random: SeededRandom, private readonly hasSiteSettings: boolean) {}
 
   /** Returns a random operation on one service. */
   next(site: Site): Operation {
     const common = [this.release, this.#badRelease, this.#rollback, this.#scale, this.#secret];
-    const withData = site === "api" ? [] : [this.#move, this.#backup, this.#restore];
-    return this.random.pick([this.release, ...common, this.#redeploy, ...withData]).call(
+    const ofShop = site === "api" ? [] : [this.#move, this.#backup, this.#restore];
+    if (site !== "api" && this.hasSiteSettings) ofShop.push(this.#restrict);
+    return this.random.pick([this.release, ...common, this.#redeploy, ...ofShop]).call(
       this,
       site,
     );
   }
 
   deployCommand(site: Site, changes: Partial<Version> = {}): string {
-    const { release, build, token } = { ...this.#versions.get(site)!, ...changes };
+    const { release, build, token, admitsClient } = { ...this.#versions.get(site)!, ...changes };
     const inputs = site === "api" ? "" : ` -i BUILD=${build} -i WEB_TOKEN=${token}`;
+    const allowed = admitsClient === undefined
+      ? ""
+      : ` -i ALLOW=${admitsClient ? "0.0.0.0/0" : "203.0.113.0/24"}`;
     return `khutulun service deploy ${serviceOf(site)} /mnt/lab/soak/${site} ` +
-      `-i RELEASE=${release}${inputs} --min-uptime 1s`;
+      `-i RELEASE=${release}${inputs}${allowed} --min-uptime 1s`;
   }
 
   release(site: Site): Operation & { readonly release: string } {
@@ -121,10 +127,17 @@ export class Operations {
   #secret(site: Site): Operation {
     const token = `token-${++this.#count}`;
     const command = site === "api"
-      ? `khutulun secret set token --restart <<< ${token}`
+      ? `khutulun secret set token --namespace team --restart <<< ${token}`
       : this.#change(site, { token });
     const check = `soak serves ${site} ${token}`;
     return { ...repeatable(`change a secret of ${site}`, site, command), check };
+  }
+
+  #restrict(site: Site): Operation {
+    const admitsClient = !this.#versions.get(site)!.admitsClient;
+    const command = this.#change(site, { admitsClient });
+    const check = `soak refuses ${site} ${admitsClient ? 401 : 403}`;
+    return { ...repeatable(`change the restriction of ${site}`, site, command), check };
   }
 
   #redeploy(site: Site): Operation {

@@ -4,7 +4,7 @@ import { releasedCommits, releaseName } from "../lab/released.ts";
 import { printIndented } from "../lab/report.ts";
 import { runScenarios } from "../lab/run.ts";
 import { parseTranscript } from "../lab/transcript.ts";
-import { generateSoak } from "./generate.ts";
+import { firstRelease, generateSoak } from "./generate.ts";
 import { storages } from "./storages.ts";
 
 const { values } = readArguments({
@@ -47,7 +47,7 @@ const onLine = (line: string): void => {
   else if (title) console.log(title[1]);
 };
 const { results: [{ detail, seconds }], leftovers } = await runScenarios(
-  [{ name: "soak", mode: "system", debian: "13", release, transcript }],
+  [{ name: "soak", mode: "system", debian: "13", release: firstRelease(options), transcript }],
   { onLine, keep },
 );
 

@@ -2,7 +2,6 @@
 import { hosts } from "./operations.ts";
 
 export interface Storage {
-  /** The same packages as in another scenario, which has cached their layer. */
   readonly packages: string;
   readonly setup: readonly string[];
   /** The unit with the process that serves a host's mount. */
@@ -10,17 +9,20 @@ export interface Storage {
   readonly afterFault: readonly string[];
 }
 
+/** The same packages as in other scenarios, which have cached their layer. */
+const packages =
+  "etcd-client etcd-server haproxy keepalived patroni pgbackrest podman postgresql python3-etcd python3-psycopg2 restic";
+
 export const storages: Readonly<Record<string, Storage>> = {
   bindfs: {
-    packages:
-      "etcd-client etcd-server haproxy keepalived patroni pgbackrest podman postgresql python3-etcd python3-psycopg2 restic",
+    packages,
     setup: hosts.map((host) => `${host}# /mnt/lab/examples/soak/mount_bindfs`),
     unit: "store",
     afterFault: [],
   },
   glusterfs: {
     packages:
-      "ansible-core glusterfs-client glusterfs-server haproxy keepalived openssh-server podman postgresql python3-apt",
+      `${packages} ansible-core glusterfs-client glusterfs-server openssh-server python3-apt`,
     setup: [
       ...hosts.map((host) => `${host}# /mnt/lab/ssh_host`),
       "h1# cd; ansible-playbook -i h1,h2,h3 three-hosts.yaml",

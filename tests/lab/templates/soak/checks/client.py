@@ -6,7 +6,7 @@ import ssl
 import threading
 import time
 
-from records import append, folder, hosts, services, shops
+from records import append, folder, hosts, services, shops, violation
 
 floating_address = "192.0.2.10"
 requests_max = 1_000_000
@@ -46,13 +46,15 @@ def errors(site):
 
 
 def load(site):
-    """Requests a site four times a second. For a shop, every sixth request inserts a row."""
+    """Requests a site four times a second. For a shop, every sixth request inserts a row, and another tries the restricted path."""
     for count in range(requests_max):
         start = time.time()
         row = f"{site}-{count}" if site in shops and count % 6 == 0 else None
         answer = request(site, f"/cgi-bin/rows?{row}", "POST") if row else request(site)
         error = answer if answer.startswith("error") else None
         append("requests", {"site": site, "start": start, "end": time.time(), "row": row, "error": error})
+        if site in shops and count % 6 == 3 and (folder / "restricted").exists() and "private" in request(site, "/admin/"):
+            violation(f"{site} served its restricted path without a login")
         time.sleep(0.25)
 
 

@@ -3,7 +3,10 @@ import re
 import socket
 from pathlib import Path
 
-from records import append, read, shell, state, state_listing, violation
+from records import append, read, share, shell, state_listing, violation
+
+# The state moves between directories of the share.
+state = f"{share}/$(sed -n 's|^ *state: /mnt/state/||p' /etc/khutulun/agent.yaml)"
 
 inventory_commands = {
     "unit file": "find /etc/systemd/system /run/systemd/system /run/systemd/transient -name 'khutulun*'",
@@ -15,7 +18,7 @@ inventory_commands = {
     "link": "ls /sys/class/net",
     "address": "ip -4 -o address | awk '{ print $4 }'",
     "rule": r"nft -s list ruleset | grep -iE 'khutulun|dport [0-9]{5}|\b10\.[0-9]+\.'",
-    "data": f"find /srv /var/lib/khutulun/data -path {state} -prune -o -type f -print 2> /dev/null | cut -d / -f 1-6 | uniq",
+    "data": f"find /srv /var/lib/khutulun/data -path {share} -prune -o -type f -print 2> /dev/null | cut -d / -f 1-6 | uniq",
     "claim": f"find {state}/hosts/$(hostname) -path '*/claims/*' -type f ! -name '.*'; grep -hs example.org {state}/upkeep/sites/claims.yaml",
 }
 

@@ -53,7 +53,7 @@ def check_rows(operations):
 
 
 def check_untouched(operation, facts):
-    named = tuple(f"khutulun.{services[site].replace('/', '.')}." for site in operation["changes"])
+    named = tuple(f"khutulun.{services.get(site, site).replace('/', '.')}." for site in operation["changes"])
     for host in set(hosts) - set(operation["disturbs"]):
         before, after = (facts[host][at]["units"] for at in (-2, -1))
         for unit, invocation in before.items():

@@ -5,11 +5,11 @@ from pathlib import Path
 
 folder = Path("/mnt/lab/soak")
 # Reading a brick, or the directory behind bindfs, leaves the caches of the agent's mount alone.
-state = Path("/srv/gluster/state" if Path("/srv/gluster").exists() else "/mnt/lab/state")
+share = Path("/srv/gluster/state" if Path("/srv/gluster").exists() else "/mnt/lab/state")
 # The client's host cannot mount the state, so h1 lists the files.
 state_listing = Path("/mnt/lab/soak/state-listing")
 hosts = ["h1", "h2", "h3"]
-services = {"prod": "prod/shop", "staging": "staging/shop", "api": "api"}
+services = {"prod": "prod/shop", "staging": "staging/shop", "api": "team/api"}
 shops = ["prod", "staging"]
 
 

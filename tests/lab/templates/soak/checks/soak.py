@@ -6,6 +6,7 @@
   soak client               sends requests and writes rows, until it is stopped
   soak serves SITE PATTERN  checks now that all fronts and replicas serve one page, which has a word that matches
   soak unchanged SITE       checks now that the site serves the same release as at the start of the operation
+  soak refuses SITE STATUS  checks now that all fronts answer with this status for the restricted path
   soak succeeds COMMAND…    runs a command that must succeed
   soak fails COMMAND…       runs a command that must exit with 1
   soak interrupt N COMMAND… presses Ctrl-C after N seconds, and waits until the agent has handled a request that is in progress
@@ -25,7 +26,7 @@ import client
 import host_facts
 import invariants
 import recovery
-from records import append, read, services, shell, violation
+from records import append, hosts, read, services, shell, violation
 
 
 def begin(*arguments):
@@ -41,6 +42,12 @@ def serves(site, pattern):
     pages = sorted(client.pages(site))
     if len(pages) > 1 or not any(re.fullmatch(pattern, word) for word in pages[0].split()):
         violation(f"{site} should serve {pattern}, but serves {pages}")
+
+
+def refuses(site, status):
+    answers = {client.request(site, "/admin/", front=front) for front in hosts}
+    if not all(each.startswith(f"error: {status}") for each in answers):
+        violation(f"{site} should refuse its restricted path with {status}, but answers {answers}")
 
 
 def exits_with(expected, command):
@@ -70,6 +77,7 @@ def verdict():
     "begin": begin,
     "client": client.run,
     "serves": serves,
+    "refuses": refuses,
     "unchanged": lambda site: serves(site, re.escape(read("operations")[-1]["pages"][site].split()[1])),
     "succeeds": lambda *command: exits_with(0, command),
     "fails": lambda *command: exits_with(1, command),

@@ -44,7 +44,9 @@ services:
     environment: { <<: *variables, WEB_TOKEN: "${WEB_TOKEN}" }
     depends_on: { migrate: { condition: service_completed_successfully } }
     expose: [80]
-    x-sites: ["${OWNER}.example.org"]
+    x-sites:
+      - "${OWNER}.example.org"
+      - { site: "${OWNER}.example.org/admin", login: staff, allow: ["${ALLOW:-203.0.113.0/24}"] }
     healthcheck: { test: [CMD, wget, -qO/dev/null, "http://127.0.0.1/"], interval: 30s }
     deploy: { replicas: 2 }
   files:
