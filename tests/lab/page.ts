@@ -7,6 +7,7 @@
  *     <!-- lab: save app/main.py on h1 -->    the next block is a file, relative to root's home directory
  *     <!-- lab: within 60s -->                the commands of the next block are retried
  *     <!-- lab: exit 1 -->                    the commands of the next block exit with this code
+ *     <!-- lab: figures vary -->              hosts, times and sizes in the next block's output may differ
  *     <!-- lab: kill h2 -->                   any action of a `lab>` line
  *
  * A block that is neither `console` nor a saved file is an error, so that no part of the page stays untested.
@@ -17,11 +18,14 @@ import { type CommandEntry, type Entry, labEntry } from "./transcript.ts";
 /** A prompt that the lab does not support, such as `$ ` or `nas# `. */
 const otherPrompt = /^(\w*\$|\w+#) /;
 
+const figure = /\bh[1-5]\b|\b[\d.]+(m?s| [kM]B| bytes)\b/g;
+
 /** The settings that comments have made for the next block. */
 interface BlockOptions {
   file?: { readonly path: string; readonly host: string };
   withinMs?: number;
   exit?: number;
+  figuresVary?: boolean;
 }
 
 /** `page` is the page's path, for error messages. A syntax error names its line number. */
@@ -68,6 +72,7 @@ export function pasteFromOutput(command: string, output: string): string {
 function readOption(line: number, comment: string): BlockOptions {
   const [, path, host] = comment.match(/^save ([\w./-]+) on (h[1-5])$/) ?? [];
   if (path) return { file: { path, host } };
+  if (comment === "figures vary") return { figuresVary: true };
   const seconds = comment.match(/^within (\d+)s$/)?.[1];
   if (seconds) return { withinMs: Number(seconds) * 1000 };
   const exit = comment.match(/^exit (\d+)$/)?.[1];
@@ -88,7 +93,7 @@ function saveEntry(
 function readCommands(
   firstLine: number,
   block: readonly string[],
-  { withinMs, exit = 0 }: BlockOptions,
+  { withinMs, exit = 0, figuresVary }: BlockOptions,
 ): CommandEntry[] {
   const commands: { line: number; host: string; command: string; output: string[] }[] = [];
   for (const [index, text] of block.entries()) {
@@ -99,7 +104,9 @@ function readCommands(
     else throw new Error(`Line ${line}: expected a prompt such as "h1# "`);
   }
   return commands.map(({ output, ...typed }) => {
-    const lines = output.slice(0, output.findLastIndex((each) => each !== "") + 1);
+    const lines = output.slice(0, output.findLastIndex((each) => each !== "") + 1).map((each) =>
+      figuresVary ? each.replace(figure, "…") : each
+    );
     const expected = { exit, lines: lines.length > 0 ? lines : undefined };
     return { kind: "typed", account: "root", ...typed, withinMs, expected };
   });
