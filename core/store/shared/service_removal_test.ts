@@ -7,7 +7,7 @@ const ref = { namespace: "default", service: "shop" };
 const clout = jsonToClout({ format: 1, policies: [], outputs: {}, vertexes: [] });
 const spec = { serviceGeneration: 1, instances: [], clout };
 
-Deno.test("a slow removal does not rename the directory of a recreated service", async () => {
+Deno.test("a slow removal keeps the directory and the certificate authorities of a recreated service", async () => {
   const state = await MemoryState.seeded();
   const { options, faults } = state.life();
   const { clock } = state;
@@ -29,9 +29,11 @@ Deno.test("a slow removal does not rename the directory of a recreated service",
   equal(markerReads, 1);
   await clock.run(other.removeService(ref, graph));
   for (const base of [0, 1]) await clock.run(other.graph(ref).write(spec, base));
+  await clock.run(other.trusted(ref).write({ nodes: {} }, 0));
   faults.effects.length = 0;
   recreated.resolve();
   await clock.run(removal);
   deepEqual(faults.effects.filter((effect) => effect.startsWith("rename /state/namespaces/")), []);
   equal((await clock.run(other.graph(ref).newest()))?.generation, 2);
+  deepEqual(await clock.run(other.trustedServices()), [ref]);
 });

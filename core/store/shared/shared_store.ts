@@ -55,7 +55,8 @@ export function sharedStore(context: StoreContext): SharedStore {
       decidedOn: StateDocument<GraphSpec> | undefined,
     ): Promise<void> {
       await removal.remove(ref, decidedOn);
-      await this.removeTrusted(ref);
+      // The service may have been recreated during a slow removal.
+      if (await this.graph(ref).newest() === undefined) await this.removeTrusted(ref);
     },
 
     async handEdits(): Promise<HandEdit[]> {
