@@ -15,7 +15,7 @@ import { readServiceState, type ServiceState } from "../../../services/state/ser
 import { clearCauses } from "./backup_alerts.ts";
 import type { BackupContext } from "./backup_context.ts";
 import { BackupRun } from "./make_backup.ts";
-import { claimOf, isChanging, makeQueuedBackup } from "./queued_backup.ts";
+import { claimOf, isChanging, makeQueuedBackup, makeRequestedBackup } from "./queued_backup.ts";
 import { readBackup } from "./read_backup.ts";
 import {
   changeSeries,
@@ -114,7 +114,9 @@ export class BackupController {
     const results: BackupResult[] = [];
     for (const group of groupsOf(state, series)) {
       await this.#cleanUp(state, group);
-      results.push(...await makeQueuedBackup(this.#context, state, group, { by, newRepository }));
+      results.push(
+        ...await makeRequestedBackup(this.#context, state, group, { by, newRepository }),
+      );
       this.#failed.delete(clusterKeyOf(group[0]));
     }
     return results;

@@ -164,3 +164,9 @@ Deno.test("repository faults are reported without stopping any instance", async 
     equal((await clock.run(handlers.backups.list({})))[0].kept.length, 1);
   });
 });
+
+Deno.test("a requested backup returns after the only replica serves again", async () => {
+  await using setup = await deployReplicas(1);
+  await setup.clock.run(setup.backUp());
+  equal(setup.isServing("alpha"), true);
+});

@@ -47,15 +47,43 @@ export function makeQueuedBackup(
       return await new BackupRun(context, state, series).make({ ...options, reportWait });
     } finally {
       // Keep the claim until the replicas serve again, because the next host stops its own replicas.
-      await waitForService(context, ref, reportWait, (now) => {
-        const starting = now.instances.filter((each) =>
-          replicas.includes(each.id) && each.want === "running" &&
-          phaseOf(now, each) !== "ready" && !isUnavailable(now, each)
-        ).map(({ id }) => id);
-        return starting.length > 0 ? `${starting.join(", ")} to become ready` : undefined;
-      }).catch(() => {}); // A failed wait must not hide the backup's result.
+      await waitUntilReady(context, ref, replicas, reportWait);
     }
   });
+}
+
+/** Also waits for single replicas, so that the user's next command finds them running. That wait does not block the queue. */
+export async function makeRequestedBackup(
+  context: BackupContext,
+  state: ServiceState,
+  group: readonly Series[],
+  options: Omit<MakeOptions, "reportWait">,
+): Promise<BackupResult[]> {
+  const results = await makeQueuedBackup(context, state, group, options);
+  if (group[0].rule.stops) {
+    await waitUntilReady(
+      context,
+      state.ref,
+      readyUsers(state, group).map(({ id }) => id),
+      () => Promise.resolve(),
+    );
+  }
+  return results;
+}
+
+async function waitUntilReady(
+  context: BackupContext,
+  ref: ServiceRef,
+  ids: readonly string[],
+  reportWait: ReportWait,
+): Promise<void> {
+  await waitForService(context, ref, reportWait, (now) => {
+    const starting = now.instances.filter((each) =>
+      ids.includes(each.id) && each.want === "running" && phaseOf(now, each) !== "ready" &&
+      !isUnavailable(now, each)
+    ).map(({ id }) => id);
+    return starting.length > 0 ? `${starting.join(", ")} to become ready` : undefined;
+  }).catch(() => {}); // A failed wait must not hide the backup's result.
 }
 
 /** Whether the host has yet to apply a generation, move or hold, any of which may replace the data. */
@@ -66,17 +94,20 @@ export function isChanging({ graph, observed, instances }: ServiceState, host: s
     );
 }
 
+function readyUsers(state: ServiceState, group: readonly Series[]): Instance[] {
+  const { graph, instances } = state;
+  return group.flatMap(({ directory }) => usersOfData(graph!.spec.clout, instances, directory))
+    .filter((user) => phaseOf(state, user) === "ready");
+}
+
 /** Returns the ids of the ready instances that use the directories and whose node has other replicas. */
 function servingReplicas(state: ServiceState, group: readonly Series[]): string[] {
-  const { graph, instances } = state;
   const nodeOf = ({ id }: Instance) => partsOfInstanceId(id).node;
-  return group.flatMap(({ directory }) => usersOfData(graph!.spec.clout, instances, directory))
-    .filter((user) =>
-      phaseOf(state, user) === "ready" &&
-      instances.some((each) =>
-        each.id !== user.id && each.want === "running" && nodeOf(each) === nodeOf(user)
-      )
-    ).map(({ id }) => id);
+  return readyUsers(state, group).filter((user) =>
+    state.instances.some((each) =>
+      each.id !== user.id && each.want === "running" && nodeOf(each) === nodeOf(user)
+    )
+  ).map(({ id }) => id);
 }
 
 /** Polls the service until `causeOf` returns no cause to wait, or until the timeout. */
