@@ -57,3 +57,10 @@ Deno.test("import: a WORKDIR gets a note only if podman would create it for root
     equal(rootOwnedWorkdir(text), undefined, text);
   }
 });
+
+Deno.test("import: a mistyped secret file stops the deploy if the build would upload the real file", async () => {
+  const built = "build: ., secrets: [key]";
+  deepEqual(blocking(await project(built, { "keys.txt": "sesame" })), ["lost secrets.file"]);
+  deepEqual(blocking(await project(built, { "key.txt.example": "none" })), []);
+  deepEqual(blocking(await project("image: a, secrets: [key]", { "keys.txt": "sesame" })), []);
+});

@@ -1,6 +1,7 @@
 import { fail, shellLine } from "../../base/mod.ts";
 import type { CliEnvironment, LargeContent, ProgramRun, Scratch } from "../environment.ts";
 import { readAll } from "../files/pack_upload.ts";
+import { redactedOutput } from "./redacted_output.ts";
 
 export interface LocalBuild {
   /** The same for all versions of a node's image, so that each build replaces the previous one. */
@@ -86,13 +87,17 @@ export class LocalEngines {
           return `--secret=id=${id},src=${scratch.path}/secret-${index}`;
         });
         const isPodman = /podman[^/]*$/.test(engine);
-        await this.#require([
-          ...[engine, "build", `--tag=${tag}`, `--label=${inputsLabel}=${inputs}`],
-          ...[...this.#platform, ...options, ...secrets],
-          ...isPodman ? ["--format=docker"] : [],
-          ...isForced || build.pulls ? [isPodman ? "--pull=always" : "--pull"] : [],
-          ...[`--file=${scratch.path}/${file}`, `${scratch.path}/context`],
-        ], `build the image of "${node}"`);
+        await this.#require(
+          [
+            ...[engine, "build", `--tag=${tag}`, `--label=${inputsLabel}=${inputs}`],
+            ...[...this.#platform, ...options, ...secrets],
+            ...isPodman ? ["--format=docker"] : [],
+            ...isForced || build.pulls ? [isPodman ? "--pull=always" : "--pull"] : [],
+            ...[`--file=${scratch.path}/${file}`, `${scratch.path}/context`],
+          ],
+          `build the image of "${node}"`,
+          build.secrets.map(([, value]) => value),
+        );
       });
     }
     return await this.#save(engine, tag);
@@ -109,11 +114,15 @@ export class LocalEngines {
   }
 
   /** Shows a program's messages, except that only a failed export shows any. */
-  async #require(argv: readonly string[], action: string): Promise<ProgramRun> {
+  async #require(
+    argv: readonly string[],
+    action: string,
+    secrets: readonly Uint8Array[] = [],
+  ): Promise<ProgramRun> {
     const { env } = this;
     const isExport = argv[1] === "save";
     const held: Uint8Array[] = [];
-    const show = (bytes: Uint8Array): void => env.stderr.writeBytes(bytes);
+    const { show, flush } = redactedOutput(env.stderr, secrets);
     const run = await env.runProgram(argv, isExport ? (bytes) => held.push(bytes) : show, {
       showsStdout: !isExport,
     }).catch((error: Error) =>
@@ -123,6 +132,7 @@ export class LocalEngines {
         fix: "Check that TMPDIR or /var/tmp is writable and has enough space",
       })
     );
+    flush();
     if (run?.exit === 0) return run;
     held.forEach(show);
     fail("CLI_IMAGE", {

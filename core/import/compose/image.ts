@@ -24,6 +24,7 @@ import {
   textOf,
 } from "./tree.ts";
 import { isMissing } from "./variable_uses.ts";
+import { refuseMistypedSecrets } from "./mistyped_secrets.ts";
 
 /** Build options that affect only the speed of a build or the metadata of its image. */
 const minorBuildOptions =
@@ -130,6 +131,7 @@ async function build(service: ServiceImport, value: YamlNode): Promise<TemplateP
     hasOptions ? properties : undefined,
     "containerfile",
   );
+  await refuseMistypedSecrets(service, folder);
   const exclude = await excludedFrom(service, folder, file);
   service.node.artifacts.set("context", {
     type: "Folder",
