@@ -53,7 +53,9 @@ Deno.test("a release prints one line for each build, job and replica, and the hi
     match(stderr, /waits for the minimum uptime.*\n.\[\dA\r.\[J[^]*ready after/);
     cli.files["/src/shop/app/main.py"] = "newer";
     doesNotMatch(await deploy("-i V=2", { isTerminal: true }), /\\x1b/);
-    match((await cli.succeed("why shop/web-0")).stdout, /web-0 restarted and is ready/);
+    const { stdout: why } = await cli.succeed("why shop/web-0");
+    match(why, /web-0 is ready/);
+    doesNotMatch(why, /restarted/);
     match(await deploy("-i V=3 --verbose"), /^\[\d+\/\d+\] run migrate-0$/m);
 
     const [, first, second, third] = (await cli.succeed("service history shop")).stdout.split("\n");

@@ -89,6 +89,8 @@ export class WebCluster {
   startMs = 0;
   /** How long a health check takes. */
   checkMs = 0;
+  /** The message of a failed health check. */
+  checkFailure = "500";
   readonly cluster = new TestCluster();
   /** The time at which each web server becomes healthy, by host and pid. */
   readonly #readyAtMs = new Map<string, number>();
@@ -109,7 +111,7 @@ export class WebCluster {
       if (web.checkMs > 0) await cluster.clock.sleep(web.checkMs, signal).catch(() => {});
       if (signal?.aborted) return { ok: false, detail: "interrupted" };
       const ok = web.isHealthy(endpoint);
-      return { ok, detail: ok ? "200" : "500" };
+      return { ok, detail: ok ? "200" : web.checkFailure };
     };
     cluster.surroundingsOf = () => ({
       probes: {

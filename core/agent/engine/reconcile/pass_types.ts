@@ -87,6 +87,8 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
     readonly item: string;
     readonly generation: number;
     readonly wasOk: boolean;
+    /** The reason in the published status. */
+    readonly why?: string;
     readonly check: HealthCheck;
     readonly run: (signal: AbortSignal) => Promise<CheckResult>;
   }[];

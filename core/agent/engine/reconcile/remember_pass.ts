@@ -45,7 +45,14 @@ function checksOf(
     const phase = servingPhase(findings.get(item.id));
     const crashLoops = isServing(phase) || phase === "starting";
     return check && run && crashLoops
-      ? [{ item: item.id, generation, wasOk: phase === "ready", check, run }]
+      ? [{
+        item: item.id,
+        generation,
+        wasOk: phase === "ready",
+        why: findings.get(item.id)?.why,
+        check,
+        run,
+      }]
       : [];
   });
 }

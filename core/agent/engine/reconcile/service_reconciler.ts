@@ -48,6 +48,9 @@ import { isWantedOn } from "./tombstones.ts";
 import { SettledResponses } from "../host_plan/settled_responses.ts";
 import { statusKey } from "./draining/connection_draining.ts";
 
+/** Limits the passes for a failing health check whose output differs each time. */
+const reasonRefreshMs = 30_000;
+
 export type ReconcilerDeployer = Pick<
   Deployer,
   "isUnderway" | "change" | "delete" | "deleteChildren"
@@ -347,12 +350,14 @@ export class ServiceReconciler {
     const { clock } = this.#context;
     const { checkHistory, checks } = this.#memory;
     const changes = await Promise.all(
-      checks.map(async ({ item, generation, wasOk, check, run }) => {
+      checks.map(async ({ item, generation, wasOk, why, check, run }) => {
         if (checkHistory.dueInMs(item, check.intervalMs, clock.monotonicMs())) return false;
-        const { ok } = await run(signal);
+        const { ok, detail } = await run(signal);
         if (signal.aborted) return false;
         const failures = checkHistory.record(item, generation, ok, clock.monotonicMs());
-        return ok !== wasOk || failures === check.restartAfter;
+        const hasNewReason = !ok && !why?.includes(detail) &&
+          failures % Math.ceil(reasonRefreshMs / check.intervalMs) === 0;
+        return ok !== wasOk || hasNewReason || failures === check.restartAfter;
       }),
     );
     return changes.includes(true);

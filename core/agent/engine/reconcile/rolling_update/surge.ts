@@ -81,7 +81,7 @@ export async function finishUpdate(
     const ready = {
       ref,
       type: "ready",
-      data: { isAgain: true },
+      data: {},
       request: trialOf(state.graph.spec),
     } as const;
     events = [...completeUpdates(state).promoted].flatMap((node) => programsOf(state, node))
