@@ -21,6 +21,10 @@ Deno.test("a suggested command gets only the options that it accepts and lacks",
       ],
       [{ root: "/r" }, "khutulun leave there; khutulun cluster token create on one of its hosts"],
       [{ context: "ann" }, "Ask an administrator to run: khutulun namespace confine shop"],
+      [
+        { context: "ann" },
+        "  fix:  Ask an administrator to run:\n        khutulun namespace confine shop",
+      ],
       [{ namespace: "t" }, "khutulun why t/shop, khutulun secret list -n u, khutulun host list"],
       [
         { context: "b" },

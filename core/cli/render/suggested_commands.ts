@@ -25,6 +25,8 @@ const onOtherHost = /^( TOKEN)? (there|on)\b/;
 /** A command with the text up to the next command. A path or a unit name that ends with the program's name is no command. */
 const suggestion = /(?<![\w./-])khutulun (--context \S+ )?([a-z](?:(?!\bkhutulun [-a-z]).)*)/g;
 
+const sentenceLengthMax = 200;
+
 export function qualifyCommands(
   text: string,
   { context, root, namespace }: CommandScope,
@@ -40,9 +42,9 @@ export function qualifyCommands(
     const hasNamespace = /^ [\w-]+\/| (-n|--namespace)[ =]| library\/front/.test(rest) ||
       // The suggestion corrects `-n 5` to `--lines 5`.
       / --[a-z]+ (\d+)$/.exec(rest)?.[1] === namespace;
-    // An administrator has another context than the user who was refused.
-    const isForOthers = /\b[Aa]sk an administrator[^.;\n]*$/.test(
-      text.slice(text.lastIndexOf("\n", at) + 1, at),
+    // An administrator has another context than the user who was refused. The sentence may be wrapped.
+    const isForOthers = /\b[Aa]sk\s+an\s+administrator([^.;\n]|\n )*$/.test(
+      text.slice(Math.max(0, at - sentenceLengthMax), at),
     );
     const before = context && !given && !isForOthers && !hostCommands.test(name)
       ? ["--context", context]
