@@ -72,6 +72,7 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   PLAN_DATA_UNCOPIED: "conflict",
   STATE_MOVE_FAILED: "conflict",
   PLAN_SECRET_REPLACED: "conflict",
+  PLAN_SITE_PUBLIC: "conflict",
   CLI_PRUNE_MANY: "conflict",
   AGENT_CONFINEMENT: "conflict",
   AGENT_EJECT: "conflict",

@@ -67,6 +67,7 @@ export {
   fail,
   formatProblem,
   hasErrors,
+  needsConfirmation,
   type Outcome,
   type Problem,
   problem,

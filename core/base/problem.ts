@@ -87,3 +87,15 @@ export function formatProblem(shown: Problem): string {
   }
   return lines.join("\n");
 }
+
+/** Whether a warning stops a change unless the user passes `--confirm`. */
+export function needsConfirmation({ code }: Problem): boolean {
+  return [
+    "PLAN_DATA_EMPTY",
+    "PLAN_DATA_KEPT",
+    "PLAN_DATA_UNCOPIED",
+    "PLAN_SECRET_REPLACED",
+    "PLAN_SITE_PUBLIC",
+    "CLI_PRUNE_MANY",
+  ].includes(code);
+}

@@ -88,7 +88,7 @@ Deno.test("a wildcard and a name that it matches belong to one namespace, which 
     await rejects(web.run(logs), /has no site "x.a.org"/);
   }));
 
-Deno.test("a deploy warns of each way around a restriction, and a rollback of its removal", () =>
+Deno.test("a deploy warns of each way around a restriction, and its removal needs confirmation", () =>
   withFront(newFront.replace("allow,", "allow, strip_prefix,"), async (web, problemsOf) => {
     const safe = withSettings("allow: [ 10.9.0.0/24 ]", ["a.org"]);
     match(
@@ -103,9 +103,15 @@ Deno.test("a deploy warns of each way around a restriction, and a rollback of it
     match(await problemsOf("shop", stripped), /^warning: .* a.org\/api\/admin is public/);
     match(
       await problemsOf("shop", siteTemplate(["a.org"])),
-      /^warning: The site "a.org\/admin" becomes public/,
+      /^error: The site "a.org\/admin" becomes public/,
     );
-    deepEqual(await problemsOf("shop", safe), "");
-    const { problems } = await web.run(web.handlers.services.rollback(parseRef("shop"), {}));
-    match(problems[0].what, /becomes public/);
+
+    await problemsOf("wiki", siteTemplate(["w.org"]));
+    deepEqual(await problemsOf("wiki", safe.replaceAll("a.org", "w.org")), "");
+    for (const confirm of [false, true]) {
+      const { changed, problems } = await web.run(
+        web.handlers.services.rollback(parseRef("wiki"), { confirm }),
+      );
+      deepEqual([changed, problems[0].code], [confirm, "PLAN_SITE_PUBLIC"]);
+    }
   }));

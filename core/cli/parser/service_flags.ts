@@ -68,7 +68,7 @@ export const nameAndTemplate = {
 } as const;
 export const dryRunFlag = switchFlag("Show the plan, and change nothing");
 export const confirmEmptyFlag = switchFlag(
-  "Confirm a change that leaves an instance without its data, or replaces a secret",
+  "Confirm a change that leaves an instance without its data, replaces a secret, or makes a site public",
 );
 export const plannedFlags = {
   ...serviceOutputFlags,

@@ -2,6 +2,7 @@ import {
   fail,
   formatServiceRef,
   isCompose,
+  needsConfirmation,
   type Problem,
   problemInComposeTerms,
   Redactor,
@@ -126,14 +127,8 @@ export function failStale(saved: SavedPlan, generation: number): never {
   });
 }
 
-/** Turns the warnings about lost data and replaced secrets into errors, unless the change is confirmed. */
+/** Turns the warnings about lost data, replaced secrets and removed restrictions into errors, unless the change is confirmed. */
 export function unlessConfirmed(problems: readonly Problem[], confirm = false): readonly Problem[] {
   if (confirm) return problems;
-  return problems.map((each) =>
-    ["PLAN_DATA_EMPTY", "PLAN_DATA_KEPT", "PLAN_DATA_UNCOPIED", "PLAN_SECRET_REPLACED"].includes(
-        each.code,
-      )
-      ? { ...each, severity: "error" }
-      : each
-  );
+  return problems.map((each) => needsConfirmation(each) ? { ...each, severity: "error" } : each);
 }

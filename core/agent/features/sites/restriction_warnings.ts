@@ -15,11 +15,12 @@ export function removedRestrictions(before: Clout | undefined, after: Clout): Pr
       coversPath(it, site)
     );
     if (!next || !isPublic(next)) return [];
-    return problem("PLAN_SITE", {
+    return problem("PLAN_SITE_PUBLIC", {
       severity: "warning",
       what: `The site "${formatSite(site)}" becomes public`,
       why: 'This version has neither "allow" nor "login" for it',
-      fix: "If it must stay private, deploy a version with the restriction",
+      fix:
+        "Deploy a version with the restriction. To make the site public, repeat the command with --confirm",
     });
   }).slice(0, warningsMax);
 }

@@ -1,7 +1,12 @@
 import { type Client, type DeployAnswer, ProblemsError, toProblems } from "../../../api/mod.ts";
-import { formatServiceRef, hasErrors, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  hasErrors,
+  needsConfirmation,
+  type Problem,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import { deployWithNote } from "../../client/release_note.ts";
-import { needsConfirm } from "./confirm_plan.ts";
 import type { RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 import { followChange, plannedRows, statusAfter } from "../../client/follow_change.ts";
@@ -108,7 +113,7 @@ class Applier implements ApplyResult {
     const path = { namespace: ref.namespace, name: ref.service };
     // `--confirm` applies only to losses that the plan has shown.
     const isConfirmed = this.#options.confirm &&
-      plan?.problems.some(needsConfirm);
+      plan?.problems.some(needsConfirmation);
     const answer = request
       ? await deployWithNote(this.#client, request, {
         ...request.body,

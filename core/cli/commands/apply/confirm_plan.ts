@@ -1,16 +1,11 @@
 /** Guards `apply` against an incomplete checkout, which looks like the removal of many services. */
-import { formatServiceRef, type Problem, problem } from "../../../base/mod.ts";
+import { formatServiceRef, needsConfirmation, type Problem, problem } from "../../../base/mod.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 
 /** Deleting more than half of a folder's services needs confirmation if at least this many are deleted. */
 const manyMin = 3;
 
 const namedMax = 5;
-
-export function needsConfirm({ code }: Problem): boolean {
-  return code === "PLAN_DATA_EMPTY" || code === "PLAN_DATA_KEPT" || code === "PLAN_DATA_UNCOPIED" ||
-    code === "PLAN_SECRET_REPLACED" || code === "CLI_PRUNE_MANY";
-}
 
 /**
  * Adds a problem to the plan for each change that needs `--confirm`. The problems are errors if `isRefused`, and
@@ -24,7 +19,7 @@ export function withConfirmations(
   return {
     ...plan,
     problems: problems.map((each) =>
-      isRefused && needsConfirm(each) ? { ...each, severity: "error" } : each
+      isRefused && needsConfirmation(each) ? { ...each, severity: "error" } : each
     ),
   };
 }

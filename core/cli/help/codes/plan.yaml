@@ -246,6 +246,13 @@ PLAN_NOT_MADE:
     Add scripts to the node's `Standard` interface, or choose hosts with a Placement policy. If the
     resource already exists, no action is needed. See reference/tosca.md in the manual.
 
+PLAN_SITE_PUBLIC:
+  cause: >-
+    The running version restricts a site with `allow` or `login`, and the new version serves it to
+    everyone. This often happens in a rollback to a version from before the restriction.
+  fix: >-
+    Deploy the wanted version with the restriction. To make the site public, add `--confirm`.
+
 PLAN_SITE:
   cause: >-
     An entry of `sites` is not a lower-case DNS name with an optional path, two ports have the same
