@@ -35,6 +35,12 @@ export async function readEmbedded(root: URL): Promise<EmbeddedFiles> {
   return { profiles, plugins };
 }
 
+/** Reads the files of an example such as `hello-world`. Returns `undefined` if there is no such example. */
+export async function readExample(root: URL, name: string): Promise<FileTree | undefined> {
+  const names = await namesIn(new URL("examples/", root));
+  return names.includes(name) ? await readTree(new URL(`examples/${name}/`, root)) : undefined;
+}
+
 /** Reads the starter files for new plugins, by language. The map is empty in a checkout that was not built. */
 export function readKits(root: URL): Promise<ReadonlyMap<string, FileTree>> {
   return readSubfolders(new URL("build/kits/", root));

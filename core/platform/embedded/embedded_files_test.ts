@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
 import { readBuildFacts, readLicences } from "./build_facts.ts";
-import { readEmbedded } from "./embedded_files.ts";
+import { readEmbedded, readExample } from "./embedded_files.ts";
 
 async function withFiles(paths: readonly string[], check: (root: URL) => Promise<void>) {
   const root = await Deno.makeTempDir();
@@ -40,6 +40,7 @@ Deno.test("readEmbedded() returns no assets in a checkout that was not built", a
   await withFiles(["main.ts"], async (root) => {
     const { profiles, plugins } = await readEmbedded(root);
     assert.deepEqual([profiles.size, plugins.size], [0, 0]);
+    assert.equal(await readExample(root, "hello-world"), undefined);
     assert.equal(await readLicences(root), undefined);
   });
 });

@@ -9,6 +9,7 @@ export {
   type EmbeddedFiles,
   readDashboardFile,
   readEmbedded,
+  readExample,
   readKits,
   readLibrary,
 } from "./embedded_files.ts";
