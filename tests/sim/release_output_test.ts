@@ -106,3 +106,25 @@ Deno.test("a release of a stopped service says that the service stays stopped", 
     match((await cli.succeed("service start shop")).stdout, /^Started "shop"/);
   });
 });
+
+Deno.test("a migration runs again if only its build arguments change, and not after a rollback", async () => {
+  await ComposeHost.with(async (cli) => {
+    cli.files["/src/shop/Dockerfile"] = "FROM base\n";
+    cli.files["/src/shop/compose.yaml"] = `services:
+  migrate: { build: { context: ., args: { V: "\${V}" } } }
+  web: { image: a, restart: always, depends_on: { migrate: { condition: service_completed_successfully } } }`;
+    const runs = [];
+    for (
+      const command of [
+        "deploy shop /src/shop -i V=1",
+        "deploy shop /src/shop -i V=2",
+        "rollback shop",
+        "deploy shop /src/shop -i V=1 --rebuild",
+      ]
+    ) {
+      await cli.succeed(`service ${command}`);
+      runs.push(JSON.parse((await cli.succeed("job history shop migrate -o json")).stdout).length);
+    }
+    deepEqual(runs, [1, 2, 2, 3]);
+  });
+});

@@ -18,6 +18,8 @@ export interface JobSpec {
   readonly since?: string;
   /** The host's time zone, which applies to schedules that specify no zone. */
   readonly zone: string;
+  /** The digest of the first recorded settings of the job's build. Other settings are part of `version`. */
+  readonly firstBuild?: string;
   /** The version of the job that last completed successfully. */
   readonly done?: string;
   /** The number of the last run before `version` was deployed. If a version returns, its earlier failures do not count. */

@@ -45,9 +45,7 @@ export class ComposeHost {
       const hosts = new ContainerCluster(cluster);
       for (let count = 0; count < 3; count++) await hosts.add("x86_64");
       await hosts.pass(3_000);
-      // The virtual clock cannot see the first import of the library.
-      await x509();
-      const restoreCrypto = holdDuringCrypto(cluster.clock);
+      const restoreCrypto = await holdDuringCrypto(cluster.clock);
       try {
         await test(new ComposeHost(cluster.of("alpha").host, cluster.agent("alpha")), hosts);
       } finally {
@@ -81,7 +79,7 @@ export class ComposeHost {
       };
       host.language = toscaLanguage();
       host.builtIn = { digest: "test", read: () => Promise.resolve(embedded) };
-      const restoreCrypto = holdDuringCrypto(host.clock);
+      const restoreCrypto = await holdDuringCrypto(host.clock);
       try {
         const { own, config, hostName } = host.options;
         const { cluster } = parseData(host.files()[`${config}/agent.yaml`]) as { cluster: string };
@@ -159,7 +157,9 @@ export class ComposeHost {
 }
 
 /** Pauses virtual time during Web Crypto calls, which run on real threads. Returns the function that undoes this. */
-function holdDuringCrypto(clock: VirtualClock): () => void {
+async function holdDuringCrypto(clock: VirtualClock): Promise<() => void> {
+  // The virtual clock cannot see the first import of the library.
+  await x509();
   type Method = (...args: unknown[]) => Promise<unknown>;
   const subtle = crypto.subtle as unknown as Record<string, Method>;
   const names = Object.getOwnPropertyNames(SubtleCrypto.prototype)

@@ -14,7 +14,7 @@ import {
 } from "../../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
-import { jobVersion } from "./job_version.ts";
+import { buildVersion, firstBuildOf, jobVersion, withBuildVersion } from "./job_version.ts";
 import { type JobState, jobStatus, nextDueMs, nextRun } from "./next_run.ts";
 import {
   abortRun,
@@ -44,6 +44,7 @@ interface LocalJob {
   readonly item: Item;
   readonly schedule: string;
   readonly version: string;
+  readonly build?: string;
 }
 
 /**
@@ -96,8 +97,10 @@ export class JobController {
     const jobs: Record<string, JobSpec> = { ...before };
     const transitions = new Map<string, JobTransition>();
     let requeueAfterMs: number | undefined;
-    for (const each of found) {
-      const { id } = each.item;
+    for (const local of found) {
+      const { id } = local.item;
+      const firstBuild = firstBuildOf(all, id) ?? local.build;
+      const each = { ...local, version: withBuildVersion(local.version, local.build, firstBuild) };
       const others = new Map([...all].filter(([other]) => other !== host));
       this.#remoteRuns.set(id, runsOf(others, id));
       const inherited = this.#takeOver(
@@ -107,7 +110,10 @@ export class JobController {
       );
       const observed = await this.#observe(each, inherited);
       const recorded = this.#applySchedule(each, this.#record(each, inherited, observed));
-      jobs[id] = this.#decide(each, recorded, requests.filter(({ item }) => item === id));
+      jobs[id] = {
+        ...this.#decide(each, recorded, requests.filter(({ item }) => item === id)),
+        ...(firstBuild && { firstBuild }),
+      };
       transitions.set(id, {
         before: before[id],
         now: jobs[id],
@@ -336,7 +342,12 @@ function toLocalJob(
   if (vertex === undefined || schedule === undefined) return undefined;
   // The attributes under the id of a moved job describe the runs on its new host.
   const local = item.isMoved ? { ...item, attributes: {} } : item;
-  return { item: local, schedule, version: jobVersion(vertex, (file) => artifact(file)?.digest) };
+  return {
+    item: local,
+    schedule,
+    version: jobVersion(vertex, (file) => artifact(file)?.digest),
+    build: buildVersion(vertex),
+  };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { type JsonObject, type ServiceRef, stableJson } from "../../../../base/mod.ts";
 import { type Clout, type Value, valueMapToJson, type Vertex } from "../../../../clout/mod.ts";
-import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
-import { sha256, type Store } from "../../../../store/mod.ts";
+import { imageTraitOf, type Instance, scheduleOf } from "../../../../plan/mod.ts";
+import { type JobSpec, sha256, type Store } from "../../../../store/mod.ts";
 import { indexKeyOf } from "../../../services/items/artifact_names.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { firstRun } from "./next_run.ts";
@@ -29,7 +29,45 @@ export function jobVersion(
   const files = [...artifacts].map((
     [name, artifact],
   ) => [name, digestOf(indexKeyOf(name, artifact)) ?? artifact.file]);
-  const text = stableJson([valueMapToJson(program), files]);
+  return shortDigest(stableJson([valueMapToJson(program), files]));
+}
+
+/** Returns a digest of the settings of a job's build, such as its arguments, or `undefined` if the job is not built. */
+export function buildVersion(vertex: Vertex): string | undefined {
+  const trait = imageTraitOf(vertex);
+  const inputs = (trait ? [trait.recipe, trait.context] : []).flatMap((name) =>
+    vertex.artifacts.get(name) ?? []
+  );
+  if (inputs.length === 0) return undefined;
+  // The context's digest has the effect of `exclude`.
+  const settings = inputs.flatMap(({ properties }) => [...properties]).filter(([name, value]) =>
+    name !== "exclude" && !isEmpty(value)
+  );
+  return shortDigest(stableJson(valueMapToJson(new Map(settings))));
+}
+
+/**
+ * Adds the build's settings to a job's version. Version 0.1.0 ignored them, and an upgrade must not repeat a job, so they count only if
+ * they differ from the first settings in the job's records.
+ */
+export function withBuildVersion(
+  version: string,
+  build: string | undefined,
+  firstBuild: string | undefined,
+): string {
+  return build === undefined || build === (firstBuild ?? build)
+    ? version
+    : shortDigest(`${version} ${build}`);
+}
+
+export function firstBuildOf(
+  records: ReadonlyMap<string, Readonly<Record<string, JobSpec>>>,
+  id: string,
+): string | undefined {
+  return [...records.values()].flatMap((jobs) => jobs[id]?.firstBuild ?? []).sort().at(0);
+}
+
+function shortDigest(text: string): string {
   return sha256(text).slice("sha256:".length).slice(0, digestLength);
 }
 
@@ -55,7 +93,12 @@ export async function plannedJobs(
   if (once.length === 0) return new Map();
   const known = await readJobs(store, ref);
   return new Map(once.map(({ id, vertex }): [string, JsonObject] => {
-    const version = jobVersion(clout.vertexes.get(vertex)!, (file) => artifact(file)?.digest);
+    const node = clout.vertexes.get(vertex)!;
+    const version = withBuildVersion(
+      jobVersion(node, (file) => artifact(file)?.digest),
+      buildVersion(node),
+      firstBuildOf(known, id),
+    );
     const isDone = [...known.values()].some((jobs) => jobs[id]?.done === version);
     const [newest] = [...known.values()].flatMap((jobs) => jobs[id] ?? []).sort((a, b) =>
       b.epoch - a.epoch
