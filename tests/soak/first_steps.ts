@@ -5,7 +5,6 @@ import { allDown, allHostsAlive, on, onAllHosts, type Step } from "./steps.ts";
 import type { Storage } from "./storages.ts";
 
 const shops = sites.filter((site) => site !== "api");
-const deployFront = "khutulun service deploy front library/front -i address=192.0.2.10/24";
 /** From then on, the client checks that nobody reaches `/admin` without a login. */
 const markRestricted = "touch /mnt/lab/soak/restricted";
 
@@ -24,7 +23,7 @@ export function createCluster(executable: string, storage: Storage): string[] {
     ),
     ...onAllHosts("soak inventory"),
     ...on("h1", [
-      deployFront,
+      "khutulun service deploy front library/front -i address=192.0.2.10/24",
       "khutulun certificate authority > /mnt/lab/soak/ca.pem",
       "khutulun namespace confine team --certificate-name api.example.org --certificate-name preview.example.org",
       "khutulun context create ci --role deployer --namespace team --to /mnt/lab/ci.json",
@@ -77,7 +76,7 @@ export function upgrade(random: SeededRandom, operations: Operations): Step[] {
     title: "deploy the front and the shops with the new version",
     effects: [allDown, `changes=front,${shops.join()}`],
     lines: on("h1", [
-      deployFront,
+      "khutulun service update front library/front",
       ...shops.map((site) =>
         `cp /mnt/lab/examples/soak/shop/compose.yaml /mnt/lab/soak/${site}; ${
           operations.deployCommand(site)

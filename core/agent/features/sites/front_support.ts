@@ -31,7 +31,7 @@ import { isSameService } from "../../services/sites/site_claims.ts";
 /** Every front has an entry for each replica of each site, so this limit bounds one service's share of a front. */
 const serviceRoutesMax = 20_000;
 
-const upgradeFront = "Deploy the current front: khutulun service deploy front library/front. " +
+const upgradeFront = "Update the front: khutulun service update front library/front. " +
   'Any other front must implement the feature, and list it in "site_features"';
 
 /** Reports the settings and wildcard names that a front or an agent would ignore. */

@@ -49,6 +49,6 @@ export async function findSiteLogs(
       : "No running front writes access logs",
     fix: name
       ? "Leave out the instance"
-      : "Deploy the current front: khutulun service deploy front library/front",
+      : "Update the front: khutulun service update front library/front",
   });
 }
