@@ -165,7 +165,7 @@ policy_types:
     properties:
       order:
         description: >-
-          With `start-first`, a temporary replica of the new version must pass its health check and `min_uptime` before
+          With `start-first`, an additional replica of the new version must pass its health check and `min_uptime` before
           any old replica stops. With `stop-first`, each replica restarts in place. Defaults to `start-first` for a
           workload that has sites and a health check but no data, and to `stop-first` otherwise.
         type: string

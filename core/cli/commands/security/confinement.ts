@@ -122,7 +122,7 @@ function describe(view: ConfinementView, program: string): string {
   return [
     stage === "confined"
       ? `Namespace "${namespace}" is confined`
-      : `Namespace "${namespace}" refuses deployers until this command has completed: ${program} namespace confine ${namespace}`,
+      : `Namespace "${namespace}" treats deployers as operators until this command has completed: ${program} namespace confine ${namespace}`,
     `  Fixed ports:       ${ports ? `${ports.from}-${ports.to}` : "none"}`,
     `  Backup places:     ${backupPlaces.join(", ") || "none"}`,
     `  Certificate names: ${certificateNames.join(", ") || "none"}`,

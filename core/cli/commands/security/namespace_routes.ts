@@ -57,7 +57,7 @@ export const confinementCommands = {
     },
   }),
   unconfine: command<QueryFlags, [string]>({
-    brief: "Remove the limits of a namespace, and refuse its deployers",
+    brief: "Remove the limits of a namespace, and reduce its deployers to operators",
     load: async () => (await import("./confinement.ts")).unconfineNamespace,
     parameters,
   }),
