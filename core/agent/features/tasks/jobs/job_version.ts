@@ -1,11 +1,12 @@
 import { type JsonObject, type ServiceRef, stableJson } from "../../../../base/mod.ts";
 import { type Clout, type Value, valueMapToJson, type Vertex } from "../../../../clout/mod.ts";
-import { imageTraitOf, type Instance, scheduleOf } from "../../../../plan/mod.ts";
+import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
 import { type JobSpec, sha256, type Store } from "../../../../store/mod.ts";
 import { indexKeyOf } from "../../../services/items/artifact_names.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { firstRun } from "./next_run.ts";
 import { readJobs, runsOf } from "./run_records.ts";
+import { imageTraitOf } from "../../../../plugin/mod.ts";
 
 /** Properties that control how a job runs, and are therefore not part of its version. */
 const unversionedProperties = new Set([
