@@ -172,7 +172,7 @@ function visiblePaths(
     text.split(JSON.stringify(path).slice(1, -1)).slice(1).some((rest) => !/^[\w-]/.test(rest));
   const paths = snapshot.instances.flatMap((each) => {
     const path = `${data}/${snapshot.nameOf(slotOf(each))}`;
-    return each.id === id || isMentioned(path) ? [path] : [];
+    return slotOf(each) === slot || isMentioned(path) ? [path] : [];
   });
   const certificates = hasCertificates ? [trustedDirectory(data, snapshot.nameOf(slot))] : [];
   return [...new Set([...paths, ...certificates])];

@@ -77,3 +77,22 @@ Deno.test("buildItems() distinguishes a moved instance from a deleted instance",
   assert.deepEqual(moved({ epoch: 2 }), [true]);
   assert.deepEqual(moved({ epoch: 0 }), [undefined]);
 });
+
+Deno.test("buildItems() does not change a moved instance when its old entry leaves the graph", () => {
+  const web = {
+    ...node("web", "Process"),
+    types: ["org.khutulun:1.1::Process", type("Process")],
+    properties: { sandbox: true },
+  };
+  const now = { id: "web-0", vertex: "web", host: "alpha", epoch: 2 };
+  const left = { ...now, host: "beta", epoch: 1, want: "absent" };
+  const itemOf = (instances) =>
+    buildItems(snapshotOf([web], instances), { ...host, paths: { data: "/data" } })[0].item;
+  assert.deepEqual(itemOf([now]).properties.visible_paths, ["/data/web-0"]);
+  for (const [slot, oldSlot] of [[undefined, "web-0b"], ["web-0b", undefined]]) {
+    assert.deepEqual(
+      itemOf([{ ...left, slot: oldSlot }, { ...now, slot }]),
+      itemOf([{ ...now, slot }]),
+    );
+  }
+});
