@@ -23,6 +23,8 @@ const firstPackages: ReadonlySet<string> = new Set([
   "plugin tcp",
 ]);
 
+type Registration = "waiting" | "unchanged" | "registered";
+
 interface BuiltInPackage {
   readonly where: Omit<PackageRef, "digest">;
   readonly files: PackageFiles;
@@ -70,21 +72,22 @@ export function builtInController(context: ServicesContext): Controller {
     action: "register the plugins and profiles of this version",
     interval: { ms: 5 * 60_000 },
     async reconcile() {
+      let outcome: Registration | undefined;
       if (context.options.builtIn) {
         const current = await commonPackages(context.store);
-        if (!sameJson(current, upToDate) && await registerIfAllUpgraded(context) === "unchanged") {
-          upToDate = current;
-        }
+        if (!sameJson(current, upToDate)) outcome = await registerIfAllUpgraded(context);
+        if (outcome === "unchanged") upToDate = current;
       }
       // Reload the catalog even if another host registered the new plugins.
       if (await context.catalog.refresh()) context.bus.requestReconcile("all", "plugins");
+      context.catalog.isUpgradePending = outcome === "waiting";
     },
   };
 }
 
 async function registerIfAllUpgraded(
   context: ServicesContext,
-): Promise<"waiting" | "unchanged" | "registered"> {
+): Promise<Registration> {
   const { logger, options, recorder, store } = context;
   if (!await haveSameBuiltIns(context)) return "waiting";
   const changed = await registerBuiltIn(store, await options.builtIn!.read());

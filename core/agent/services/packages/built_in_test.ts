@@ -91,6 +91,28 @@ Deno.test("an upgrade registers its plugins once every host is upgraded, and cha
   await cluster.close();
 });
 
+Deno.test("a deploy right after the last upgrade runs the new plugins on every host", async () => {
+  const cluster = await TestCluster.started(2);
+  await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true }));
+  const [home] = cluster.running("web");
+  const last = home === "alpha" ? "bravo" : "alpha";
+  for (const name of [home, last]) await upgrade(cluster, name, brought("0.2.0"));
+  const packages = await cluster.clock.run(
+    cluster.agent(last).handlers.packages.list("plugin", "common"),
+  );
+  const digest = packages.find(({ name }) => name === "process").digest.slice(7, 19);
+  const { faults } = cluster.of(home).life;
+  const attempt = faults.attempt.bind(faults);
+  let hasLoaded = false;
+  faults.attempt = (each) => {
+    hasLoaded ||= each.subject.includes(digest);
+    return attempt(each);
+  };
+  await cluster.clock.run(deployAndFollow(cluster.agent(last), { isAlone: true, greeting: "new" }));
+  assert.ok(hasLoaded);
+  await cluster.close();
+});
+
 Deno.test("builds with the same plugins count as different versions, and do not delay the plugins", async () => {
   const cluster = await TestCluster.started(2);
   for (const [name, version] of [["bravo", "0.2.0+old"], ["alpha", "0.2.0+fix"]]) {

@@ -38,6 +38,12 @@ export class PluginCatalog implements PluginSource {
   #readsStarted = 0;
   #lastAppliedRead = 0;
   #firstRead: Promise<unknown> | undefined;
+  #hasNewSuccessors = false;
+
+  /** Whether another host may register this version's plugins at any moment. */
+  isUpgradePending = false;
+  /** The pins of the requests for which `common` was read during the upgrade. */
+  readonly #checkedPins = new WeakSet<object>();
 
   /** Without `servers`, plugins that are served by a program cannot be called. */
   constructor(private readonly store: Store, readonly servers?: PluginServers) {
@@ -52,7 +58,9 @@ export class PluginCatalog implements PluginSource {
   async refresh(): Promise<boolean> {
     const before = this.#successors;
     await this.#readCommon();
-    return this.#successors !== before;
+    const hasChanged = this.#hasNewSuccessors || this.#successors !== before;
+    this.#hasNewSuccessors = false;
+    return hasChanged;
   }
 
   /** An upgraded built-in plugin keeps its digest from `pins`, so that the upgrade does not change the service. */
@@ -91,16 +99,23 @@ export class PluginCatalog implements PluginSource {
     const sequence = ++this.#readsStarted;
     const common = await this.store.packages.currents(commonNamespace, "plugin");
     if (sequence < this.#lastAppliedRead) return common;
+    const isFirst = this.#lastAppliedRead === 0;
     this.#lastAppliedRead = sequence;
     const successors = successorsIn(common);
     const isKnown = successors.size === this.#successors.size &&
       [...successors].every(([old, { digest }]) => this.#successors.get(old)?.digest === digest);
     if (!isKnown) this.#successors = successors;
+    this.#hasNewSuccessors ||= !isKnown && !isFirst;
     return common;
   }
 
   /** Returns the plugins that a service is pinned to, ignoring later registrations. */
   async pinned(namespace: string, pins: Readonly<Record<string, string>>): Promise<PluginResolver> {
+    // A request from after the registration may have properties that the old plugins would ignore.
+    if (this.isUpgradePending && !this.#checkedPins.has(pins)) {
+      await this.#readCommon();
+      this.#checkedPins.add(pins);
+    }
     const plugins = Object.entries(pins).map((pin) => this.find(namespace, ...pin));
     return new PluginResolver(await Promise.all(plugins));
   }
