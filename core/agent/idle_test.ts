@@ -67,8 +67,12 @@ class IdleCluster {
 for (const [hosts, wakeUpsMax, operationsMax] of [[1, 365, 3_200], [3, 6_900, 7_000]]) {
   Deno.test(`idle agents on ${hosts} hosts wake up for little more than their heartbeats`, async () => {
     const quiet = await IdleCluster.started(hosts, 20);
+    const { traffic } = quiet.cluster.network;
+    traffic.streams = 0;
     await quiet.cluster.clock.advance(minutes * 60_000);
-    const { wakeUps, operations } = quiet;
+    const { operations } = quiet;
+    // The simulated network has its own timers for a connection: the dial timeout, and one to close each direction.
+    const wakeUps = quiet.wakeUps - 3 * traffic.streams;
     assert.ok(wakeUps > 0 && operations.length > 0, "the counters record activity");
     assert.ok(wakeUps <= wakeUpsMax, `${wakeUps} in ${minutes} minutes`);
     assert.ok(operations.length <= operationsMax, `${operations.length} in ${minutes} minutes`);

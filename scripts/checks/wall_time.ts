@@ -116,6 +116,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/cli/commands/service/services.ts",
       "core/cli/commands/top/top.ts",
       "core/cli/render/times.ts",
+      "core/cli/report/write_report.ts",
       "core/cli/commands/top/screen.ts",
       "core/platform/logger.ts",
       "core/store/shared/create_cluster.ts",

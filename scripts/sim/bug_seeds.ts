@@ -37,7 +37,7 @@ export const bugSeeds: readonly BugSeeds[] = [
       name: "planService() does not reuse the epoch of an instance that a host has just removed" } },
   { kind: "cluster", seeds: [376], bug: "a slow removal briefly hid a recreated service",
     guard: { file: "core/store/shared/service_removal_test.ts",
-      name: "a slow removal does not rename the directory of a recreated service" } },
+      name: "a slow removal keeps the directory and the certificate authorities of a recreated service" } },
   { kind: "cluster", seeds: [1347], bug: "an interrupted deletion blocked a failover",
     guard: { file: "tests/sim/cluster_regression_test.ts",
       name: "a deletion that was interrupted before its graph does not prevent a failover" } },

@@ -65,6 +65,11 @@ export class ItemHealth {
     return this.#isKnownHealthy(item) ? undefined : await this.check(item, signal);
   }
 
+  /** Returns the output of an item's check, if this pass has run the check. */
+  detailOf(item: string): string | undefined {
+    return this.#verdicts.get(item)?.result?.detail;
+  }
+
   /** Returns why an item fails a changed health check, if the item still passes its previous check. */
   changedCheckFailure(item: string): string | undefined {
     return this.#verdicts.get(item)?.changedCheckFailure;

@@ -87,8 +87,8 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
     readonly item: string;
     readonly generation: number;
     readonly wasOk: boolean;
-    /** The reason in the published status. */
-    readonly why?: string;
+    /** The output of the check in the last pass. */
+    readonly lastDetail?: string;
     readonly check: HealthCheck;
     readonly run: (signal: AbortSignal) => Promise<CheckResult>;
   }[];

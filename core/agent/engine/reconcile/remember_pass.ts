@@ -49,7 +49,7 @@ function checksOf(
         item: item.id,
         generation,
         wasOk: phase === "ready",
-        why: findings.get(item.id)?.why,
+        lastDetail: watch.health.detailOf(item.id),
         check,
         run,
       }]

@@ -350,12 +350,12 @@ export class ServiceReconciler {
     const { clock } = this.#context;
     const { checkHistory, checks } = this.#memory;
     const changes = await Promise.all(
-      checks.map(async ({ item, generation, wasOk, why, check, run }) => {
+      checks.map(async ({ item, generation, wasOk, lastDetail, check, run }) => {
         if (checkHistory.dueInMs(item, check.intervalMs, clock.monotonicMs())) return false;
         const { ok, detail } = await run(signal);
         if (signal.aborted) return false;
         const failures = checkHistory.record(item, generation, ok, clock.monotonicMs());
-        const hasNewReason = !ok && !why?.includes(detail) &&
+        const hasNewReason = !ok && detail !== lastDetail &&
           failures % Math.ceil(reasonRefreshMs / check.intervalMs) === 0;
         return ok !== wasOk || hasNewReason || failures === check.restartAfter;
       }),

@@ -82,7 +82,7 @@ Deno.test("buildItems() does not change a moved instance when its old entry leav
   const web = {
     ...node("web", "Process"),
     types: ["org.khutulun:1.1::Process", type("Process")],
-    properties: { sandbox: true },
+    properties: { user: "web" },
   };
   const now = { id: "web-0", vertex: "web", host: "alpha", epoch: 2 };
   const left = { ...now, host: "beta", epoch: 1, want: "absent" };
