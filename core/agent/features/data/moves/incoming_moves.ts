@@ -72,6 +72,8 @@ export class IncomingMoves {
   /** The removals in progress, by the name of the copy. */
   readonly #removals = new Map<string, Promise<void>>();
   readonly #queue: WorkQueue<string>;
+  /** Whether this process has found a copy or started a move. If not, only its first pass needs to look for leftovers. */
+  #mayHaveCopies: boolean | undefined;
 
   constructor(context: DataContext, handler: Pick<MoveHandler, "cancel">) {
     this.#context = context;
@@ -100,6 +102,7 @@ export class IncomingMoves {
       const { id } = instance.moves!;
       if (this.#tasks.has(id)) continue;
       this.#tasks.set(id, { state, instance, cancellation: new AbortController(), failures: 0 });
+      this.#mayHaveCopies = true;
       this.#queue.add(id);
     }
   }
@@ -266,7 +269,10 @@ export class IncomingMoves {
 
   /** Removes the copies of cancelled moves, including moves that were cancelled while this agent was down. */
   async #removeCancelledCopies(state: ServiceState): Promise<void> {
-    for (const name of await this.#listCopies()) {
+    if (this.#mayHaveCopies === false) return;
+    const names = await this.#listCopies();
+    this.#mayHaveCopies ??= names.length > 0;
+    for (const name of names) {
       const move = name.slice(0, name.indexOf("."));
       const directory = state.instances.find(({ id }) =>
         name === `${move}.${copySourceId(state.ref, id)}`
