@@ -55,23 +55,28 @@ export const userFiles = {
 
   /** Starts an atomic write of a private file. The data goes to `PATH.part`, which `finish()` renames. */
   async begin(path: string) {
-    if ((await Deno.stat(path).catch(() => undefined))?.isDirectory) {
+    const existing = await Deno.stat(path).catch(() => undefined);
+    if (existing?.isDirectory) {
       throw new Deno.errors.IsADirectory(`"${path}" is a folder`);
     }
-    const begun = `${path}.part`;
+    // A rename would replace a device such as /dev/null, or a link such as /dev/stdout.
+    const isStream = existing !== undefined && !existing.isFile;
+    const target = existing?.isFile ? await Deno.realPath(path) : path;
+    const begun = isStream ? path : `${target}.part`;
     const file = await Deno.open(begun, { write: true, create: true, truncate: true, mode: 0o600 });
     return {
       async write(bytes: Uint8Array): Promise<void> {
         for (let at = 0; at < bytes.length;) at += await file.write(bytes.subarray(at));
       },
       async finish(): Promise<void> {
+        if (isStream) return file.close();
         await file.sync();
         file.close();
-        await Deno.rename(begun, path);
+        await Deno.rename(begun, target);
       },
       async discard(): Promise<void> {
         file.close();
-        await Deno.remove(begun);
+        if (!isStream) await Deno.remove(begun);
       },
     };
   },
