@@ -120,6 +120,18 @@ export function startFix({ ref }: ServiceState, ...instances: readonly string[])
   } again: khutulun service start ${[formatServiceRef(ref), ...instances].join(" ")}`;
 }
 
+/** Returns the advice for an instance that still has the status of a version that is being rolled back. */
+export function rollbackFix(state: ServiceState, instance: Instance): string | undefined {
+  const { asked, away, graph, observed } = state;
+  if (!asked?.spec.rolledBack || away.has(instance.host)) return undefined;
+  const isBehind = (observed.get(instance.host)?.acted ?? 0) < (graph?.generation ?? 0) ||
+    instance.want === "absent" &&
+      (phaseOf(state, instance) !== "failed" || whyOutdated(state, instance) !== undefined);
+  return isBehind
+    ? `Wait: the previous version is being restored on host "${instance.host}"`
+    : undefined;
+}
+
 /** `--forget` is for a deletion that waits for a dead host. A live host removes its instances without it. */
 function removalFix(state: ServiceState, { host }: Instance, phase: string): string {
   if (state.away.has(host)) {

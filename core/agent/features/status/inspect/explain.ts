@@ -31,7 +31,13 @@ import { type Chain, traceCauses } from "./causes.ts";
 import type { DataNotes } from "./data_notes.ts";
 import { explainDependencies } from "./explain_connection.ts";
 import type { Subject } from "./find_subject.ts";
-import { describeInstance, describeStopped, isLeftBehind, startFix } from "./describe_instance.ts";
+import {
+  describeInstance,
+  describeStopped,
+  isLeftBehind,
+  rollbackFix,
+  startFix,
+} from "./describe_instance.ts";
 import type { Explanation } from "./views.ts";
 
 const emptyWiring: Wiring = { byId: new Map(), outgoing: new Map(), incoming: new Map() };
@@ -250,7 +256,8 @@ function explainService(
   // Prefer a failed instance's chain, which is more informative than the chain of a waiting instance.
   const failed = unsettled.findIndex((each) => phaseOf(state, each) === "failed");
   const worst = Math.max(0, failed);
-  const { lines, fix, isLost } = chains[worst];
+  const { lines, isLost } = chains[worst];
+  const fix = rollbackFix(state, unsettled[worst]) ?? chains[worst].fix;
   const isReady = unsettled.some((each) =>
     each.want === "absent" || phaseOf(state, each) === "ready"
   );
