@@ -12,6 +12,7 @@ export interface Part<Value> {
 }
 
 export interface ReportFacts {
+  readonly machine: Part<readonly string[]>;
   readonly status: Part<AnswerOf<"status">>;
   readonly checks: Part<AnswerOf<"doctor">>;
   readonly hosts: Part<AnswerOf<"hosts">>;
@@ -49,7 +50,29 @@ export async function gatherFacts(env: CliEnvironment, flags: AgentFlags): Promi
     readServices(),
     readLog(env, flags),
   ]);
-  return { status, checks, hosts, instances, events, log, ...services };
+  return {
+    machine: await partOf(describeMachine(env)),
+    status,
+    checks,
+    hosts,
+    instances,
+    events,
+    log,
+    ...services,
+  };
+}
+
+/** Returns the name, the kernel and the distribution, which only a running agent would report. */
+async function describeMachine({ files }: CliEnvironment): Promise<string[]> {
+  const lines: string[] = [];
+  for (
+    const path of ["/proc/sys/kernel/hostname", "/proc/sys/kernel/osrelease", "/etc/os-release"]
+  ) {
+    if (!await files.stat(path)) continue;
+    const text = new TextDecoder().decode(await files.read(path));
+    lines.push(/^PRETTY_NAME="?([^"\n]*)/m.exec(text)?.[1] ?? text.split("\n")[0]);
+  }
+  return lines;
 }
 
 /** This machine's journal belongs to another agent if the command uses a context or a root. */

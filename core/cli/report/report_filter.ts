@@ -26,6 +26,7 @@ const diagnoses = new RegExp(
     String.raw`\bSIG(ABRT|BUS|ILL|KILL|SEGV|TERM)\b`,
     String.raw`\b(exit code|exited with code|exit status|os error) \d{1,3}\b`,
     "address already in use|already exists|connection refused|connection reset|no route to host|timed out",
+    "has failed|health check failed|is (alive|being drained|dead|down|not ready|suspect)",
     "no space left|no such file|not found|not permitted|out of memory|permission denied|read-only file system",
   ].join("|"),
   "gi",
@@ -45,6 +46,10 @@ export class ReportFilter {
       .map((value) => new RegExp(`(?<![A-Za-z0-9])${RegExp.escape(value)}(?![A-Za-z0-9])`, "g"));
   }
 
+  isName(text: string): boolean {
+    return this.#names.has(text);
+  }
+
   /** For a text about a host: removes input values, and URLs, which can contain credentials. */
   redact(text: string): string {
     const withoutUrls = this.#redactor.text(text).replace(
@@ -58,8 +63,8 @@ export class ReportFilter {
   }
 
   /** For a message: keeps the first clause, without the quotations that are not names. */
-  summarise(text: string): string {
-    const [firstLine] = text.split(/\n|\\n/);
+  summarise(text: string, lengthMax = text.length): string {
+    const [firstLine] = text.slice(0, lengthMax).split(/\n|\\n/);
     let clause = "";
     for (const [part] of firstLine.matchAll(/"[^"]*"?|: |[^]/g)) {
       const isQuotation = part.startsWith('"') && !this.#names.has(part.slice(1, -1));

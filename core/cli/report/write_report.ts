@@ -1,11 +1,13 @@
 /** `doctor --report`: writes a bug report as plain text, so that the user can read it before sending it. */
-import { formatServiceRef, visibleLine } from "../../base/mod.ts";
+import { fail, formatServiceRef, visibleLine } from "../../base/mod.ts";
 import type { AgentFlags } from "../client/with_agent.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { awaitWrite, writePrivate } from "../files/user_files.ts";
 import { filterLogLine } from "./agent_log.ts";
 import { gatherFacts, type Part, type ReportFacts } from "./gather.ts";
 import { ReportFilter } from "./report_filter.ts";
+
+const heading = "Khutulun bug report";
 
 type Row = readonly (string | undefined)[];
 
@@ -18,6 +20,7 @@ export async function writeReport(
   flags: AgentFlags,
   path: string,
 ): Promise<void> {
+  if (path !== "-") await refuseOtherFile(env, path);
   env.stderr.write("gather versions, checks, events and the agent's log\n");
   const [facts, { kind, architecture, runtime }] = await Promise.all([
     gatherFacts(env, flags),
@@ -26,7 +29,7 @@ export async function writeReport(
   const filter = new ReportFilter({ names: namesIn(facts), values: facts.inputValues });
   const sections = sectionsOf(facts, filter);
   const text = [
-    `Khutulun bug report, ${new Date(env.nowMs()).toISOString()}\n` +
+    `${heading}, ${new Date(env.nowMs()).toISOString()}\n` +
     `Command line: ${env.version} (${kind}, ${architecture}, ${runtime})\n`,
     ...sections.map((each) => formatSection(each, filter)),
   ].join("\n");
@@ -47,12 +50,25 @@ export async function writeReport(
   );
 }
 
+async function refuseOtherFile({ files }: CliEnvironment, path: string): Promise<void> {
+  const found = await files.stat(path);
+  if (found?.kind !== "file" || found.sizeBytes === 0) return;
+  const start = await awaitWrite(path, files.readPart(path, 0, heading.length));
+  if (new TextDecoder().decode(start) === heading) return;
+  fail("CLI_FILE", {
+    what: `Cannot write "${path}"`,
+    why: "The file exists, and is not an earlier report",
+    fix: "Name another file",
+  });
+}
+
 function namesIn({ status, hosts, services, instances, events }: ReportFacts): string[] {
   return [
     status.value?.host,
     status.value?.cluster.name,
     ...hosts.value?.map(({ name }) => name) ?? [],
-    ...services.value?.map(({ ref }) => formatServiceRef(ref)) ?? [],
+    ...services.value?.flatMap(({ ref }) => [formatServiceRef(ref), ref.namespace, ref.service]) ??
+      [],
     ...instances.value?.flatMap(({ id, node }) => [id, node]) ?? [],
     ...events.value?.flatMap((each) => [each.host, serviceOf(each), each.item]) ?? [],
   ].filter((name) => name !== undefined);
@@ -60,6 +76,7 @@ function namesIn({ status, hosts, services, instances, events }: ReportFacts): s
 
 function sectionsOf(facts: ReportFacts, filter: ReportFilter): Section[] {
   return [
+    section("This machine", facts.machine, (lines) => lines.map((line) => [line])),
     section("Agent", facts.status, (agent) => [
       [
         agent.host,

@@ -16,6 +16,9 @@ function runProgram() {
   log("warning", "Cannot start web-0", { ...ref, why: "PRIVATE permission denied" });
   log("warning", "Cannot send an alert", { why: "No answer from https://chat.test/PRIVATE" });
   log("info", "Step 1 failed: password=PRIVATE\nPRIVATE", ref);
+  log("info", "Step 2 failed: psql host=PRIVATE", ref);
+  log("info", 'Gossip: host "alpha" is suspect');
+  text += "2026-01-02T03:04:05+0000 podman[9]: container start (name=a, type=PRIVATE)\n";
   write("error: Uncaught (in promise) TypeError: x is not a function\n");
   write("    at run (file:///main.js:1:20)\n");
   const bytes = new TextEncoder().encode(`${text}     PRIVATE\n`);
@@ -59,6 +62,7 @@ Deno.test("a report has versions, checks, events and the log, but no text of use
   equal(code, 0, stderr);
   doesNotMatch(text, /PRIVATE|4711|Not included/);
   match(text, /== Hosts\nalpha +alive +\d/);
+  match(text, /Gossip: host "alpha" is suspect/);
   match(text, /failed +ports +\[redacted\] is held/);
   match(text, /web-0 of "shop" changes \[omitted\]/);
   match(text, /exited with code 3 \[omitted; mentions ENOSPC\]/);
@@ -80,4 +84,15 @@ Deno.test("a report does not mix in the log of another agent, and has no other f
   const { code, text } = await report(connection, "-o", "json");
   equal(code, 2);
   equal(text, "");
+});
+
+Deno.test("a report replaces only an earlier report", async () => {
+  const connection = serveInMemory(fakeAgent());
+  for (const [text, count] of [[(await report(connection)).text, 1], ["services: {}", 0]]) {
+    const { written } = await runInMemory(["doctor", "--report", "r.txt"], {
+      connection,
+      files: { "r.txt": text },
+    });
+    equal(written.size, count);
+  }
 });
