@@ -7,7 +7,7 @@
  *     <!-- lab: save app/main.py on h1 -->    the next block is a file, relative to root's home directory
  *     <!-- lab: within 60s -->                the commands of the next block are retried
  *     <!-- lab: exit 1 -->                    the commands of the next block exit with this code
- *     <!-- lab: figures vary -->              hosts, times and sizes in the next block's output may differ
+ *     <!-- lab: figures vary -->              the next block's output may have other hosts, times and sizes, and progress lines
  *     <!-- lab: kill h2 -->                   any action of a `lab>` line
  *
  * A block that is neither `console` nor a saved file is an error, so that no part of the page stays untested.
@@ -104,8 +104,8 @@ function readCommands(
     else throw new Error(`Line ${line}: expected a prompt such as "h1# "`);
   }
   return commands.map(({ output, ...typed }) => {
-    const lines = output.slice(0, output.findLastIndex((each) => each !== "") + 1).map((each) =>
-      figuresVary ? each.replace(figure, "…") : each
+    const lines = output.slice(0, output.findLastIndex((each) => each !== "") + 1).flatMap((each) =>
+      figuresVary ? ["…", each.replace(figure, "…")] : each
     );
     const expected = { exit, lines: lines.length > 0 ? lines : undefined };
     return { kind: "typed", account: "root", ...typed, withinMs, expected };
