@@ -43,6 +43,7 @@ import {
   isBuildCache,
   isPodmanResource,
   removeAll,
+  removeContainer,
   volume,
 } from "./resources";
 import { relabelOption, selinuxNotices } from "./selinux";
@@ -244,7 +245,11 @@ class Podman extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       files[i].change(item, found[i]);
-      removeAll(item, item.owned, stepsOf(found[i]), pulled);
+      let steps = stepsOf(found[i]);
+      if (item.owned.length > 0 && !isPod(item)) {
+        steps = removeContainer(item, podmanName(item.name), steps);
+      }
+      removeAll(item, item.owned, steps, pulled);
       answers.push(new Answer(item.id).phase("absent").owned([]));
     }
     return answers;

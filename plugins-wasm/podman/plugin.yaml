@@ -89,6 +89,7 @@ commands:
       "/[0-9a-f]+/",
     ]
   - change: [podman, image, rm, "/[^-].*/"]
+  - change: [podman, rm, --force, --volumes, --ignore, "/[^-].*/"]
   - change: [podman, volume, rm, "/[^-].*/"]
   - change: [podman, pod, rm, "/[^-].*/"]
   - observe: [podman, network, exists, "/[^-].*/"]

@@ -13,6 +13,17 @@ import { builderPrefix, removeBuilder } from "./rootless_build";
  */
 export const volume = "other:volume:";
 
+/**
+ * Appends a step that removes the item's container, and returns the keys of all steps so far. The unit normally removes the container,
+ * but that fails on a full disk, and the container would then block the removal of its network.
+ */
+export function removeContainer(item: Item, name: string, after: string[]): string[] {
+  const key = `remove container ${name}`;
+  new Step(key, item.id, `remove any leftover container of ${item.id}`).needingAll(after).joinable()
+    .exec(["podman", "rm", "--force", "--volumes", "--ignore", name]);
+  return after.concat([key]);
+}
+
 /** Appends steps that remove images, volumes and pods. Podman refuses to remove any that a container still uses. */
 export function removeAll(
   item: Item,

@@ -585,3 +585,13 @@ Deno.test("a unit of version 0.1.0 is not restarted for a pin, and its next revi
     assert.equal(podman.contents.get(pin), running);
   });
 });
+
+Deno.test("a removal deletes a container that its unit could not delete on a full disk", async () => {
+  await withPodman({}, async (host, podman) => {
+    await host.apply("podman", "reconcile", [db()]);
+    await host.apply("podman", "reconcile", [db({}, { want: "stopped" })]);
+    podman.containers.set("khutulun.shop.db-0", "");
+    await host.apply("podman", "remove", [item({ id: "db-0", want: "absent" })]);
+    assert.equal(podman.containers.size, 0);
+  });
+});

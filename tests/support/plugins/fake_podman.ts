@@ -170,6 +170,9 @@ export class FakePodman {
         for (const each of names) this.contents.delete(each);
         return { exit: names.map((each) => this.images.delete(each)).includes(false) ? 1 : 0 };
       }
+      case "rm --force":
+        for (const each of argv.slice(3)) this.containers.delete(each);
+        return {};
       case "volume rm":
         return { exit: this.volumes.delete(name) ? 0 : 1 };
       case "container exists":
