@@ -72,8 +72,8 @@ export class IncomingMoves {
   /** The removals in progress, by the name of the copy. */
   readonly #removals = new Map<string, Promise<void>>();
   readonly #queue: WorkQueue<string>;
-  /** Whether this process has found a copy or started a move. If not, only its first pass needs to look for leftovers. */
-  #mayHaveCopies: boolean | undefined;
+  /** The graphs under which this host had neither copies nor moves. A new move needs a new graph. */
+  readonly #checkedGraphs = new WeakSet<object>();
 
   constructor(context: DataContext, handler: Pick<MoveHandler, "cancel">) {
     this.#context = context;
@@ -102,7 +102,6 @@ export class IncomingMoves {
       const { id } = instance.moves!;
       if (this.#tasks.has(id)) continue;
       this.#tasks.set(id, { state, instance, cancellation: new AbortController(), failures: 0 });
-      this.#mayHaveCopies = true;
       this.#queue.add(id);
     }
   }
@@ -269,9 +268,11 @@ export class IncomingMoves {
 
   /** Removes the copies of cancelled moves, including moves that were cancelled while this agent was down. */
   async #removeCancelledCopies(state: ServiceState): Promise<void> {
-    if (this.#mayHaveCopies === false) return;
+    const graph = state.graph?.spec;
+    if (graph === undefined || this.#checkedGraphs.has(graph)) return;
+    const wasIdle = this.#tasks.size === 0;
     const names = await this.#listCopies();
-    this.#mayHaveCopies ??= names.length > 0;
+    if (names.length === 0 && wasIdle && this.#tasks.size === 0) this.#checkedGraphs.add(graph);
     for (const name of names) {
       const move = name.slice(0, name.indexOf("."));
       const directory = state.instances.find(({ id }) =>
