@@ -89,7 +89,7 @@ export {
   isContextRole,
   isLimitable,
 } from "./roles.ts";
-export { redactedCharactersMin, redactedText, Redactor } from "./redactor.ts";
+export { hiddenValue, redactedCharactersMin, redactedText, Redactor } from "./redactor.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
 export {
   compareSites,

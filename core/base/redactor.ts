@@ -10,6 +10,9 @@
 /** The replacement for a secret value. */
 export const redactedText = "[redacted]";
 
+/** Replaces a value that the caller's role may not read. */
+export const hiddenValue = "(hidden)";
+
 /** Shorter values and lines are not redacted, because they would match ordinary words and numbers. */
 export const redactedCharactersMin = 6;
 

@@ -1,6 +1,14 @@
 /** Gathers the facts of a bug report. Each part can fail separately, because the cluster is probably broken. */
 import { type AnswerOf, type Client, ProblemsError } from "../../api/mod.ts";
-import { mapConcurrently, type Problem, problem, textsIn, toProblem } from "../../base/mod.ts";
+import {
+  hiddenValue,
+  mapConcurrently,
+  type Problem,
+  problem,
+  redactedText,
+  textsIn,
+  toProblem,
+} from "../../base/mod.ts";
 import { type AgentFlags, withAgentNow } from "../client/with_agent.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { readAgentLog } from "./agent_log.ts";
@@ -22,6 +30,8 @@ export interface ReportFacts {
   readonly log: Part<readonly string[]>;
   /** The input values of all retained requests that the caller may read. */
   readonly inputValues: readonly string[];
+  /** Whether a value is missing from `inputValues`, because it is secret, hidden from the caller or unreadable. */
+  readonly hasUnknownInputs: boolean;
 }
 
 const eventsMax = 1_000;
@@ -32,14 +42,19 @@ export async function gatherFacts(env: CliEnvironment, flags: AgentFlags): Promi
   const signal = AbortSignal.timeout(answerTimeoutSeconds * 1_000);
   const ask = <Value>(call: (client: Client) => Promise<Value>): Promise<Part<Value>> =>
     partOf(withAgentNow(env, flags, call), signal);
-  const readServices = async (): Promise<Pick<ReportFacts, "services" | "inputValues">> => {
+  const readServices = async (): Promise<
+    Pick<ReportFacts, "services" | "inputValues" | "hasUnknownInputs">
+  > => {
     const services = await ask((client) => client.call("services", { query: {} }, signal));
     const histories = await mapConcurrently(services.value ?? [], requestsMax, ({ ref }) => {
       const path = { namespace: ref.namespace, name: ref.service };
       return ask((client) => client.call("history", { path }, signal));
     });
     const requests = histories.flatMap(({ value }) => value ?? []);
-    return { services, inputValues: requests.flatMap(({ inputs }) => textsIn(inputs)) };
+    const inputValues = requests.flatMap(({ inputs }) => textsIn(inputs));
+    const hasUnknownInputs = [services, ...histories].some((part) => part.problem) ||
+      inputValues.some((value) => value === hiddenValue || value.includes(redactedText));
+    return { services, inputValues, hasUnknownInputs };
   };
   const [status, checks, hosts, instances, events, services, log] = await Promise.all([
     ask((client) => client.call("status", {}, signal)),

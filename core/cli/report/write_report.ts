@@ -103,8 +103,10 @@ function sectionsOf(facts: ReportFacts, filter: ReportFilter): Section[] {
       checks.map(({ check, status, message }) => [
         status,
         check,
-        // The error for a damaged document can quote the document.
-        check === "services" ? filter.summarise(message) : filter.redact(message),
+        // The error for a damaged document can quote the document, and another failure can quote an input.
+        check === "services" || status !== "ok" && facts.hasUnknownInputs
+          ? filter.summarise(message)
+          : filter.redact(message),
       ])),
     section(
       "Services",

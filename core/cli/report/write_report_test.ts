@@ -68,6 +68,27 @@ Deno.test("a report has versions, checks, events and the log, but no text of use
   match(text, /exited with code 3 \[omitted; mentions ENOSPC\]/);
 });
 
+Deno.test("a report cuts the messages of failed checks if an input's value is unknown", async () => {
+  const [request] = await fakeAgent().services.history(ref);
+  const histories = [
+    () => fail("API_AGENT_NOT_RUNNING", { what: "No agent runs" }),
+    ...["(hidden)", "a [redacted]"].map((key) => () =>
+      Promise.resolve([{ ...request, inputs: { key } }])
+    ),
+  ];
+  for (const history of histories) {
+    const agent = fakeAgent();
+    agent.services.history = history;
+    agent.doctor = () =>
+      Promise.resolve([
+        { check: "commands", status: "ok", message: "Installed: sh" },
+        { check: "images", status: "warning", message: "Not published: PRIVATE timed out" },
+      ]);
+    const { text } = await report(serveInMemory(agent));
+    match(text, /Installed: sh\n.*Not published \[omitted; mentions timed out\]/);
+  }
+});
+
 Deno.test("without an agent, a report has the log and names the missing parts", async () => {
   const fetch = () => fail("API_AGENT_NOT_RUNNING", { what: "No agent runs" });
   const { code, text, stderr } = await report({ ...serveInMemory(fakeAgent()), fetch });

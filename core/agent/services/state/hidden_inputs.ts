@@ -1,7 +1,5 @@
 /** Removes input values from responses, for the roles that may not read them. */
-import { type JsonObject, textsIn } from "../../../base/mod.ts";
-
-const hiddenValue = "(hidden)";
+import { hiddenValue, type JsonObject, textsIn } from "../../../base/mod.ts";
 
 /** Keeps the names, and replaces every value. */
 export function hideValues(values: JsonObject): JsonObject {
