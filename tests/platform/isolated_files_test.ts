@@ -31,19 +31,32 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
   );
 }
 
-Deno.test("IsolatedFiles serves other files while one operation hangs, and fails that operation at the deadline", () =>
+Deno.test("IsolatedFiles serves other files while one operation hangs", () =>
   withFifo(async (fifo, directory) => {
-    const isolated = new IsolatedFiles({ deadlineMs });
+    const isolated = new IsolatedFiles({ deadlineMs: 60_000 });
     try {
-      const order: string[] = [];
+      const order = [];
       const [before, hung, behind, same] = [
         isolated.files.list(directory),
         isolated.files.readText(fifo),
         isolated.files.list(directory),
         isolated.files.remove(fifo),
-      ].map((work, index) => codeOf(work).finally(() => order.push(String(index))));
+      ].map((work, index) => codeOf(work).finally(() => order.push(index)));
       assert.deepEqual([await before, await behind], ["answered", "answered"]);
-      assert.deepEqual(order, ["0", "2"]);
+      assert.deepEqual(order, [0, 2]);
+      await unblock(fifo);
+      assert.deepEqual([await hung, await same], ["answered", "answered"]);
+      assert.deepEqual(order, [0, 2, 1, 3]);
+    } finally {
+      isolated.close();
+    }
+  }));
+
+Deno.test("IsolatedFiles fails a hanging operation at the deadline, and those that wait for it", () =>
+  withFifo(async (fifo, directory) => {
+    const isolated = new IsolatedFiles({ deadlineMs: 1_500 });
+    try {
+      const [hung, same] = [isolated.files.readText(fifo), isolated.files.remove(fifo)].map(codeOf);
       assert.deepEqual([await hung, await same], ["ETIMEDOUT", "ETIMEDOUT"]);
       assert.equal(await codeOf(isolated.files.stat(fifo)), "ETIMEDOUT");
       await unblock(fifo);
