@@ -154,7 +154,8 @@ export class Operations {
 
   #move(site: Site): Operation {
     const command = `khutulun service move ${serviceOf(site)} db-0`;
-    return { title: `move the database of ${site}`, command, effects: withDowntime(site) };
+    const retry = `soak await-move ${site}`;
+    return { title: `move the database of ${site}`, command, retry, effects: withDowntime(site) };
   }
 
   #backup(site: Site): Operation {

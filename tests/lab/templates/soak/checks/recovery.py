@@ -27,6 +27,18 @@ def follow_advice(service):
         print("#", found[0], shell(f"{found[0]} --timeout 2m"), sep="\n")
 
 
+def await_move(site: str) -> None:
+    """A service is ready while its data is copied for the first time, so only the plan shows the pending move."""
+    deadline = time.monotonic() + recovery_seconds_max
+    while time.monotonic() < deadline:
+        plan = shell(f"khutulun service plan {services[site]} -o json 2> /dev/null")
+        if '"instances":' in plan and '"moves":' not in plan:
+            return
+        print("waiting for the move")
+        time.sleep(3)
+    violation(f"The move of {site} does not end")
+
+
 def recover(after_fault):
     start = advised = agreed = time.monotonic()
     while True:

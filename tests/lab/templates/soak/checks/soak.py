@@ -10,6 +10,7 @@
   soak succeeds COMMAND…    runs a command that must succeed
   soak fails COMMAND…       runs a command that must exit with 1
   soak interrupt N COMMAND… presses Ctrl-C after N seconds, and waits until the agent has handled a request that is in progress
+  soak await-move SITE      waits until the agents have finished or cancelled a move whose command was interrupted
   soak recover [--fault]    waits until all services are ready, and compares that status with the clients' view
   soak record               records the units, journal and disk of this host
   soak check                checks the invariants
@@ -82,6 +83,7 @@ def verdict():
     "succeeds": lambda *command: exits_with(0, command),
     "fails": lambda *command: exits_with(1, command),
     "interrupt": interrupt,
+    "await-move": recovery.await_move,
     "recover": lambda *flags: recovery.recover("--fault" in flags),
     "record": host_facts.record,
     "check": invariants.check,
