@@ -54,7 +54,11 @@ export function createServicesContext(context: AgentContext, language: Language)
     ...context,
     userIds,
     confinements,
-    catalog: new PluginCatalog(store, new PluginServers(context)),
+    catalog: new PluginCatalog(
+      store,
+      new PluginServers(context),
+      () => context.bus.requestReconcile("all", "plugins"),
+    ),
     profiles: new ProfileCatalog(store),
     substitutes: new SubstituteCatalog(store),
     language,

@@ -79,7 +79,7 @@ export function builtInController(context: ServicesContext): Controller {
         if (outcome === "unchanged") upToDate = current;
       }
       // Reload the catalog even if another host registered the new plugins.
-      if (await context.catalog.refresh()) context.bus.requestReconcile("all", "plugins");
+      await context.catalog.refresh();
       context.catalog.isUpgradePending = outcome === "waiting";
     },
   };

@@ -38,15 +38,18 @@ export class PluginCatalog implements PluginSource {
   #readsStarted = 0;
   #lastAppliedRead = 0;
   #firstRead: Promise<unknown> | undefined;
-  #hasNewSuccessors = false;
 
   /** Whether another host may register this version's plugins at any moment. */
   isUpgradePending = false;
   /** The pins of the requests for which `common` was read during the upgrade. */
   readonly #checkedPins = new WeakSet<object>();
 
-  /** Without `servers`, plugins that are served by a program cannot be called. */
-  constructor(private readonly store: Store, readonly servers?: PluginServers) {
+  /** Without `servers`, plugins that are served by a program cannot be called. Any read that finds an upgraded plugin calls `onUpgrade`. */
+  constructor(
+    private readonly store: Store,
+    readonly servers?: PluginServers,
+    private readonly onUpgrade?: () => void,
+  ) {
   }
 
   /** The loaded plugins that implement `checkDrift`. They include the plugins of all services on this host. */
@@ -54,13 +57,9 @@ export class PluginCatalog implements PluginSource {
     return [...this.#driftCheckers.values()];
   }
 
-  /** Checks for upgraded built-in plugins. Returns true if any plugin has a new successor. */
-  async refresh(): Promise<boolean> {
-    const before = this.#successors;
+  /** Checks for upgraded built-in plugins. */
+  async refresh(): Promise<void> {
     await this.#readCommon();
-    const hasChanged = this.#hasNewSuccessors || this.#successors !== before;
-    this.#hasNewSuccessors = false;
-    return hasChanged;
   }
 
   /** An upgraded built-in plugin keeps its digest from `pins`, so that the upgrade does not change the service. */
@@ -105,7 +104,7 @@ export class PluginCatalog implements PluginSource {
     const isKnown = successors.size === this.#successors.size &&
       [...successors].every(([old, { digest }]) => this.#successors.get(old)?.digest === digest);
     if (!isKnown) this.#successors = successors;
-    this.#hasNewSuccessors ||= !isKnown && !isFirst;
+    if (!isKnown && !isFirst) this.onUpgrade?.();
     return common;
   }
 
