@@ -69,6 +69,19 @@ Deno.test("a newly started agent uses the upgraded version of a pinned built-in 
     assert.equal(await new PluginCatalog(store).effectiveDigest(first), second);
   }));
 
+Deno.test("the read that finds an upgraded plugin reports the upgrade at once, and only once", () =>
+  withPlugin(async (store, put) => {
+    await put("1.0.0", "agent");
+    let upgrades = 0;
+    const catalog = new PluginCatalog(store, undefined, () => upgrades++);
+    await catalog.refresh();
+    await put("2.0.0", "agent");
+    await catalog.current("default");
+    assert.equal(upgrades, 1);
+    await catalog.refresh();
+    assert.equal(upgrades, 1);
+  }));
+
 Deno.test("a slow, stale read of the plugins does not undo an upgrade", () =>
   withPlugin(async (store, put) => {
     const first = await put("1.0.0", "agent");
@@ -81,7 +94,8 @@ Deno.test("a slow, stale read of the plugins does not undo an upgrade", () =>
     const slow = catalog.refresh();
     packages.currents = currents;
     await put("2.0.0", "agent");
-    assert.equal(await catalog.refresh(), true);
+    await catalog.refresh();
+    assert.equal(await versionFor(catalog, first), "2.0.0");
     late.resolve();
     await slow;
     assert.equal(await versionFor(catalog, first), "2.0.0");
