@@ -580,6 +580,17 @@ Deno.test("host drain --leave-data waits for the moving replicas of a service wh
   assert.equal(stderr, "Waiting for hello/web-0 to move\n");
 });
 
+Deno.test("host lost does not report a service that cannot move as rescheduled", async () => {
+  const host = await fakeAgent().hosts.get("alpha");
+  const problems = [problem("PLAN_STAYS", { what: "It stays" })];
+  const services = [{ ref: host.placed[0].ref, generation: 2, changed: true, problems }];
+  const { code, stdout } = await run("host lost alpha --confirm", {
+    hosts: { lose: () => Promise.resolve({ changed: true, host, services }) },
+  });
+  assert.equal(code, 1);
+  assert.match(stdout, /is marked as lost\n$/);
+});
+
 Deno.test("host drain waits until the host is empty, and lists the remaining instances meanwhile", async () => {
   const shown = await fakeAgent().hosts.get("alpha");
   const left = [shown.placed, shown.placed, []];

@@ -3,6 +3,7 @@ import {
   formatBytes,
   formatDurationMs,
   formatServiceRef,
+  hasErrors,
   livenessText,
 } from "../../../base/mod.ts";
 import type { HostAnswer, HostChange, HostDetail } from "../../../api/mod.ts";
@@ -231,8 +232,9 @@ async function reportHostChange(
   else {
     const unchanged = answer.changed ? "" : " already";
     env.stdout.write(`Host "${answer.host.name}" ${done}${unchanged}\n`);
-    for (const { ref, generation, changed } of answer.services) {
-      if (!changed) continue;
+    for (const { ref, generation, changed, problems } of answer.services) {
+      // A new generation may only record that an instance cannot move.
+      if (!changed || hasErrors(problems)) continue;
       env.stdout.write(`  ${formatServiceRef(ref)} was rescheduled (generation ${generation})\n`);
     }
   }
