@@ -1,6 +1,6 @@
 import { livenessText } from "../../../core/base/mod.ts";
 import type { ClusterOverview } from "../api/types.ts";
-import { formatCount, formatNumber, formatProcessCount } from "../format/numbers.ts";
+import { formatCount, formatNumber } from "../format/numbers.ts";
 
 /** Returns the home page's heading. Counts root causes, not the individual failures that they produce. */
 export function headline({ causes }: Pick<ClusterOverview, "causes">): string {
@@ -8,9 +8,10 @@ export function headline({ causes }: Pick<ClusterOverview, "causes">): string {
   return `${formatCount(causes.length, "problem needs", "problems need")} attention`;
 }
 
-/** Returns the line below the heading: the number of running processes and of hosts. */
+/** Returns the line below the heading: the number of hosts and of ready workloads, which include jobs that are not running. */
 export function summary({ causes, ready, wanted, hosts }: ClusterOverview): string {
-  const run = formatProcessCount(ready, wanted);
+  const part = ready < wanted ? `${formatNumber(ready)} of ` : "";
+  const run = `${part}${formatCount(wanted, "workload")} ready`;
   const status = causes.length > 0 && ready < wanted ? `Everything else is healthy: ${run}` : run;
   return `${status} on ${hostsText(hosts)}.`;
 }
