@@ -2,13 +2,13 @@
 
 /** Seconds on one core. Add a file if it appears among the slowest files of its tier. */
 export const slowFiles: Readonly<Record<string, number>> = {
-  "core/agent/features/data/directories/data_test.ts": 10,
-  "core/agent/features/data/directories/missing_disk_test.ts": 8,
-  "core/agent/features/data/moves/move_test.ts": 5,
-  "core/agent/features/mesh/child_services_test.ts": 5,
   "core/api/server/read_logs_test.ts": 6,
   "core/cli/client/watch_test.ts": 16,
   "tests/agent/background_commands_test.ts": 5,
+  "tests/agent/child_services_test.ts": 5,
+  "tests/agent/data_test.ts": 10,
+  "tests/agent/missing_disk_test.ts": 8,
+  "tests/agent/move_test.ts": 5,
   "tests/agent/reload_test.ts": 5,
   "tests/agent/rollback_race_test.ts": 11,
   "tests/cli/compose_deploy_test.ts": 6,

@@ -4,9 +4,9 @@ import {
   deployAndFollow,
   helloRef,
   helloRequest,
-} from "../../../../../tests/support/simulation/simulated_service.ts";
-import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
-import type { DataView } from "../../../mod.ts";
+} from "../support/simulation/simulated_service.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
+import type { DataView } from "../../core/agent/mod.ts";
 
 const names = ["alpha", "bravo", "charlie"];
 

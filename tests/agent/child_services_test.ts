@@ -1,20 +1,12 @@
 import assert from "node:assert/strict";
-import { client } from "../../../../tests/support/fixtures/self_modifying_hello.ts";
-import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
-import { helloRef, helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
-import {
-  childServiceSweeps,
-  greetings,
-} from "../../../../tests/support/simulation/child_service_sweeps.ts";
-import {
-  clientOf,
-  deployParent,
-  registerSite,
-  site,
-} from "../../../../tests/support/fixtures/tenants.ts";
-import { testSize } from "../../../../tests/support/test_size.ts";
-import type { Problem } from "../../../base/mod.ts";
-import type { ChildRequest } from "../../../mesh/mod.ts";
+import { client } from "../support/fixtures/self_modifying_hello.ts";
+import { SimulatedHost } from "../support/simulation/simulated_host.ts";
+import { helloRef, helloRequest } from "../support/simulation/simulated_service.ts";
+import { childServiceSweeps, greetings } from "../support/simulation/child_service_sweeps.ts";
+import { clientOf, deployParent, registerSite, site } from "../support/fixtures/tenants.ts";
+import { testSize } from "../support/test_size.ts";
+import type { Problem } from "../../core/base/mod.ts";
+import type { ChildRequest } from "../../core/mesh/mod.ts";
 
 const eve = { namespace: "default", service: "tenant-eve" };
 

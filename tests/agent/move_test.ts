@@ -1,14 +1,14 @@
 /** Tests moving instances with their data, on a simulated cluster of three hosts. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
   helloRequest,
-} from "../../../../../tests/support/simulation/simulated_service.ts";
-import type { ProblemError } from "../../../../base/mod.ts";
-import { copySourceId } from "../directories/moved_data.ts";
-import { testSize } from "../../../../../tests/support/test_size.ts";
+} from "../support/simulation/simulated_service.ts";
+import type { ProblemError } from "../../core/base/mod.ts";
+import { copySourceId } from "../../core/agent/features/data/directories/moved_data.ts";
+import { testSize } from "../support/test_size.ts";
 
 const names = ["alpha", "bravo", "charlie"];
 

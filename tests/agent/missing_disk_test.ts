@@ -1,17 +1,17 @@
 /** Tests data on unmounted disks, on a simulated cluster of three hosts. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import { directoryByCommands } from "../../../../../tests/support/plugins/model_plugins.ts";
-import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
+import { directoryByCommands } from "../support/plugins/model_plugins.ts";
+import { TestCluster } from "../support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
   helloRequest,
-} from "../../../../../tests/support/simulation/simulated_service.ts";
-import type { Problem } from "../../../../base/mod.ts";
-import type { MemoryDisk } from "../../../../sim/mod.ts";
-import type { DataView } from "../../../mod.ts";
-import { copySourceId } from "./moved_data.ts";
-import { testSize } from "../../../../../tests/support/test_size.ts";
+} from "../support/simulation/simulated_service.ts";
+import type { Problem } from "../../core/base/mod.ts";
+import type { MemoryDisk } from "../../core/sim/mod.ts";
+import type { DataView } from "../../core/agent/mod.ts";
+import { copySourceId } from "../../core/agent/features/data/directories/moved_data.ts";
+import { testSize } from "../support/test_size.ts";
 
 /** The time for the cluster to react. The full size also covers the periodic work that follows. */
 const settleMs = testSize({ sample: 20_000, full: 60_000 });
