@@ -15,7 +15,7 @@ import {
   type StepHeader,
   type Verb,
 } from "../plugin/mod.ts";
-import type { FileInfo, Logger } from "../ports/mod.ts";
+import { type FileInfo, ifMissing, type Logger } from "../ports/mod.ts";
 import { type FileDigests, largeBytesMin, packageLimits, sha256 } from "../store/mod.ts";
 import type {
   HostServices,
@@ -87,10 +87,13 @@ export class HostFunctions {
     switch (call.name) {
       case "exec":
         return await this.#exec(call.input);
+      // A path can be removed between its check and its read.
       case "read_file":
-        return await this.#readFile(call.input);
+        return await this.#readFile(call.input).catch(ifMissing({ exists: false }));
       case "list_dir":
-        return await this.#listDirectory(call.input.path);
+        return await this.#listDirectory(call.input.path).catch(
+          ifMissing({ exists: false, entries: [] }),
+        );
       case "write_file": {
         const { step, ...write } = call.input;
         return await this.#append(step, { write });

@@ -260,6 +260,33 @@ Deno.test("read_file calls stat only once, for both existing and missing files",
   assert.deepEqual(looks, [path, `${path}/a`, path, `${path}/b`]);
 });
 
+Deno.test("a path that is removed between its check and its read does not exist", async () => {
+  const path = `${home}/khutulun.shop.web-0`;
+  const disk = new MemoryDisk(() => 0);
+  disk.makeDirectory(`${path}/folder`, 0o755, true);
+  for (const name of ["a", "b"]) disk.writeNew(`${path}/${name}`, new Uint8Array(), 0o644);
+  class VanishingFiles extends MemoryFiles {
+    override async stat(asked: string) {
+      const info = await super.stat(asked);
+      if (info?.kind === "file") await this.remove(asked);
+      if (asked === `${path}/folder`) await this.removeDirectory(asked);
+      return info;
+    }
+  }
+  const answers: unknown[] = [];
+  const outer: PluginModel = async ({ items }, host) => {
+    answers.push(
+      await host("read_file", { path: `${path}/a` }),
+      await host("read_file", { path: `${path}/b`, digestOnly: true }),
+      await host("list_dir", { path: `${path}/folder` }),
+    );
+    return done(items);
+  };
+  const { invoker } = world({ outer }, {}, {}, new VanishingFiles(disk));
+  await invoker.call({ name: "outer" }, request("remove", [web]));
+  assert.deepEqual(answers, [{ exists: false }, { exists: false }, { exists: false, entries: [] }]);
+});
+
 Deno.test("call() sends a plugin only the fields of its contract version", async () => {
   const told = async (contract: 1 | 2) => {
     let heard: unknown;
