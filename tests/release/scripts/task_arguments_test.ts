@@ -14,9 +14,7 @@ const scripts = Object.entries(tasks).flatMap(([name, command]) => {
 Deno.test("every script task prints its usage with --help", async () => {
   assert.deepEqual(
     Object.keys(tasks).filter((task) => !scripts.some(({ name }) => name === task)),
-    [
-      "check",
-    ],
+    ["check", "check:python"],
   );
   for (const { name, script } of scripts) {
     const { code, stdout, stderr } = await runScript(script, "--help");
