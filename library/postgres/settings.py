@@ -48,6 +48,9 @@ def running() -> list[str]:
 
 def await_replica(member: str) -> None:
     def is_replicating() -> bool:
+        # A server can stream before Patroni sees that it has started. Until then, Patroni applies no change to it.
+        if patroni(member, "GET /patroni").get("state") != "running":
+            return False
         replicas = call(find_primary(), "status").get("replicas", {})
         return member in replicas and any(each["is_sync"] for each in replicas.values())
 
@@ -94,19 +97,28 @@ def is_pending(member: str) -> bool:
     return bool(patroni(member, "GET /patroni").get("pending_restart"))
 
 
-def restart_replicas() -> None:
-    for member in filter(is_pending, replicas_of(ask_all())):
-        log(f"Restarting {member}")
-        patroni(member, "POST /restart", {"timeout": START_SECONDS_MAX})
-        await_replica(member)
+def needs_restart(replica: str, expected: Json) -> bool:
+    """Also compares the values, because Patroni does not flag a change that arrived while the server was starting."""
+    live = call(replica, "settings")
+    return is_pending(replica) or any(
+        live[name][1] == "postmaster" and live[name][0] != expected[name] for name in expected.keys() & live.keys()
+    )
 
 
-def restart_all() -> None:
-    restart_replicas()
+def restart_replicas(expected: Json) -> None:
+    for member in replicas_of(ask_all()):
+        if needs_restart(member, expected):
+            log(f"Restarting {member}")
+            patroni(member, "POST /restart", {"timeout": START_SECONDS_MAX})
+            await_replica(member)
+
+
+def restart_all(expected: Json) -> None:
+    restart_replicas(expected)
     primary, replicas = find_primary(), replicas_of(ask_all())
     if not is_pending(primary):
         return
-    if replicas and not is_pending(replicas[-1]):
+    if replicas and not needs_restart(replicas[-1], expected):
         log(f"Switching over from {primary} to {replicas[-1]}")
         wait_until(
             lambda: find_primary() != primary or patroni(primary, "POST /switchover", {"leader": primary}),
@@ -120,7 +132,7 @@ def restart_all() -> None:
         patroni(primary, "POST /restart", {"timeout": START_SECONDS_MAX})
         for member in replicas:
             await_replica(member)
-    restart_replicas()
+    restart_replicas(expected)
 
 
 def is_in_effect(expected: Json) -> bool:
@@ -177,7 +189,7 @@ def main() -> None:
         old = json.loads(shared.get("managed_parameters", "{}"))
         expected = test(old, new)
         store(old, new)
-        restart_all()
+        restart_all(expected)
         wait_until(lambda: is_in_effect(expected), 20, "Patroni does not accept the input parameters")
         patroni(find_primary(), "PATCH /config", {"applied_parameters": json.dumps(new)})
     # Only a change is tested, so that an outage of the archive does not block other updates.
