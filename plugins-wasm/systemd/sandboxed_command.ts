@@ -1,5 +1,6 @@
 /** Runs `service exec` and health checks in a transient service with the sandbox of their program. A scope cannot have a sandbox. */
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
+import { shellWords } from "../_shared/texts";
 import { variablesPath } from "../_shared/variables";
 import { ExecRequest } from "./exec_request";
 import { lowPorts } from "./program_text";
@@ -15,8 +16,15 @@ const boundToClient = "scope=run-khutulun-$$-$(date +%s%N).scope; client=$1; shi
   'exec "$client" $0 --scope --quiet --collect --description="Client of a command" --unit="$scope" -- ' +
   '"$client" --property=BindsTo="$scope" --property=After="$scope" "$@"';
 
+/**
+ * Runs the script in KHUTULUN_COMMAND, with the unit's standard input as descriptor 3. The arguments of a transient service must
+ * contain no "$" or ";": if systemd reloads before the service starts, version 257 doubles "$", and 252 escapes both.
+ */
+const fromVariable =
+  "exec 3<&0 && (command -p printenv KHUTULUN_COMMAND || echo exit 127) | /bin/sh";
+
 /** systemd takes death by SIGTERM for a success, so a stopped command would exit with 0. */
-const reportingStop = 'trap : INT QUIT; trap "exit 143" TERM; (exec "$@"); exit';
+const reportingStop = `trap : INT QUIT && trap "exit 143" TERM && ${fromVariable}`;
 
 export function sandboxedCommand(
   item: Item,
@@ -53,12 +61,10 @@ export function sandboxedCommand(
   } else argv.push("--pty");
   argv.push(`--description=Command in ${item.id} of ${item.service}`);
   for (let i = 0; i < properties.length; i++) argv.push(`--property=${properties[i]}`);
-  // The shell searches the program's PATH. systemd expands variables in the arguments, unless "$" is doubled.
-  const command = ["/bin/sh", "-c", request.isCheck ? 'exec "$@"' : reportingStop, "sh"].concat(
-    request.command,
-  );
-  argv.push("--");
-  for (let i = 0; i < command.length; i++) argv.push(command[i].split("$").join("$$"));
+  // The shell searches the program's PATH.
+  const script = `unset KHUTULUN_COMMAND; exec ${shellWords(request.command)} <&3 3<&-`;
+  argv.push(`--setenv=KHUTULUN_COMMAND=${script}`);
+  argv = argv.concat(["--", "/bin/sh", "-c", request.isCheck ? fromVariable : reportingStop]);
   if (request.isCheck) return argv;
   if (version >= 254) user.push("--expand-environment=no");
   return ["sh", "-c", boundToClient, user.join(" ")].concat(argv);
