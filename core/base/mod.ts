@@ -101,6 +101,7 @@ export {
   siteUrl,
   wildcardOf,
 } from "./sites.ts";
+export { transientServiceCommand } from "./transient_service.ts";
 export { parseLogins } from "./site_logins.ts";
 export {
   type ConfiguredSite,

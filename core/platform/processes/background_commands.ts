@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { transientServiceCommand } from "../../base/mod.ts";
 import type {
   BackgroundCommand,
   BackgroundCommands,
@@ -143,7 +144,7 @@ export class SystemBackgroundCommands implements BackgroundCommands {
         ...["systemd-run", `--${systemd}`, "--quiet", "--collect", `--unit=${name}`],
         `--description=Khutulun: ${description}`,
         ...properties.map((each) => `--property=${each}`),
-        ...["--", "/bin/sh", script.replaceAll("$", "$$$$")],
+        ...transientServiceCommand(["/bin/sh", script]),
       ];
       const { exit, failure, stderr } = await this.#processes.run({ argv, timeoutMs: startMsMax });
       if (exit !== 0) throw new Error(`systemd-run failed: ${stderr.trim() || failure}`);

@@ -1,4 +1,10 @@
-import { fail, formatServiceRef, Mutex, type ServiceRef } from "../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  Mutex,
+  type ServiceRef,
+  transientServiceCommand,
+} from "../../../base/mod.ts";
 import { fenceMs, type Step } from "../../../plan/mod.ts";
 import { FileError } from "../../../ports/mod.ts";
 import type { AgentOptions, AgentPorts } from "../context/agent_ports.ts";
@@ -224,8 +230,7 @@ export class Fence {
       "--collect",
       `--unit=${guardUnit}`,
       description,
-      "--",
-      ...argv,
+      ...transientServiceCommand(argv),
     );
   }
 

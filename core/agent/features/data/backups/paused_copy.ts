@@ -4,7 +4,12 @@
  * The copy runs in a transient unit, whose `ExecStopPost` thaws the programs even if the agent or the copy is killed.
  * `systemctl freeze` is not used, because systemd would then refuse to stop the programs.
  */
-import { fail, formatBytes, formatDurationMs } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatBytes,
+  formatDurationMs,
+  transientServiceCommand,
+} from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
 import type { CommandResult } from "../../../../ports/mod.ts";
 import { describeFailure } from "../../../runtime/context/commands.ts";
@@ -103,7 +108,8 @@ export class PausedCopy {
         ],
         `--property=RuntimeMaxSec=${pauseMsMax / 1_000}`,
         "--property=ExecStopPost=/bin/sh pause.sh thaw",
-        ...["--", "/bin/sh", "pause.sh", ...paths.map((each) => each.replaceAll("$", () => "$$"))],
+        "--description=Khutulun: paused copy for a backup",
+        ...transientServiceCommand(["/bin/sh", "pause.sh", ...paths]),
       ], shutdown.signal));
     // systemd reports a unit that was stopped as successful.
     if (!await files.stat(`${directory}/complete`)) {

@@ -1,4 +1,4 @@
-import { fail, visibleLine } from "../../../../base/mod.ts";
+import { fail, transientServiceCommand, visibleLine } from "../../../../base/mod.ts";
 import type { CommandResult } from "../../../../ports/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
@@ -60,9 +60,10 @@ export class SystemdControl implements HostControl {
       await this.#runOrFail([
         ...["systemd-run", `--unit=${unit}`, "--remain-after-exit", "--quiet"],
         ...["--setenv=DEBIAN_FRONTEND=noninteractive", `--setenv=DPKG_FORCE=${dpkgForce}`],
+        "--description=Khutulun: command of host reboot --run",
+        // `eval` keeps the line out of the arguments, where a `pkill -f` in it would match its own shell.
         `--setenv=KHUTULUN_PATCH=${line}`,
-        // The command is passed in a variable, because systemd would expand `$NAME` in an argument.
-        ...["--", "/bin/sh", "-c", 'eval "$KHUTULUN_PATCH"'],
+        ...transientServiceCommand(["/bin/sh", "-c", 'eval "$KHUTULUN_PATCH"']),
       ]);
       return "running";
     }
