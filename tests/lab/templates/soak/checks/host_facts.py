@@ -26,7 +26,7 @@ inventory_commands = {
 def record():
     if socket.gethostname() == "h1":
         state_listing.write_text(shell(f"find {state} -ignore_readdir_race -name '.glusterfs*' -prune -o -printf '%y %T@ /%P\\n'"))
-    units = shell("systemctl show --state=running -p Id,InvocationID 'khutulun.*.service'")
+    units = shell("systemctl show --state=running,reloading -p Id,InvocationID 'khutulun.*.service'")
     journal = shell("journalctl -q -o short-unix --cursor-file /root/cursor | grep -a ': soak: '")
     memory = shell("grep RssAnon /proc/$(systemctl show -P MainPID khutulun)/status")
     append(socket.gethostname(), {
