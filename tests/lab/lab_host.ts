@@ -1,4 +1,5 @@
 /** The parts that container hosts and hosts with their own kernel share: a name, a network namespace and a control group. */
+import { shellLine } from "../../core/base/mod.ts";
 import { type CommandResult, must, run } from "./command.ts";
 import { addressOf, type Laboratory } from "./laboratory.ts";
 import { cgroupRoot } from "./machine.ts";
@@ -57,11 +58,11 @@ export abstract class LabHost {
 
   /** Runs a command as a user in the host, inside the user's own systemd manager. */
   async execAs(user: string, argv: readonly string[], timeoutMs = 60_000): Promise<CommandResult> {
-    // Escape "$", because systemd substitutes "${NAME}" in a unit's arguments.
-    const words = argv.map((word) => word.replaceAll("$", "$$$$"));
+    // The command is in a variable, because systemd changes "$" in the arguments of a transient service if it reloads before the start.
     return await this.exec([
       ...["systemd-run", "--user", `--machine=${user}@.host`, "--quiet", "--collect"],
-      ...["--pipe", "--wait", "--", ...words],
+      `--setenv=LAB_COMMAND=unset LAB_COMMAND; exec ${shellLine(argv)}`,
+      ...["--pipe", "--wait", "--", "/bin/bash", "-c", "source <(printenv LAB_COMMAND)"],
     ], timeoutMs);
   }
 
