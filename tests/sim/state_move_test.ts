@@ -111,6 +111,46 @@ for (const fault of [{ stop: "after" }, { fail: "ENOSPC" }, { doneButFails: "EIO
   });
 }
 
+function timeOutNextWrite(host) {
+  host.agentProcess.faults.add({
+    operations: ["writeNew"],
+    subject: /^"?\/state\/namespaces/,
+    times: 1,
+    fault: { fail: "ETIMEDOUT" },
+  });
+}
+
+for (const [at, role] of ["the coordinator", "another host"].entries()) {
+  Deno.test(`a move waits for a write that has timed out on ${role}, while deploys continue`, async () => {
+    const { acknowledged, begin, clock, handlers, hosts, settled, write } = await running();
+    timeOutNextWrite(hosts[at]);
+    await clock.run(write(at, "late"));
+    await clock.advance(5_000);
+    await clock.run(begin());
+    await clock.advance(15_000);
+    await clock.run(write(2, "meanwhile"));
+    ok(acknowledged.includes("meanwhile"));
+    equal((await clock.run(handlers(0).stateMove.get())).move.phase, "copying");
+    await clock.advance(10_000);
+    equal(await settled(), "/new");
+  });
+
+  Deno.test(`a write that times out on ${role} during the copy cancels the move, which names the host`, async () => {
+    const { begin, clock, handlers, hosts, settled, write } = await running();
+    const resume = hosts[0].agentProcess.faults.add({
+      subject: /\.incoming.*namespaces/,
+      fault: { hang: true },
+    });
+    await clock.run(begin());
+    timeOutNextWrite(hosts[at]);
+    await clock.run(write(at, "late"));
+    resume();
+    equal(await settled(), "/state");
+    const { move } = await clock.run(handlers(0).stateMove.get());
+    match(move.why, new RegExp(`^Host "${hosts[at].name}": A write to the state has timed out`));
+  });
+}
+
 /** Stops the coordinator just before its commit, while all hosts hold back their writes. */
 async function paused() {
   const world = await running();

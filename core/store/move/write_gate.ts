@@ -4,7 +4,7 @@ import type { Clock, Files } from "../../ports/mod.ts";
 import { isFileError } from "../files/file_problems.ts";
 
 /** A write that has timed out may still arrive. A server that has answered for this long is assumed to have processed it. */
-const lateWriteMs = 30_000;
+const lateWriteMsMax = 30_000;
 
 interface Pause {
   readonly ended: PromiseWithResolvers<void>;
@@ -45,6 +45,11 @@ export class WriteGate {
     };
   }
 
+  /** The time for which a write that has timed out may still arrive. Until it is 0, `pause()` fails. */
+  get lateWriteMs(): number {
+    return Math.max(0, Math.ceil(this.#timedOutMs + lateWriteMsMax - this.clock.monotonicMs()));
+  }
+
   /**
    * Resolves once no write is in progress. Later writes wait for `resume()` or `close()`.
    *
@@ -54,7 +59,7 @@ export class WriteGate {
     const heartbeats = [`${hostDirectory}/heartbeat`, `${hostDirectory}/.heartbeat.tmp`];
     this.#pause ??= { ended: Promise.withResolvers(), heartbeats, confirmHeartbeat };
     await Promise.allSettled(this.#inFlight);
-    if (this.clock.monotonicMs() - this.#timedOutMs >= lateWriteMs) return;
+    if (this.lateWriteMs === 0) return;
     fail("STATE_UNREACHABLE", {
       what: "A write to the state has timed out, and may still arrive",
       fix: "Try again in a minute",

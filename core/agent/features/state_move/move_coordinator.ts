@@ -1,5 +1,5 @@
 /** Coordinates a move: checks all hosts, copies the state, pauses all writes, copies the last changes, and commits. */
-import { requireCapability, toProblem } from "../../../base/mod.ts";
+import { type Problem, ProblemError, requireCapability, toProblem } from "../../../base/mod.ts";
 import { Layout, type MoveRecord, type MoveSpec } from "../../../store/mod.ts";
 import { askHosts, type HostAnswer } from "../../runtime/members/ask_hosts.ts";
 import { restartWord } from "../../runtime/members/heartbeat_words.ts";
@@ -69,7 +69,8 @@ export class MoveCoordinator {
     try {
       await target.prepare(leftovers);
       const answers = await this.#require(hosts, to, { ask: "move-target", id, to });
-      void moves.guarded(to, () => this.#run(record, hosts))
+      const lateWriteMs = Math.max(...answers.map((each) => each.lateWriteMs ?? 0));
+      void moves.guarded(to, () => this.#run(record, hosts, lateWriteMs))
         .catch((error) => this.#cancel(move, error))
         .then(() => this.#finish(hosts));
       return [...new Set(answers.flatMap(({ warnings = [] }) => warnings))];
@@ -79,10 +80,15 @@ export class MoveCoordinator {
     }
   }
 
-  async #run({ generation, spec: move }: MoveRecord, hosts: readonly string[]): Promise<void> {
+  async #run(
+    { generation, spec: move }: MoveRecord,
+    hosts: readonly string[],
+    lateWriteMs: number,
+  ): Promise<void> {
     const { clock, moves, shutdown: { signal }, ungated } = this.context;
     const target = moves.target(move);
     const copier = this.#progress = moves.copier(target, signal);
+    if (lateWriteMs > 0) await clock.sleep(lateWriteMs, signal);
     await copier.pass();
     await this.#require(hosts, move.to, { ask: "move-pause", generation });
     await clock.sleep(cacheMs, signal);
@@ -162,13 +168,17 @@ export class MoveCoordinator {
     to: string,
     request: MoveRequest,
   ): Promise<UpkeepAnswer[]> {
-    return [...await this.#ask(hosts, request, answerMsMax)].map(([host, { value, unknown }]) =>
-      value ?? refuseMove(
+    const refuse = (host: string, { what, why = what, fix }: Problem): never =>
+      refuseMove(
         to,
-        `Host "${host}": ${unknown!.why ?? unknown!.what}`,
-        unknown!.fix ?? "Every host must take part. Start the host, or remove it from the cluster",
-      )
-    );
+        `Host "${host}": ${why}`,
+        fix ?? "Every host must take part. Start the host, or remove it from the cluster",
+      );
+    const answers = await this.#ask(hosts, request, answerMsMax).catch((error) => {
+      if (!(error instanceof ProblemError)) throw error;
+      return refuse(this.context.host, error.problem);
+    });
+    return [...answers].map(([host, { value, unknown }]) => value ?? refuse(host, unknown!));
   }
 }
 

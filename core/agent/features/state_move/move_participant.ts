@@ -52,6 +52,7 @@ export class MoveParticipant {
     if (request.ask === "move-target") {
       return {
         warnings: await moves.guarded(request.to, () => checkTarget(this.context, request)),
+        lateWriteMs: this.gate.lateWriteMs,
       };
     }
     await this.#pauseWrites(request.generation);

@@ -81,6 +81,8 @@ export const upkeepAnswer = z.strictObject({
   stateCopy: z.strictObject({ serial: z.number(), isInUse: z.boolean() }).optional(),
   /** The directory in which the host's agent uses the state. */
   statePath: z.string().optional(),
+  /** The time for which a write to the state that has timed out may still arrive. */
+  lateWriteMs: z.number().optional(),
   warnings: z.array(z.string()).optional(),
   siteFault: siteFault.optional(),
   needsReboot: z.boolean().optional(),
