@@ -40,7 +40,7 @@ function moveState(directory: string): Operation {
     command,
     retry: command,
     after: [
-      `find /mnt/state -mindepth 1 -maxdepth 1 -name '[0-9]*' ! -path ${directory} -exec rm -r {} +`,
+      `find /mnt/state -mindepth 1 -maxdepth 1 -exec test -e {}/moved-to ';' -exec rm -r {} +`,
     ],
     effects: [],
   };
