@@ -111,6 +111,35 @@ for (const fault of [{ stop: "after" }, { fail: "ENOSPC" }, { doneButFails: "EIO
   });
 }
 
+/** Returns as soon as the restart of an agent has cancelled a move whose copy would take minutes. */
+async function cancelledDuringCopy() {
+  const world = await running();
+  const { begin, clock, handlers, hosts } = world;
+  const lift = hosts[0].injectFault({ subject: /\.incoming/, fault: { delayMs: 1_000 } });
+  await clock.run(begin());
+  hosts[2].crash();
+  for (let round = 0; round < 100; round++) {
+    await clock.advance(100);
+    const { move, waiting } = await clock.run(handlers(0).stateMove.get());
+    if (move.phase === "cancelled" && waiting.length === 0) return { ...world, lift };
+  }
+  throw new Error("the move was not cancelled");
+}
+
+Deno.test("a cancelled move stops copying, and removes its copy", async () => {
+  const { clock, target } = await cancelledDuringCopy();
+  await clock.advance(45_000);
+  deepEqual(target.list("/"), []);
+});
+
+Deno.test("a cancelled move can be repeated at once", async () => {
+  const { begin, clock, lift, settled, target } = await cancelledDuringCopy();
+  await clock.run(begin());
+  lift();
+  equal(await settled(), "/new");
+  deepEqual(target.list("/").filter((name) => name.startsWith(".incoming")), []);
+});
+
 function timeOutNextWrite(host) {
   host.agentProcess.faults.add({
     operations: ["writeNew"],

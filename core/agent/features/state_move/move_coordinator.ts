@@ -14,6 +14,8 @@ const statusMsMax = 3_000;
 
 export class MoveCoordinator {
   #progress: { readonly copiedBytes: number } | undefined;
+  /** The last move that has passed its checks, and the end of its clean-up. */
+  #last: { readonly id: string; readonly finished: Promise<void> } | undefined;
 
   constructor(
     private readonly context: MoveContext,
@@ -39,6 +41,7 @@ export class MoveCoordinator {
   async begin(to: string): Promise<StateMoveView> {
     const { isolation, moves, options: { state } } = this.context;
     if (to === state) return await this.get();
+    if (this.participant.isCoordinating) await isolation.guard(() => this.#awaitCleanUp());
     if (this.participant.isCoordinating) refuseBusy(to);
     this.participant.isCoordinating = true;
     try {
@@ -50,8 +53,14 @@ export class MoveCoordinator {
     }
   }
 
+  /** A client learns of a cancellation before the coordinator has stopped and removed its copy. */
+  async #awaitCleanUp(): Promise<void> {
+    const move = (await this.context.moves.record.newest())?.spec;
+    if (move?.phase === "cancelled" && move.id === this.#last?.id) await this.#last.finished;
+  }
+
   async #start(to: string): Promise<string[]> {
-    const { cluster, host, moves, random, store } = this.context;
+    const { cluster, host, moves, random, shutdown, store } = this.context;
     const before = await moves.record.newest();
     if (before && before.spec.phase !== "cancelled") refuseBusy(to);
     const hosts = await this.#hosts();
@@ -66,13 +75,15 @@ export class MoveCoordinator {
     // The list is older than the record, so it cannot contain the copy of a later move.
     const leftovers = await target.requireEmpty(cluster.id);
     const record = await moves.record.write(move, before?.generation ?? 0);
+    const signal = AbortSignal.any([shutdown.signal, this.participant.cancellationOf(record)]);
     try {
       await target.prepare(leftovers);
       const answers = await this.#require(hosts, to, { ask: "move-target", id, to });
       const lateWriteMs = Math.max(...answers.map((each) => each.lateWriteMs ?? 0));
-      void moves.guarded(to, () => this.#run(record, hosts, lateWriteMs))
+      const finished = moves.guarded(to, () => this.#run(record, hosts, lateWriteMs, signal))
         .catch((error) => this.#cancel(move, error))
         .then(() => this.#finish(hosts));
+      this.#last = { id, finished };
       return [...new Set(answers.flatMap(({ warnings = [] }) => warnings))];
     } catch (error) {
       await this.#cancel(move, error);
@@ -84,8 +95,9 @@ export class MoveCoordinator {
     { generation, spec: move }: MoveRecord,
     hosts: readonly string[],
     lateWriteMs: number,
+    signal: AbortSignal,
   ): Promise<void> {
-    const { clock, moves, shutdown: { signal }, ungated } = this.context;
+    const { clock, moves, ungated } = this.context;
     const target = moves.target(move);
     const copier = this.#progress = moves.copier(target, signal);
     if (lateWriteMs > 0) await clock.sleep(lateWriteMs, signal);

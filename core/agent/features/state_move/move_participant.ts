@@ -20,12 +20,18 @@ const interrupted = new ProblemError(problem("STATE_UNREACHABLE", {
   fix: "Repeat the command in a few seconds",
 }));
 
+const cancelled = new ProblemError(problem("STATE_MOVE_FAILED", {
+  what: "The move of the state was cancelled",
+}));
+
 export class MoveParticipant {
   /** This agent process is coordinating a move. */
   isCoordinating = false;
   #hasMoved = false;
   /** The generation of the pending record for which this host holds back its writes. */
   #pause: { readonly generation: number; readonly sinceMs: number } | undefined;
+  /** The generation of the pending record of the last move that this agent has coordinated. */
+  #coordinated: { readonly generation: number; readonly ended: AbortController } | undefined;
   readonly #queue: WorkQueue;
 
   constructor(private readonly context: MoveContext, private readonly gate: WriteGate) {
@@ -42,6 +48,12 @@ export class MoveParticipant {
 
   get isPaused(): boolean {
     return this.#pause !== undefined;
+  }
+
+  /** Returns a signal that aborts when any host cancels the pending move. */
+  cancellationOf({ generation }: MoveRecord): AbortSignal {
+    this.#coordinated = { generation, ended: new AbortController() };
+    return this.#coordinated.ended.signal;
   }
 
   async answer(request: MoveRequest): Promise<UpkeepAnswer> {
@@ -100,6 +112,9 @@ export class MoveParticipant {
     if (this.#pause && (record?.generation ?? 0) > this.#pause.generation) {
       this.#pause = undefined;
       this.gate.resume();
+    }
+    if (this.#coordinated && (record?.generation ?? 0) > this.#coordinated.generation) {
+      this.#coordinated.ended.abort(cancelled);
     }
     if (record?.spec.phase !== "pending") return this.#pause && poll;
     const why = this.#whyAbandoned(record);
