@@ -1,6 +1,8 @@
-/** Tests a corrective deploy that is being written when the automatic rollback of the previous deploy starts. */
-import { deepEqual, ok } from "node:assert/strict";
+/** Tests changes that are written at the same time as the automatic rollback of a failed deploy. */
+import { deepEqual, doesNotMatch, match, ok } from "node:assert/strict";
 import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
+import { MemoryDisk, MemoryFiles, MemoryLocks, SeededRandom } from "../../core/sim/mod.ts";
+import { openStore } from "../../core/store/mod.ts";
 import { clusterParts, embedded } from "../support/cluster/cluster_service.ts";
 import { overridden } from "../support/cluster/overridden.ts";
 import { type Release, shopRequest } from "../support/cluster/release_services.ts";
@@ -32,7 +34,7 @@ async function startFailingUpdate() {
   await clock.advance(30_000);
   await deploy("broken", "unhealthy");
   return {
-    ...{ clock, deploy, storage },
+    ...{ clock, cluster, deploy, services, storage },
     requestCount: async () => (await clock.run(services.history(ref))).length,
     versions: () => hosts.flatMap(({ machine }) => machine.running().map(({ env }) => env.VERSION)),
     [Symbol.dispose]: () => hosts.forEach((host) => host.stop()),
@@ -48,11 +50,11 @@ async function timeUntilRollback() {
   }
 }
 
-/** Checks that the corrective deploy and the next deploy take effect. Returns how many requests the rollback has written. */
+/** Checks that the corrective deploy, the next deploy and a manual rollback take effect. Returns how many requests the rollback has written. */
 async function raceWithRollback(graphWriteMs: number) {
   const rollbackMs = await timeUntilRollback();
   using update = await startFailingUpdate();
-  const { clock, deploy, requestCount, storage, versions } = update;
+  const { clock, deploy, requestCount, services, storage, versions } = update;
   await clock.advance(rollbackMs - 1_500);
   storage.graphWriteMs = graphWriteMs;
   for (const version of ["fixed", "next"]) {
@@ -60,8 +62,14 @@ async function raceWithRollback(graphWriteMs: number) {
     storage.graphWriteMs = 0;
     await clock.advance(90_000);
     deepEqual(versions(), [version, version, version]);
+    const history = await clock.run(services.history(ref));
+    doesNotMatch(history.flatMap(({ summary }) => summary).join("\n"), /failed|rolled back/);
   }
-  return await requestCount() - 4;
+  const written = await requestCount() - 4;
+  await clock.run(services.rollback(ref, {}));
+  await clock.advance(90_000);
+  deepEqual(versions(), ["fixed", "fixed", "fixed"]);
+  return written;
 }
 
 Deno.test("an automatic rollback waits for a deploy that is being written", async () => {
@@ -70,4 +78,29 @@ Deno.test("an automatic rollback waits for a deploy that is being written", asyn
 
 Deno.test("an automatic rollback that has lost the race for the graph has no effect", async () => {
   ok(await raceWithRollback(13_000) > 0);
+});
+
+Deno.test("a failed update is still rolled back after its rollback has lost to a graph of the same request", async () => {
+  const rollbackMs = await timeUntilRollback();
+  using update = await startFailingUpdate();
+  const { clock, cluster, requestCount, services, storage, versions } = update;
+  await clock.advance(rollbackMs - 1_500);
+  storage.graphWriteMs = 10_000;
+  await clock.advance(3_000);
+  ok(await requestCount() > 2, "the rollback has written its request");
+  storage.graphWriteMs = 0;
+  const disk = new MemoryDisk(() => clock.nowMs());
+  const files = new MemoryFiles(disk, undefined, [{ at: "/state", disk: cluster.shared }]);
+  const ports = { clock, files, locks: new MemoryLocks(files), random: new SeededRandom("rival") };
+  const writer = { host: "h1", boot: "rival" };
+  const graphs = (await clock.run(openStore({ ...ports, root: "/state", writer, lockWaitMs: 0 })))
+    .graph(ref);
+  const read = (await clock.run(graphs.newest()))!;
+  deepEqual(read.spec.serviceGeneration, 2);
+  await clock.run(graphs.write(read.spec, read.generation, { isPart: true, read }));
+  await clock.advance(120_000);
+  deepEqual(versions(), ["first", "first", "first"]);
+  const [, broken, superseded] = await clock.run(services.history(ref));
+  match(broken.summary![0], /^failed at/);
+  match(superseded.summary![0], /^no effect/);
 });

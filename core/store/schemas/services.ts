@@ -59,6 +59,8 @@ export interface AskedSpec {
   readonly rollbackTo?: number;
   /** If this request replaces an incomplete update, the generation of the request before that update. */
   readonly lastComplete?: number;
+  /** The request that this one changes, if the requests between them were interrupted deletions or superseded rollbacks. */
+  readonly basedOn?: number;
   /** Set if the service is a child of another service. */
   readonly parent?: ParentSpec;
   /** An earlier template allowed child services, so children may exist although the current template forbids them. */

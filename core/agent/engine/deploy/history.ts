@@ -18,9 +18,15 @@ import {
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import { proposedInputNames } from "./proposed_inputs.ts";
 import type { GenerationView } from "./requests.ts";
+import {
+  readRetainedRequests,
+  requestGenerations,
+  type RetainedRequest,
+} from "./retained_requests.ts";
 
 const digestShown = 12;
 const updateSettingsChange = "update settings";
+const supersededRollback = "no effect: another change superseded this automatic rollback";
 const whyUnknownRequest =
   "There is no such request to deploy: it never existed, is a deletion, or was pruned (the history keeps " +
   "the newest 20 requests, all requests of the last hour, and 10 older requests by users)";
@@ -32,10 +38,27 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
   const secret = secretInputsOf(state);
   const views: GenerationView[] = [];
   let before: ServiceSpec | undefined;
-  for (const generation of await generationsOf(store, ref)) {
-    const spec = (await store.asked(ref).at(generation))?.spec;
-    if (spec === undefined) continue; // pruned since it was listed
+  let beforeAt = 0;
+  const requests = await readRetainedRequests(store, state);
+  for (const { generation, isSupersededRollback, spec } of requests) {
     const { at, by, note, why } = spec.asked;
+    const viewOf = (changes: string[], summary: string[]): GenerationView => ({
+      generation,
+      at,
+      by,
+      ...(why !== undefined && { why }),
+      template: { name: spec.template.name, digest: spec.template.digest },
+      inputs: maskInputs(spec.inputs, secret),
+      changes,
+      summary,
+      ...note,
+      isCurrent: generation === current,
+      ...(spec.deleting && { deleting: true }),
+    });
+    if (isSupersededRollback) {
+      views.push(viewOf([supersededRollback], [supersededRollback]));
+      continue;
+    }
     const changes = before === undefined ? [] : [
       ...changesOf(before, spec, secret),
       ...Object.keys(spec.asked.replacedSecrets ?? {}).map((name) => `secret ${name}: changed`),
@@ -45,25 +68,14 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
       spec.rolledBack && !spec.rolledBack.isRestart && before &&
       spec.rolledBack.from !== before.rolledBack?.from
     ) {
-      const failed = views.pop()!;
-      views.push({
+      const failed = views[beforeAt];
+      views[beforeAt] = {
         ...failed,
         summary: [`failed at ${partsOfInstanceId(spec.rolledBack.item).node}`, ...failed.summary!],
-      });
+      };
     }
-    views.push({
-      generation,
-      at,
-      by,
-      ...(why !== undefined && { why }),
-      template: { name: spec.template.name, digest: spec.template.digest },
-      inputs: maskInputs(spec.inputs, secret),
-      changes,
-      summary: summaryOf(spec, before, changes),
-      ...note,
-      isCurrent: generation === current,
-      ...(spec.deleting && { deleting: true }),
-    });
+    beforeAt = views.length;
+    views.push(viewOf(changes, summaryOf(spec, before, changes)));
     before = spec;
   }
   return await hideSecretInputs(store, state, views);
@@ -108,7 +120,7 @@ export async function hasUserRequestAfter(
   ref: ServiceRef,
   generation: number,
 ): Promise<boolean> {
-  const later = (await generationsOf(store, ref)).filter((each) => each > generation).reverse();
+  const later = (await requestGenerations(store, ref)).filter((each) => each > generation);
   for (const each of later) {
     const found = await store.asked(ref).at(each);
     if (found && isUserRequest(found.spec)) return true;
@@ -126,14 +138,15 @@ export async function earlierSpec(
   to: number | undefined,
 ): Promise<{ readonly generation: number; readonly spec: ServiceSpec }> {
   const service = formatServiceRef(state.ref);
-  const generations = await generationsOf(store, state.ref);
   const current = currentGeneration(state);
   const now = (await store.asked(state.ref).at(current))?.spec ?? state.asked!.spec;
   const proposed = proposedInputNames(now);
+  const applied = to !== undefined ? [] : (await readRetainedRequests(store, state))
+    .filter((each) => each.generation <= current && !each.isSupersededRollback);
   const candidates = to === undefined
-    ? generations.filter((each) => each < current).reverse()
-    : generations.filter((each) => each === to);
-  const undone = to === undefined ? await undoneRequests(store, state.ref, current) : new Set();
+    ? applied.map(({ generation }) => generation).filter((each) => each < current).reverse()
+    : (await requestGenerations(store, state.ref)).filter((each) => each === to);
+  const undone = undoneRequests(applied);
   for (const generation of candidates) {
     const found = (await store.asked(state.ref).at(generation))?.spec;
     if (found === undefined || found.deleting || undone.has(generation)) continue;
@@ -151,20 +164,15 @@ export async function earlierSpec(
   });
 }
 
-/** Returns the requests up to `current` that a rollback has undone, or that were superseded. */
-async function undoneRequests(
-  store: Store,
-  ref: ServiceRef,
-  current: number,
-): Promise<Set<number>> {
-  const generations = (await generationsOf(store, ref)).filter((each) => each <= current);
+/** Returns the requests that a rollback has undone, or that were superseded. */
+function undoneRequests(requests: readonly RetainedRequest[]): Set<number> {
+  const generations = requests.map(({ generation }) => generation);
   const undone = new Set<number>();
   let before: ServiceSpec | undefined;
-  for (const generation of generations) {
-    const spec = (await store.asked(ref).at(generation))?.spec;
+  for (const { generation, spec } of requests) {
     // Earlier versions did not record `rollbackTo`. Their automatic rollback undid at least the preceding request.
-    const isAutomatic = spec?.rolledBack && !spec.rolledBack.isRestart && !before?.rolledBack;
-    const restored = spec?.asked.rollbackTo ?? spec?.asked.lastComplete ??
+    const isAutomatic = spec.rolledBack && !spec.rolledBack.isRestart && !before?.rolledBack;
+    const restored = spec.asked.rollbackTo ?? spec.asked.lastComplete ??
       (isAutomatic ? generation - 2 : generation);
     for (const each of generations) if (each > restored && each < generation) undone.add(each);
     before = spec;
@@ -187,10 +195,6 @@ function without(spec: ServiceSpec, inputs: readonly string[]): ServiceSpec {
 
 function currentGeneration({ graph, asked }: ServiceState): number {
   return graph?.spec.serviceGeneration ?? asked?.generation ?? 0;
-}
-
-async function generationsOf(store: Store, ref: ServiceRef): Promise<number[]> {
-  return [...await store.asked(ref).history()].sort((a, b) => a - b);
 }
 
 /** Describes the differences between two requests, one line each. */

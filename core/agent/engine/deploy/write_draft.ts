@@ -108,7 +108,8 @@ export function writeRequest(
   spec: ServiceSpec,
 ): Promise<StateDocument<ServiceSpec>> {
   const newest = ineffectiveRequest ?? asked;
-  return store.asked(ref).write(spec, newest?.generation ?? 0, { read: newest });
+  const base = ineffectiveRequest && { asked: { ...spec.asked, basedOn: asked!.generation } };
+  return store.asked(ref).write({ ...spec, ...base }, newest?.generation ?? 0, { read: newest });
 }
 
 /**
