@@ -126,6 +126,8 @@ export const bugSeeds: readonly BugSeeds[] = [
     guard: "simulation bug" },
   { kind: "cluster", seeds: [100533], bug: "a checker missed data that a dead host had set aside",
     guard: "simulation bug" },
+  { kind: "cluster", seeds: [111, 152], bug: "a checker treated a superseded rollback as applied",
+    guard: "simulation bug" },
   { kind: "cluster", seeds: [503570, 503670], bug: "a checker treated a request without a graph as applied",
     guard: "simulation bug" },
   { kind: "cluster", seeds: [503632], bug: "a checker treated a temporary file as a completion record",

@@ -5,7 +5,11 @@
 import assert from "node:assert/strict";
 import { encodePacketMessage, labelBytes, sealPacket } from "../../core/gossip/codec/mod.ts";
 import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
-import { ProcessChecker, settlementFindings } from "../support/cluster/cluster_checkers.ts";
+import {
+  historyFindings,
+  ProcessChecker,
+  settlementFindings,
+} from "../support/cluster/cluster_checkers.ts";
 import {
   clusterParts,
   embedded,
@@ -83,6 +87,34 @@ Deno.test("StateWitness reports whether a requested change was written", async (
   assert.equal(witness.hasWritten("alpha", "h2", 0), false, "another has asked");
   assert.equal(witness.hasWritten("alpha", "h1", cluster.clock.monotonicMs()), false);
   assert.equal(witness.hasWritten("bravo", "h1", 0), false);
+});
+
+Deno.test("historyFindings() expects a change to keep a rollback, unless another graph has superseded the rollback", () => {
+  const request = (generation: number, version: string, count = 1) => ({
+    ...{ generation, atMs: generation * 10 },
+    wish: { version, count, isDeleted: false },
+  });
+  const changes = [
+    { whole: { version: "good", count: 1 } },
+    { part: { version: "bad" } },
+    { part: { count: 2 } },
+  ].map((change, id) => ({ id, service: "alpha", change, askedMs: [10, 20, 40][id] }));
+  /** Returns the versions that a scaling may have, given the request of each graph. */
+  const accepted = (...requests: number[]) =>
+    ["good", "bad"].filter((version) => {
+      const rollback = { ...request(3, "good"), isRollback: true, failedGraph: 2 };
+      const asked = [request(1, "good"), request(2, "bad"), rollback, request(4, version, 2)];
+      const graphs = requests.map((serviceGeneration, at) => ({
+        serviceGeneration,
+        generation: at + 1,
+        atMs: at * 10 + 11,
+      }));
+      const witness = { services: () => [], lives: () => [{ service: "alpha", asked, graphs }] };
+      return historyFindings(witness as unknown as StateWitness, changes).length === 0;
+    });
+  assert.deepEqual(accepted(1, 2), ["good"]);
+  assert.deepEqual(accepted(1, 2, 3), ["good"]);
+  assert.deepEqual(accepted(1, 2, 2), ["bad"]);
 });
 
 Deno.test("ProcessChecker reports a process that is started twice, on one host or on two", async () => {

@@ -145,18 +145,21 @@ function parentDeletions(service: string, changes: readonly Change[]): readonly 
 }
 
 /**
- * Detects lost updates: each desired state must result from applying a requested change to the previous desired state,
+ * Detects lost updates: each desired state must result from applying a requested change to the desired state in effect,
  * or from a rollback to an earlier desired state.
  */
 function chainFindings(
-  { service, asked }: ServiceIncarnation,
+  { service, asked, graphs }: ServiceIncarnation,
   changes: readonly Change[],
 ): string[] {
   const findings: string[] = [];
   let before: DesiredService | undefined;
   for (const [at, { generation, wish, isRollback: isTakenBack, atMs }] of asked.entries()) {
     const isSomebodys = changes.some((change) =>
-      change.askedMs <= atMs && sameWish(apply(change, before), wish)
+      change.askedMs <= atMs &&
+      graphsBetween(graphs, change.askedMs, atMs).some((graph) =>
+        sameWish(apply(change, effectiveState(asked.slice(0, at), graph)), wish)
+      )
     );
     // A rollback preserves the inputs that programs have set in the meantime.
     const kept = { count: before?.count };
@@ -175,6 +178,20 @@ function chainFindings(
     before = wish;
   }
   return findings;
+}
+
+/** Returns each graph that was the newest at some time in a period. `undefined` stands for the time before the first graph. */
+function graphsBetween(graphs: readonly SeenGraph[], fromMs: number, toMs: number) {
+  const written = graphs.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+  return [graphs.findLast(({ atMs }) => atMs < fromMs), ...written];
+}
+
+/** Interrupted deletions and superseded rollbacks have no effect. See docs/design/reconciling.md. */
+function effectiveState(asked: ServiceIncarnation["asked"], graph: SeenGraph | undefined) {
+  return asked.findLast(({ failedGraph = Infinity, generation, wish }) =>
+    graph === undefined || generation <= graph.serviceGeneration ||
+    !wish.isDeleted && failedGraph >= graph.generation
+  )?.wish;
 }
 
 /**

@@ -26,6 +26,7 @@ export interface SeenGraph {
   readonly serviceGeneration: number;
   readonly instances: readonly SeenInstance[];
   readonly text: string;
+  readonly atMs: number;
 }
 
 /** One generation of a service's desired state. */
@@ -34,6 +35,8 @@ export interface SeenDesiredState {
   readonly wish: DesiredService;
   /** Whether this generation is an automatic rollback of a failed change. */
   readonly isRollback: boolean;
+  /** For the automatic rollback of an update, the generation of the graph that failed. */
+  readonly failedGraph?: number;
   /** Whether a program, rather than a user, requested this generation. */
   readonly isProposed: boolean;
   /** The requester: a program, or the host that handled a user's request. */
@@ -131,6 +134,8 @@ export class StateWitness {
         generation,
         wish,
         isRollback: isTakenBack,
+        ...(isTakenBack && "rollbackTo" in (spec.asked as JsonObject) &&
+          { failedGraph: Number((spec.rolledBack as JsonObject).from) }),
         isProposed,
         by,
         atMs: this.#nowMs(),
@@ -142,6 +147,7 @@ export class StateWitness {
       serviceGeneration: Number(spec.serviceGeneration),
       instances: spec.instances as unknown as readonly SeenInstance[],
       text,
+      atMs: this.#nowMs(),
     };
     this.#checkGraph(life, graph);
     life.graphs.push(graph);
