@@ -8,7 +8,7 @@ import { exitCodes } from "../../exit_codes.ts";
 import type { WaitFlags } from "../../parser/flags.ts";
 import type { ProgressView } from "../../render/terminal/progress.ts";
 import { showCluster } from "../status/cluster_status.ts";
-import { toProblems } from "../../../api/mod.ts";
+import { type CauseView, type ClusterStatus, toProblems } from "../../../api/mod.ts";
 
 const pollMs = 1_000;
 
@@ -17,8 +17,11 @@ export async function awaitRecovery(
   env: CliEnvironment,
   flags: AgentFlags & WaitFlags,
 ): Promise<number> {
+  const seen = new Map<string, CauseView>();
   const end = await showProgress(env, flags, async (attempt, view) => {
-    for (const ref of await awaitState(attempt, view)) await awaitService(attempt, view, ref);
+    for (const ref of await awaitState(attempt, view)) {
+      for (const cause of await awaitService(attempt, view, ref)) seen.set(cause.id, cause);
+    }
   });
   if (end !== "done") {
     const after = end === "timeout" ? ` after ${formatDurationMs(flags.timeout)}` : "";
@@ -27,8 +30,25 @@ export async function awaitRecovery(
     );
   }
   if (end === "interrupted") return exitCodes.interrupted;
-  await showCluster(env, { root: flags.root, output: "table" }, { withAllCauses: true });
+  await showCluster(env, { root: flags.root, output: "table" }, {
+    withAllCauses: true,
+    furtherCauses: (status) => retriedFailures(status, [...seen.values()]),
+  });
   return exitCodes.ok;
+}
+
+/** Returns the earlier failures that the status omits, because a host is currently retrying a pull or another long step. */
+function retriedFailures(
+  { causes = [], services }: ClusterStatus,
+  earlier: readonly CauseView[],
+): CauseView[] {
+  const working = new Set(
+    services.filter(({ phase }) => phase === "working").map(({ ref }) => formatServiceRef(ref)),
+  );
+  return earlier.filter(({ id, kind, failed }) =>
+    kind === "instances" && !causes.some((each) => each.id === id) &&
+    failed.some(({ ref }) => working.has(formatServiceRef(ref)))
+  );
 }
 
 /** Waits until the hosts have added their changes, and returns the services. */
@@ -52,18 +72,21 @@ async function awaitState(
   return [];
 }
 
-/** Waits until a service is ready, has failed, or waits for a lost host. */
+/** Waits until a service is ready, has failed, or waits for a lost host. Returns the causes in the cluster at that moment. */
 async function awaitService(
   { client, signal }: Attempt,
   view: ProgressView,
   ref: ServiceRef,
-): Promise<void> {
+): Promise<readonly CauseView[]> {
   const name = formatServiceRef(ref);
   const services = await client.call("services", { query: {} }, signal);
   const service = services.find((each) => formatServiceRef(each.ref) === name);
-  if (service?.phase !== "working" && service?.phase !== "degraded") return;
-  view.showText(`Waiting for service "${name}"`);
-  const path = { namespace: ref.namespace, name: ref.service };
-  const query = { generation: service.generation };
-  await Array.fromAsync(client.stream("follow", { path, query }, signal));
+  if (service === undefined || service.phase === "ready") return [];
+  if (service.phase === "working" || service.phase === "degraded") {
+    view.showText(`Waiting for service "${name}"`);
+    const path = { namespace: ref.namespace, name: ref.service };
+    const query = { generation: service.generation };
+    await Array.fromAsync(client.stream("follow", { path, query }, signal));
+  }
+  return (await client.call("cluster", {}, signal)).causes ?? [];
 }

@@ -38,6 +38,31 @@ Deno.test("cluster restore waits for the failovers, and names every missing imag
   match(stderr, /being restored\nWaiting for service "hello"/);
 });
 
+for (const [phase, isNamed] of [["working", true], ["ready", false]]) {
+  Deno.test(`cluster restore ${isNamed ? "names" : "omits"} a failed pull if the service is ${phase} at the end`, async () => {
+    const [service] = status.services;
+    const other = { ...service, ref: { ...service.ref, service: "other" }, phase: "working" };
+    const failed = [{ ref: service.ref, id: "web-0" }];
+    const cause = { id: "pull", kind: "instances", title: "failed", log: [], failed, waiting: [] };
+    let now = {
+      services: [{ ...service, phase: "failed" }, other],
+      causes: [{ ...cause, count: 1, reason: "Cannot pull localhost/web" }],
+    };
+    const agent = fakeAgent({
+      services: {
+        list: () => Promise.resolve(now.services),
+        async *follow() {
+          now = { services: [{ ...service, phase }, { ...other, phase: "ready" }], causes: [] };
+          yield { at: status.created, kind: "settled", message: "", done: 1, total: 1 };
+        },
+      },
+    });
+    const cluster = () => Promise.resolve({ ...status, ...now });
+    const { code, stdout } = await restore({ ...agent, cluster });
+    deepEqual([code, stdout.includes("localhost/web")], [0, isNamed]);
+  });
+}
+
 const outdated = { ...fakeAgent(), cluster: () => isolated("The state is an outdated copy") };
 
 Deno.test("cluster restore fails if another host's restore has won", async () => {

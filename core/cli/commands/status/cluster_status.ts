@@ -19,11 +19,17 @@ const waitingMax = 5;
 
 const numbers = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
+interface StatusOptions {
+  readonly withAllCauses?: boolean;
+  /** Returns causes to show after the causes of the status. */
+  readonly furtherCauses?: (status: ClusterStatus) => readonly CauseView[];
+}
+
 /** Shows the problems that need attention, then hosts and services, unhealthy ones first. */
 export async function showCluster(
   env: CliEnvironment,
   flags: HostFlags,
-  { withAllCauses }: { readonly withAllCauses?: boolean } = {},
+  { withAllCauses, furtherCauses }: StatusOptions = {},
 ): Promise<void> {
   const { output } = flags;
   const status = await withAgent(
@@ -37,8 +43,9 @@ export async function showCluster(
   );
   if (output === "json" || output === "yaml") return await printData(env, output, status);
   if (output === "name") return env.stdout.write(`${status.name}\n`);
+  const { remarks = status.notes, hosts, services } = status;
   // Older agents do not report causes.
-  const { causes = [], remarks = status.notes, hosts, services } = status;
+  const causes = [...status.causes ?? [], ...furtherCauses?.(status) ?? []];
   env.stdout.write(headline(env, status));
   for (const each of remarks) env.stdout.write(`  ${each}\n`);
   if (causes.length > 0) {
