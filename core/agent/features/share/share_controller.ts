@@ -56,7 +56,8 @@ export function shareController(context: AgentContext): Controller {
           title: "GlusterFS is not fully replicated",
           fix:
             "Start the hosts that are down, and stop no other host until the heal has finished. " +
-            "See: gluster volume status",
+            "Check the bricks with: gluster volume status. If files never heal after a disk was " +
+            "full, repair the brick: see operate/three-hosts.md in the manual",
         });
       }
       wasPending = why !== undefined;
