@@ -61,6 +61,23 @@ Deno.test("the delegations of a dead host isolate no other host, and do not dela
   }
 });
 
+Deno.test("a host that dies just after reading the heartbeats isolates the others only on NFS 4.0, and only for its lease", async () => {
+  for (const [version, expected] of [["3", []], ["4.2", []], ["4.0", ["h1", "h2"]]] as const) {
+    const { clock, deploy, handlers, hosts, isolated, versions } = await started(version);
+    await deploy("only-one", "v1", 1);
+    await deploy("alpha", "v1", 3);
+    await clock.advance(10_000);
+    await clock.run(handlers(2).hosts.list());
+    hosts[2].powerOff();
+    const running = () => [versions("only-one").length, versions("alpha").length];
+    await clock.advance(80_000);
+    deepEqual(isolated(), expected, `NFS ${version}`);
+    equal(versions("only-one").length, version === "4.0" ? 0 : 1, `NFS ${version}`);
+    await clock.advance(80_000);
+    deepEqual(running(), [1, 3], `NFS ${version}`);
+  }
+});
+
 Deno.test("a new service starts on other hosts at once, although they have cached its name as missing", async () => {
   const [local, nfs] = [await started(), await started("4.2")];
   const [controlMs, tookMs] = [await local.deploy("a", "v1", 3), await nfs.deploy("a", "v1", 3)];

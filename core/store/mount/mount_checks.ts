@@ -21,7 +21,8 @@ export async function checkOptions(mount: Mount, local: Files): Promise<CheckRes
     return {
       status: "warning",
       message: `"${mount.at}" uses NFS 4.0, which cannot refuse delegations: after a host dies, ` +
-        "the status and the events of other hosts can be late until its lease expires",
+        "other hosts can be blocked until its lease expires. That delays status, events and " +
+        "failovers, and can stop exclusive instances",
       fix: "Mount it with vers=4.1 or newer, or with vers=3",
     };
   }
