@@ -54,8 +54,10 @@ services:
     }
     healthcheck: { test: "touch /log/disabled", interval: 1s, disable: true }
   inactive: { image: "base:1", profiles: [debug] }
+  # Starts after the deploy's last daemon-reload, which resets the start counter in systemd 252.
   limited:
     <<: *base
+    depends_on: [mounts, ports, waiting]
     command: ["echo start >> /log/limited; until [ -e /log/exit ]; do sleep 1; done; exit 1"]
     deploy: {
       mode: replicated,
