@@ -8,6 +8,7 @@ export const releasedCommits: readonly string[] = [
   "f2fce60741db800128bd9112e64a33b9e63a9ae3",
   "6d3d4ea0f10d25f23ef4b6fa569288da3a1eae03",
   "668a9da2b08471d53b10faf2cdea079c1dce0ec0",
+  "058a37b7d7e77f4ee2160f1a653fc7d85a2b1067",
 ];
 
 /** A scenario with this need is played once per released commit, with `/mnt/lab/khutulun-released-$RELEASE`. */
