@@ -26,6 +26,7 @@ const coreList: readonly ScenarioKey[] = [
   { name: "cluster_team", mode: "system", debian: "12" },
   // Clusters
   { name: "cluster_join", mode: "system", debian: "12" },
+  { name: "cluster_loss", mode: "system", debian: "13" },
 ];
 
 /** Throws if an entry names no existing scenario. */
