@@ -13,9 +13,15 @@ export function qualifiedConnection(env: CliEnvironment, connection: Connection)
       if (!response.body || !response.headers.get("content-type")?.startsWith("application/json")) {
         return response;
       }
+      // The dashboard forwards the browser's `accept-encoding`, and a TLS connection does not decompress.
+      const body = response.headers.get("content-encoding") === "gzip"
+        ? response.body.pipeThrough(new DecompressionStream("gzip"))
+        : response.body;
       const headers = new Headers(response.headers);
       headers.delete("content-length");
-      return new Response(JSON.stringify(await response.json(), qualifyingReplacer(env)), {
+      headers.delete("content-encoding");
+      const value: unknown = await new Response(body).json();
+      return new Response(JSON.stringify(value, qualifyingReplacer(env)), {
         status: response.status,
         headers,
       });

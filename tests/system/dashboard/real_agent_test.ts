@@ -1,5 +1,5 @@
 /** End-to-end test: runs `khutulun dashboard` against a real agent, and opens the printed URL in a browser. */
-import { equal, match } from "node:assert/strict";
+import { deepEqual, equal, match } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/system/real_agent.ts";
 import { openPage, testInBrowser } from "./support/browser.ts";
@@ -21,8 +21,10 @@ service_template:
 async function withDashboard(
   agent: RealAgent,
   work: (address: string) => Promise<void>,
+  { before = [], env = {} } = {},
 ): Promise<void> {
-  await agent.run(["dashboard", "--no-open"], {
+  await agent.run([...before, "dashboard", "--no-open"], {
+    env,
     async during(child, output) {
       await eventually(() => output().stdout.endsWith("\n"));
       await work(output().stdout.trim());
@@ -71,6 +73,26 @@ testInBrowser("khutulun dashboard displays and changes the services of a real ag
         equal((await agent.run(["service", "delete", "clock"])).code, 0);
         await page.getByText("Service clock no longer exists").waitFor();
       });
+    });
+  },
+
+  async "the dashboard of a context shows a service whose response the agent compresses"(
+    browser,
+  ) {
+    await RealAgent.withRunning(async (agent) => {
+      const user = { XDG_CONFIG_HOME: `${agent.directory}/user` };
+      equal((await agent.run(["context", "create", "laptop"], { env: user })).code, 0);
+      const path = await agent.write("clock.yaml", template);
+      const greeting = `greeting=${"hello".repeat(1000)}`;
+      equal((await agent.run(["service", "deploy", "clock", path, "-i", greeting])).code, 0);
+      await withDashboard(agent, async (address) => {
+        await using open = await openPage(browser, address);
+        const { page } = open;
+        await page.getByRole("link", { name: "clock" }).first().click();
+        await page.getByText("Running on").waitFor();
+        await page.getByText("clock was deployed").waitFor();
+        deepEqual(open.console, []);
+      }, { before: ["--context", "laptop"], env: { ...user, KHUTULUN_ROOT: "" } });
     });
   },
 });
