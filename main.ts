@@ -7,7 +7,7 @@
 import type { Connection } from "./core/api/mod.ts";
 import { fail } from "./core/base/mod.ts";
 import { type CliEnvironment, runCli } from "./core/cli/mod.ts";
-import { connectToSocket } from "./core/platform/http/mod.ts";
+import { connectToSocket, trustMachineAuthorities } from "./core/platform/http/mod.ts";
 import {
   onInterrupt,
   openBrowser,
@@ -204,4 +204,5 @@ if (Deno.build.os !== "linux") {
   Object.assign(env, (await import("./core/wiring/client_only.ts")).clientOnly(env));
 }
 
+trustMachineAuthorities();
 Deno.exit(await runCli(Deno.args, env));

@@ -10,6 +10,7 @@
 import { versionFile } from "../../core/base/mod.ts";
 import { build, builtFiles, builtVersion, lockBuild } from "../build/build.ts";
 import { tryEngine } from "../build/engine.ts";
+import { denoCompile } from "./executable/deno_compile.ts";
 import { fetchRuntime, type RuntimePackage, runtimePackages } from "./executable/runtime.ts";
 import {
   type CompressedRuntime,
@@ -65,7 +66,8 @@ async function compileFor(runtime: RuntimePackage, inputs: string): Promise<Comp
     if (existing?.sha256 === last.sha256) return { machine, how: last.how, ...existing };
   }
   const temporary = `${path}.${crypto.randomUUID()}`;
-  const how = await denoCompile(runtime, temporary) && await passesSmokeTest(runtime, temporary)
+  const isCompiled = await denoCompile({ target: runtime.target, bundleFolder, output: temporary });
+  const how = isCompiled && await passesSmokeTest(runtime, temporary)
     ? "deno compile"
     : await makeSelfExtracting(runtime, temporary);
   await Deno.chmod(temporary, 0o755);
@@ -74,28 +76,6 @@ async function compileFor(runtime: RuntimePackage, inputs: string): Promise<Comp
   const record: CompileRecord = { inputs, how, sha256: measured.sha256 };
   await Deno.writeTextFile(recordPath, JSON.stringify(record));
   return { machine, how, ...measured };
-}
-
-/**
- * Runs `deno compile` and returns whether it succeeded. A failure prints only one line, because the caller has a
- * fallback.
- */
-async function denoCompile({ target }: RuntimePackage, path: string): Promise<boolean> {
-  const { success, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: [
-      ...["compile", "--quiet", "--no-check", "-A", "--unstable-net", "--no-config", "--no-lock"],
-      ...["--v8-flags=--expose-gc", "--target", target],
-      ...["--include", bundleFolder, "--output", path, `${bundleFolder}/main.js`],
-    ],
-    cwd: bundleFolder,
-    env: { NO_COLOR: "1" },
-    stdin: "null",
-  }).output();
-  if (success) return true;
-  const causes = new TextDecoder().decode(stderr).match(/^ +\d+: .+$/gm) ?? [];
-  const cause = causes.at(-2) ?? causes.at(-1) ?? "no reason given";
-  console.error(`deno compile failed for ${target}: ${cause.replace(/^ *\d+: /, "")}`);
-  return false;
 }
 
 /** Smoke-tests the output of `deno compile`, which repackages the modules. Prints the reason if the test fails. */

@@ -109,19 +109,9 @@ if ! each_base is_unpacked; then
   trap - EXIT INT TERM HUP
 fi
 
-# Whether the system's CA certificates are readable. If the runtime is configured to use them and cannot read them,
-# every TLS connection fails.
-can_read_authorities() {
-  if [ -n "${SSL_CERT_FILE-}" ]; then [ -f "$SSL_CERT_FILE" ] && [ -r "$SSL_CERT_FILE" ]; return; fi
-  for each in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem /etc/ssl/cert.pem; do
-    [ ! -e "$each" ] || [ -r "$each" ] || return
-  done
-}
-
 # The cache may have become read-only. Without "command", a failed redirection would exit the shell.
 command : 2>/dev/null >"$home/used"
 export KHUTULUN_EXECUTABLE="$self" DENO_DIR="$home/cache" DENO_NO_UPDATE_CHECK=1
-if [ -z "${DENO_TLS_CA_STORE-}" ] && can_read_authorities; then export DENO_TLS_CA_STORE=mozilla,system; fi
 # Compiling the modules for the first time costs 90 MB that the runtime never releases. Fill the module cache in a
 # short-lived process, so that the long-running agent does not pay that cost.
 case " $* " in

@@ -1,8 +1,10 @@
 /**
  * The smoke test of an executable. `deno compile` repackages the bundle, so the test uses the parts that load in their own
- * way: the plugin and template workers, the TLS and certificate libraries, and the embedded files.
+ * way: the plugin and template workers, the TLS and certificate libraries, and the embedded files. It also checks
+ * the runtime's version and settings.
  */
 import { Session } from "../../../core/demo/session.ts";
+import { checkMachineAuthorities, checkNoCodeCache, checkPinnedRuntime } from "./runtime_checks.ts";
 
 /** A command that runs this long is hanging. */
 const commandMsMax = 300_000;
@@ -21,7 +23,10 @@ service_template:
 `;
 
 const checks: Readonly<Record<string, (session: Session) => Promise<unknown>>> = {
-  "version": (session) => session.read("version"),
+  "code cache": ({ program }) => checkNoCodeCache(program.argv.at(-1)!),
+  "version": (session) => checkPinnedRuntime((args) => runCommand(session, args)),
+  "machine's certificate authorities": (session) =>
+    checkMachineAuthorities((args, env) => runCommand(session, args, env), session.directory),
   "agent": (session) => session.startAgent(["--name", "trial", "--address", "127.0.0.1"]),
   "request over TLS": checkTls,
   "dashboard": checkDashboard,
@@ -29,7 +34,10 @@ const checks: Readonly<Record<string, (session: Session) => Promise<unknown>>> =
   "demo": (session) => runCommand(session, ["demo"]),
 };
 
-/** Runs the checks in a temporary directory. Returns a one-line error that names the failed check, or `undefined` on success. */
+/**
+ * Runs the checks in a temporary directory. `argv` ends with the executable's path. Returns a one-line error that names
+ * the failed check, or `undefined` on success.
+ */
 export async function smokeTestError(argv: readonly string[]): Promise<string | undefined> {
   const session = await Session.open("trial", { argv }, undefined, false);
   try {
@@ -91,8 +99,12 @@ async function checkDashboard(session: Session): Promise<void> {
 }
 
 /** Returns the command's stdout. Throws if the command fails. */
-async function runCommand(session: Session, args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await spawn(session, args).output();
+async function runCommand(
+  session: Session,
+  args: readonly string[],
+  env?: Readonly<Record<string, string>>,
+): Promise<string> {
+  const { code, stdout, stderr } = await spawn(session, args, env).output();
   if (code === 0) return new TextDecoder().decode(stdout);
   throw new Error(
     `khutulun ${args.join(" ")} exited with code ${code}: ${new TextDecoder().decode(stderr)}`,
@@ -100,12 +112,16 @@ async function runCommand(session: Session, args: readonly string[]): Promise<st
 }
 
 /** Starts a command that sees neither the user's contexts nor the session's root, which would override a context. */
-function spawn({ directory, program }: Session, args: readonly string[]): Deno.ChildProcess {
+function spawn(
+  { directory, program }: Session,
+  args: readonly string[],
+  env?: Readonly<Record<string, string>>,
+): Deno.ChildProcess {
   const [command, ...first] = program.argv;
   return new Deno.Command(command, {
     args: [...first, ...args],
     cwd: directory,
-    env: { XDG_CONFIG_HOME: `${directory}/user`, KHUTULUN_ROOT: "", KHUTULUN_CONTEXT: "" },
+    env: { XDG_CONFIG_HOME: `${directory}/user`, KHUTULUN_ROOT: "", KHUTULUN_CONTEXT: "", ...env },
     stdin: "null",
     stdout: "piped",
     stderr: "piped",

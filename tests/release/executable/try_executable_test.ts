@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { ensureBuilt } from "../../../scripts/build/build.ts";
 import { compileVariant } from "../../../scripts/release/compile.ts";
+import { runtimeVersion } from "../../../scripts/release/executable/runtime.ts";
 import { smokeTestError } from "../../../scripts/release/executable/try_executable.ts";
 import { testSize } from "../../support/test_size.ts";
 
@@ -28,7 +29,16 @@ Deno.test("the smoke test accepts the self-extracting executable, and names the 
     const argv = ["env", `KHUTULUN_CACHE=${cache}`, "sh", "-c", withoutTls, path];
     assert.match(await smokeTestError(argv) ?? "", /^request over TLS: .* code 7/);
 
-    await Deno.writeTextFile(path, '#!/bin/sh\n[ "$1" = version ] || exit 4\n');
+    const fake = (runtime: string, command: string) =>
+      Deno.writeTextFile(
+        path,
+        `#!/bin/sh\ncase $1 in version) echo '{"runtime":"Deno ${runtime}"}' ;; ${command}) exit 4 ;; esac\n`,
+      );
+    await fake("2.9.4", "seed");
+    assert.match(await test() ?? "", /^version: The runtime is Deno 2.9.4/);
+    await fake(runtimeVersion, "tosca");
+    assert.match(await test() ?? "", /^machine's certificate authorities: .* code 4/);
+    await fake(runtimeVersion, "seed | namespace");
     assert.match(await test() ?? "", /^agent: .* code 4/);
     await Deno.writeTextFile(path, "\u007fELF of another machine");
     assert.match(await smokeTestError([path]) ?? "", /^version: /);

@@ -190,18 +190,6 @@ Deno.test("the executable removes unused versions from its cache, and keeps runn
   });
 });
 
-Deno.test("the executable trusts the system's CA certificates if they are readable", async () => {
-  const runtime = '#!/bin/sh\n[ "$1" = --version ] || printf %s "${DENO_TLS_CA_STORE-unset}"\n';
-  await withExecutable(await makeExecutable(runtime), async ({ folder, executable, start }) => {
-    const store = async (env: Record<string, string>) => textOf((await start([], env)).stdout);
-    assert.equal(await store({ SSL_CERT_FILE: executable }), "mozilla,system");
-    assert.equal(await store({ SSL_CERT_FILE: `${folder}/missing` }), "unset");
-    assert.equal(await store({ SSL_CERT_FILE: folder }), "unset");
-    assert.equal(await store({ DENO_TLS_CA_STORE: "system" }), "system");
-    assert.equal(await store({}), "mozilla,system");
-  });
-});
-
 Deno.test("the executable fills Deno's module cache in a separate process before the first agent start", async () => {
   const runtime = '#!/bin/sh\n[ "$1" = --version ] || printf "%s " "$1" >>"$CALLS"\n';
   await withExecutable(await makeExecutable(runtime), async ({ folder, start }) => {
