@@ -11,10 +11,7 @@ const debArchitectures: Readonly<Record<string, string>> = {
 
 const timeoutMs = 300_000;
 
-/**
- * Builds a .deb in `target` and returns its path. The package is not compressed, because the executable is already
- * compressed.
- */
+/** Builds a .deb in `target` and returns its path. The package is compressed, because the output of `deno compile` is not. */
 export async function makeDeb(options: PackageOptions, target: string): Promise<string> {
   const architecture = debArchitectures[options.machine];
   const version = `${packageVersion(options.version)}-${options.revision}`;
@@ -46,7 +43,15 @@ export async function makeDeb(options: PackageOptions, target: string): Promise<
         "",
       ].join("\n"),
     );
-    await must(["dpkg-deb", "--root-owner-group", "-Znone", "--build", folder, `${path}.new`], {
+    await must([
+      "dpkg-deb",
+      "--root-owner-group",
+      "-Zgzip",
+      "-z6",
+      "--build",
+      folder,
+      `${path}.new`,
+    ], {
       env: { SOURCE_DATE_EPOCH: `${options.epoch}` },
       timeoutMs,
     });

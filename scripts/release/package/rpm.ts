@@ -38,7 +38,7 @@ async function specOf({ version, revision }: PackageOptions, tree: string): Prom
   return `%global __os_install_post %{nil}
 %global debug_package %{nil}
 %global _build_id_links none
-%global _binary_payload w.ufdio
+%global _binary_payload w6.gzdio
 %global _buildhost localhost
 %global use_source_date_epoch_as_buildtime 1
 %global clamp_mtime_to_source_date_epoch 1
