@@ -6,6 +6,7 @@ export function reexecute(): never {
   const start = Deno.UnsafePointer.value(Deno.UnsafePointer.of(words));
   const offsets = [...words.keys()].filter((at) => at === 0 || words[at - 1] === 0);
   const argv = new BigUint64Array([...offsets.map((at) => start + BigInt(at)), 0n]);
-  libc().execv(new TextEncoder().encode(`${Deno.execPath()}\0`), argv);
+  // `Deno.execPath()` names no file once an upgrade has replaced the executable.
+  libc().execv(new TextEncoder().encode("/proc/self/exe\0"), argv);
   throw new Error(`Cannot execute ${new TextDecoder().decode(words).replaceAll("\0", " ")}`);
 }
