@@ -1,6 +1,7 @@
 import { formatWhere, type Problem, type SourcePosition } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { type Paint, painter } from "./terminal/style.ts";
+import { hangingIndent } from "./terminal/wrap.ts";
 
 const problemsMax = 50;
 /** Problems in larger files are printed without a source excerpt. */
@@ -40,9 +41,9 @@ export function formatProblem(problem: Problem, paint: Paint, source?: readonly 
   if (source && problem.where?.position) {
     lines.push(...excerpt(problem.where.position, source, paint, style));
   }
-  lines.push(`  ${paint("dim", "what:")} ${indented(problem.what)}`);
-  if (problem.why) lines.push(`  ${paint("dim", "why:")}  ${indented(problem.why)}`);
-  if (problem.fix) lines.push(`  ${paint("dim", "fix:")}  ${indented(problem.fix)}`);
+  lines.push(`  ${paint("dim", "what:")} ${hangingIndent(problem.what, 8)}`);
+  if (problem.why) lines.push(`  ${paint("dim", "why:")}  ${hangingIndent(problem.why, 8)}`);
+  if (problem.fix) lines.push(`  ${paint("dim", "fix:")}  ${hangingIndent(problem.fix, 8)}`);
   const text = lines.map((line) => `${line}\n`).join("");
   if (!problem.cause) return text;
   const cause = formatProblem(problem.cause, paint).trimEnd().split("\n");
@@ -70,10 +71,6 @@ function excerpt(
     const end = endLine === undefined || endLine === position.line ? endColumn : line.length + 1;
     return Math.max(1, Math.min(end ?? column, line.length + 1) - column);
   }
-}
-
-function indented(text: string): string {
-  return text.replaceAll("\n", "\n        ");
 }
 
 async function readLines(env: CliEnvironment, file: string): Promise<string[] | undefined> {

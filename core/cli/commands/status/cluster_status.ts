@@ -6,7 +6,7 @@ import { serviceListing } from "../service/services.ts";
 import { lineWidth, painter, styleOf } from "../../render/terminal/style.ts";
 import { type Listing, printData, printRows } from "../../render/output.ts";
 import { ago } from "../../render/times.ts";
-import { wrapText } from "../../render/terminal/wrap.ts";
+import { hangingIndent, wrapText } from "../../render/terminal/wrap.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
 import { showIsolatedCluster } from "./isolated_cluster.ts";
@@ -106,7 +106,7 @@ function formatCause(env: CliEnvironment, cause: CauseView): string {
     wrap(reason, "  "),
     ...(waiting.length > 0 ? [wrap(formatWaiting(waiting), "  ")] : []),
     ...log.map((line) => `    ${line}`),
-    ...(fix === undefined ? [] : [wrap(`fix: ${fix}`, "  ")]),
+    ...(fix === undefined ? [] : [wrap(`fix: ${hangingIndent(fix, 7)}`, "  ")]),
     ...(command === undefined ? [] : [`  ${paint("dim", command)}`]),
   ];
   return `\n${lines.join("\n")}\n`;

@@ -54,6 +54,18 @@ mailer of shop has failed on bravo
   );
 });
 
+Deno.test("cluster status and doctor indent the further lines of a fix", async () => {
+  const fix = "Mount its disk\nTo restore it: khutulun data restore";
+  assert.match(
+    await show("cluster status", { causes: [{ ...cause, fix }] }),
+    /\n {2}fix: Mount its disk\n {7}To restore it/,
+  );
+  const doctor = () => Promise.resolve([{ check: "data", status: "failed", message: "m", fix }]);
+  const connection = serveInMemory(fakeAgent({ doctor }));
+  const { stdout } = await runInMemory(["doctor"], { connection });
+  assert.match(stdout, /\nTo fix "data": Mount its disk\n {2}To restore it/);
+});
+
 Deno.test("cluster status truncates the lists of a large cluster, unless -o wide is given", async () => {
   const [host] = status.hosts;
   const [service] = status.services;

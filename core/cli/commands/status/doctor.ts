@@ -1,6 +1,7 @@
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags } from "../../parser/flags.ts";
 import { printRows } from "../../render/output.ts";
+import { hangingIndent } from "../../render/terminal/wrap.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 import { fail } from "../../../base/mod.ts";
@@ -36,7 +37,7 @@ export async function doctor(
   });
   if (flags.output === "table") {
     const fixable = findings.filter((each) => each.fix && each.status !== "ok");
-    const lines = fixable.map((each) => `To fix "${each.check}": ${each.fix}\n`);
+    const lines = fixable.map((each) => `To fix "${each.check}": ${hangingIndent(each.fix!, 2)}\n`);
     if (lines.length > 0) env.stdout.write(`\n${lines.join("")}`);
   }
   return findings.some((each) => each.status === "failed") ? exitCodes.failed : exitCodes.ok;

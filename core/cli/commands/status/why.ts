@@ -2,6 +2,7 @@ import { defaultNamespace } from "../../../base/mod.ts";
 import { type Client, type Explanation, toProblems } from "../../../api/mod.ts";
 import type { NamespaceFlags, OutputFlags } from "../../parser/flags.ts";
 import { type Paint, painter, styleOf } from "../../render/terminal/style.ts";
+import { hangingIndent } from "../../render/terminal/wrap.ts";
 import { printData } from "../../render/output.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { contextNamespace } from "../../client/context_namespace.ts";
@@ -33,7 +34,7 @@ export function formatExplanation(answer: Explanation, paint: Paint): string[] {
     `${paint("bold", answer.subject)} is ${style ? paint(style, answer.phase) : answer.phase}`,
     ...answer.lines.map((line) => `  ${line}`),
   ];
-  if (answer.fix) lines.push(`${paint("dim", "fix:")} ${answer.fix.replaceAll("\n", "\n     ")}`);
+  if (answer.fix) lines.push(`${paint("dim", "fix:")} ${hangingIndent(answer.fix, 5)}`);
   if (answer.events.length > 0) {
     lines.push("", paint("bold", "Last events"));
     lines.push(...answer.events.map(formatEvent));

@@ -1,7 +1,7 @@
 import { type ServiceRef, visibleLine } from "../../../base/mod.ts";
 import { type CauseView, type Client, toProblems } from "../../../api/mod.ts";
 import { fetchExplanation, formatExplanation } from "../status/why.ts";
-import { wrapText } from "../../render/terminal/wrap.ts";
+import { hangingIndent, wrapText } from "../../render/terminal/wrap.ts";
 import type { TopRow } from "./rows.ts";
 import { usageLines } from "./usage.ts";
 
@@ -46,7 +46,7 @@ function formatCause({ command, fix, reason, title }: CauseView): string[] {
   return [
     title,
     `  ${reason}`,
-    ...(fix === undefined ? [] : [`fix: ${fix}`]),
+    ...(fix === undefined ? [] : `fix: ${hangingIndent(fix, 5)}`.split("\n")),
     ...(command === undefined ? [] : [`See: ${command}`]),
   ];
 }

@@ -10,6 +10,11 @@ export function wrapText(text: string, columns: number): string {
   return text.split("\n").flatMap((line) => wrapLine(line, columns)).join("\n");
 }
 
+/** Indents each line after the first, so that a text of several lines stays below its label. */
+export function hangingIndent(text: string, columns: number): string {
+  return text.replaceAll("\n", `\n${" ".repeat(columns)}`);
+}
+
 function wrapLine(line: string, columns: number): string[] {
   if (line.length <= columns) return [line];
   const indent = /^ */.exec(line)![0].length;
