@@ -4,6 +4,9 @@ import { type CommandResult, FileError, type Files } from "../../../ports/mod.ts
 /** How many last lines of a failed command's standard error are shown. */
 const stderrLinesShown = 5;
 
+/** A longer script of `sh -c` is omitted from a message, because it would hide the cause. */
+const scriptLengthShownMax = 500;
+
 /** Describes a command's failure in one sentence, with the last lines of its output. */
 export function describeFailure(
   argv: readonly string[],
@@ -19,7 +22,10 @@ export function describeFailure(
     ? `could not be started (${result.failure})`
     : `ended with exit code ${result.exit}`;
   const output = explainingLines(redactOutput(result, redactor)).join("\n").trim();
-  return `"${redactor.text(argv.join(" "))}" ${outcome}${output ? `: ${output}` : ""}`;
+  const hasLongScript = argv[0] === "sh" && /^-e?c$/.test(argv[1]) &&
+    argv[2]?.length > scriptLengthShownMax;
+  const words = hasLongScript ? argv.with(2, "…") : argv;
+  return `"${redactor.text(words.join(" "))}" ${outcome}${output ? `: ${output}` : ""}`;
 }
 
 function explainingLines({ stdout, stderr }: CommandResult): readonly string[] {
