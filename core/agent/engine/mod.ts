@@ -66,7 +66,7 @@ export function createKernel(
   const invoker = new PluginInvoker((path) => filesAt(path, roots), { run }, ...shared);
   const freshInvoker = new PluginInvoker(emptyFiles, idleProcesses(processes), ...shared);
   const renderedFiles = new RenderedFiles(ports, facts);
-  const responseCache = new PluginResponseCache(clock, ports.unitWatch);
+  const responseCache = new PluginResponseCache(clock, ports.unitWatch, catalog);
   const hooks = new HookChain<ReconcileHooks>();
   const folders = new HostFolders(services, options.paths.data, options.boot);
   const context: EngineContext = {

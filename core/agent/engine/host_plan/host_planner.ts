@@ -249,7 +249,7 @@ export class HostPlanner {
     const ask = () => this.#askAll({ verb, pins, host, commands, settled }, items);
     if (responseCache === undefined || items.length === 0) return await ask();
     const asked = items.map(({ item, plugin }) => [plugin.manifest.name, plugin.digest, item]);
-    const query = [verb, pins, host.id, asked];
+    const query = [verb, pins, responseCache.plugins.upgradeCount, host.id, asked];
     const known = takes ? responseCache.find(ref, query) : undefined;
     if (known) return known;
     const answers = await ask();

@@ -35,6 +35,8 @@ export class PluginResponseCache {
   constructor(
     clock: Pick<Clock, "monotonicMs">,
     private readonly units: Pick<UnitWatch, "isSubscribed"> = {},
+    /** Queries include the count, so that the pass after an upgrade gets no response from the earlier code. */
+    readonly plugins: { readonly upgradeCount: number } = { upgradeCount: 0 },
   ) {
     this.#clock = clock;
   }

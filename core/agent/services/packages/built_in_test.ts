@@ -113,6 +113,30 @@ Deno.test("a deploy right after the last upgrade runs the new plugins on every h
   await cluster.close();
 });
 
+Deno.test("the new plugins reconcile a service that was planned just before their registration", async () => {
+  const verbs: string[] = [];
+  const process: PluginModel = (request, host) => {
+    verbs.push(request.verb);
+    return models.process(request, host);
+  };
+  const cluster = await TestCluster.started(1, { process });
+  const { clock } = cluster;
+  await clock.run(deployAndFollow(cluster.agent("alpha")));
+  const entry = cluster.of("alpha");
+  const embedded = Promise.withResolvers<Embedded>();
+  await cluster.stopAgent("alpha");
+  entry.host.builtIn = { digest: builtInDigest(brought("0.2.0")), read: () => embedded.promise };
+  entry.life = await entry.host.start();
+  await clock.advance(5_000);
+  // A printed plan leaves its responses for the next pass.
+  await clock.run(cluster.agent("alpha").handlers.services.plan({ ref: helloRef }));
+  verbs.length = 0;
+  embedded.resolve(brought("0.2.0"));
+  await clock.advance(5_000);
+  assert.ok(verbs.includes("reconcile"), verbs.join());
+  await cluster.close();
+});
+
 Deno.test("builds with the same plugins count as different versions, and do not delay the plugins", async () => {
   const cluster = await TestCluster.started(2);
   for (const [name, version] of [["bravo", "0.2.0+old"], ["alpha", "0.2.0+fix"]]) {

@@ -39,6 +39,9 @@ export class PluginCatalog implements PluginSource {
   #lastAppliedRead = 0;
   #firstRead: Promise<unknown> | undefined;
 
+  /** The number of upgrades that this agent has seen. The pinned digests stay the same, so caches of responses need this count. */
+  upgradeCount = 0;
+
   /** Whether another host may register this version's plugins at any moment. */
   isUpgradePending = false;
   /** The pins of the requests for which `common` was read during the upgrade. */
@@ -104,7 +107,10 @@ export class PluginCatalog implements PluginSource {
     const isKnown = successors.size === this.#successors.size &&
       [...successors].every(([old, { digest }]) => this.#successors.get(old)?.digest === digest);
     if (!isKnown) this.#successors = successors;
-    if (!isKnown && !isFirst) this.onUpgrade?.();
+    if (!isKnown && !isFirst) {
+      this.upgradeCount++;
+      this.onUpgrade?.();
+    }
     return common;
   }
 
