@@ -94,13 +94,22 @@ def pgbackrest(*words: str, timeout: float | None = COMMAND_SECONDS_MAX) -> str:
     return run("pgbackrest", *words, timeout=timeout)
 
 
-def backups(folder: str = FOLDER) -> dict[str, list[Json]]:
-    """Returns the backups of each stanza, oldest first."""
+def describe_stanzas(folder: str) -> dict[str, Json]:
     found = json.loads(pgbackrest("info", "--output=json", f"--repo1-path={path_of(folder)}"))
     for stanza in found:
         if stanza["status"]["code"] == 99:  # An error other than a missing stanza or backup.
             raise Failure(f"Cannot read the archive: {' '.join(stanza['repo'][0]['status']['message'].split())[:400]}")
-    return {stanza["name"]: stanza["backup"] for stanza in found}
+    return {stanza["name"]: stanza for stanza in found}
+
+
+def backups(folder: str = FOLDER) -> dict[str, list[Json]]:
+    """Returns the backups of each stanza, oldest first."""
+    return {name: stanza["backup"] for name, stanza in describe_stanzas(folder).items()}
+
+
+def newest_segment(folder: str, stanza: str) -> str:
+    """Returns the last complete WAL segment of the stanza's highest timeline."""
+    return max((each["max"] or "" for each in describe_stanzas(folder)[stanza]["archive"]), default="")
 
 
 def own_backups() -> list[Json]:

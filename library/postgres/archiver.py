@@ -1,5 +1,6 @@
 """Keeps the archive restorable up to the present, and knows how far it is. Acts only on the primary."""
 
+import re
 import time
 from collections import deque
 
@@ -12,6 +13,8 @@ BUSY_SECONDS = 30
 IDLE_SECONDS = 900
 DELAY_SECONDS_MAX = 60
 REPAIRS_MAX = 64
+# The names that archive-get accepts. An interrupted push leaves a file with the further suffix .pgbackrest.tmp.
+COMPLETE_FILE = re.compile(r"([0-9A-F]{24})-[0-9a-f]{40}(?:\.(?:bz2|gz|lz4|xz|zst))?|([0-9A-F]{8}\.history)")
 
 # The time, the WAL segment and the transaction of the recent marks.
 marks: deque[tuple[float, str, int]] = deque(maxlen=10_000)
@@ -44,28 +47,39 @@ def flush() -> None:
         fill_gaps(backups[-1], segment)
 
 
-def fill_gaps(backup: Json, last: str) -> bool:
-    """Archives the segments that a lost primary never sent, or that were dropped. Returns whether none is missing now."""
+def fill_gaps(backup: Json, last: str) -> str | None:
+    """Archives the segments that a lost primary never sent, or that were dropped.
+
+    If that is impossible, returns the first missing file.
+    """
     history, stanza = DATA / f"pg_wal/{last[:8]}.history", archive.stanzas()[-1]
     needed = segments_between(backup["archive"]["start"], last, history.read_text() if history.exists() else "")
     path = f"archive/{stanza}/{version_of(DATA)}-{backup['database']['id']}"
-    listed = [
-        name
+    archived = {
+        match[1] or match[2]
         for folder in {"", *(each[:16] for each in needed)}
         for name in archive.pgbackrest("repo-ls", f"{path}/{folder}".rstrip("/")).split()
-    ]
+        if (match := COMPLETE_FILE.fullmatch(name))
+    }
     # Without its history file, a recovery would not find a later timeline.
     needed += [
         f"{each:08X}.history"
         for each in range(int(backup["archive"]["start"][:8], 16) + 1, int(last[:8], 16) + 1)
         if (DATA / f"pg_wal/{each:08X}.history").exists()
     ]
-    missing = [DATA / "pg_wal" / each for each in sorted(set(needed) - {name.partition("-")[0] for name in listed})]
+    missing = [DATA / "pg_wal" / each for each in sorted(set(needed) - archived)]
     if len(missing) > REPAIRS_MAX or not all(each.exists() for each in missing):
-        return False
+        return missing[0].name
     for each in missing:
         archive.pgbackrest("archive-push", f"--stanza={stanza}", "--archive-push-queue-max=1PiB", str(each))
-    return True
+    return None
+
+
+def stop_at_gap(gap: str) -> None:
+    """Moves the newest restorable time back to the last mark before a missing file."""
+    state.pop("until", None)
+    if times := [at for at, segment, _ in list(marks) if segment < gap and at > state["backup"] + 1]:
+        state["until"] = times[-1]
 
 
 def verify() -> None:
@@ -82,7 +96,8 @@ def verify() -> None:
         state.update(since=backups[0]["timestamp"]["stop"] + 1, backup=backups[-1]["timestamp"]["stop"])
         at, segment, _ = next((each for each in reversed(list(marks)) if is_sent(each[1])), (0, "", 0))
         if at > state.get("until", 0):
-            if not fill_gaps(backups[-1], segment):
+            if gap := fill_gaps(backups[-1], segment):
+                stop_at_gap(gap)
                 state["fault"] = "The archive lacks some WAL, so a new backup is running"
                 log(state["fault"])
                 archive.back_up()

@@ -12,10 +12,12 @@ from common import Failure, Json, read_json, utc
 from local import ROOT, SHARED_CONFIG
 
 SPARE_BYTES = 2**29
+# Like the target "latest", but accepts that the recovery stops at missing WAL.
+BEFORE_GAP = "before-gap"
 
 
 def parse_time(text: str) -> datetime | None:
-    if text == "latest":
+    if text in ["latest", BEFORE_GAP]:
         return None
     try:
         target = datetime.fromisoformat(text.replace(" UTC", "Z"))
@@ -69,6 +71,8 @@ def restore(data: Path, to: str, source: str = "") -> str:
         f"--pg1-path={data}",
     ]
     try:
+        # Read before the recovery, because a running primary keeps adding segments.
+        newest = archive.newest_segment(backup["folder"], backup["stanza"])
         archive.pgbackrest("restore", *options, f"--set={backup['label']}", "--type=none", timeout=None)
         (data / "recovery.signal").touch()
         with private_server.started(data, recovery_settings(data, options, parse_time(to))) as server:
@@ -80,6 +84,14 @@ def restore(data: Path, to: str, source: str = "") -> str:
             ]
             tables = sum(server.sql("SELECT count(*) FROM pg_stat_user_tables", dbname=name)[0][0] for name in names)
             [*_, end] = [utc(backup["at"]), *server.logged("last completed transaction was at log time (.*)")]
+            # PostgreSQL takes a missing segment for the end of the archive.
+            replayed = server.logged(r'restored log file "([0-9A-F]{24})"')
+            if to == "latest" and newest not in replayed:
+                raise Failure(
+                    f"The archive has a gap after the WAL segment {max(replayed)}, and continues up to {newest}. "
+                    f"The last commit before the gap was at {end}. To restore only the data up to that commit, "
+                    f"write {BEFORE_GAP} as the time"
+                )
     except Failure as error:
         shutil.rmtree(data, ignore_errors=True)
         raise Failure(f"Cannot restore {backup['name']} to {to}, so nothing was changed: {error}") from None
@@ -107,6 +119,8 @@ def recovery_settings(data: Path, options: list[str], target: datetime | None) -
         "restore_command": f'pgbackrest {shlex.join(options)} archive-get %f "%p" || exit $(($? == 1 ? 1 : 126))',
         "config_file": "/dev/null",
         "hot_standby": "off",
+        # The result is read from the log.
+        "log_min_messages": "warning",
         # A subscription of the copy must not consume the changes that are meant for the original.
         "max_worker_processes": 0,
     }

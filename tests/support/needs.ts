@@ -78,6 +78,10 @@ const needs = {
   compose: () =>
     exists(composePath) ? undefined : `needs "${composePath}" (.ci/install installs it)`,
   python3: () => commandExists("python3") ? undefined : "needs python3",
+  pgbackrest: () =>
+    commandExists("pgbackrest") && exists("/usr/lib/python3/dist-packages/psycopg2")
+      ? undefined
+      : "needs the packages postgresql, pgbackrest and python3-psycopg2",
   promtool: () => commandExists("promtool") ? undefined : "needs promtool (the package prometheus)",
   jq: () => commandExists("curl") && commandExists("jq") ? undefined : "needs curl and jq",
 } as const;

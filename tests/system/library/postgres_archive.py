@@ -1,0 +1,96 @@
+"""Runs the archiver and the restore of library/postgres against real PostgreSQL and pgBackRest, and prints the results.
+
+The primary commits one row, then 80,000 rows, then one more. The push of the middle segment is interrupted.
+Run this as an ordinary user with a private /tmp.
+"""
+
+import json
+import os
+import re
+import time
+from pathlib import Path
+
+ROOT = Path("/tmp/khutulun.db.data-0")
+ARCHIVE = Path("/tmp/archive")
+inputs = {"archive": str(ARCHIVE), "archive_group": "", "archive_secrets": {}, "archive_options": {}, "archive_days": 1}
+ROOT.mkdir()
+ARCHIVE.mkdir()
+Path("/tmp/config.json").write_text(json.dumps({"instance": "db-0", "ports": {"sql": 5432}, "inputs": inputs}))
+os.environ.update(
+    DATA_DIR=str(ROOT),
+    CONFIG_FILE="/tmp/config.json",
+    PATRONICTL_CONFIG_FILE="/tmp/patroni.json",
+    PGBACKREST_CONFIG="/tmp/pgbackrest.conf",
+)
+archive, archiver, common, local, private_server, restoring = map(
+    __import__, ["archive", "archiver", "common", "local", "private_server", "restoring"]
+)
+archiver.log = lambda _message: None
+
+
+def start_primary():
+    programs = local.programs("")
+    common.run(programs / "initdb", "--no-sync", "--username=postgres", "--locale=C.UTF-8", local.DATA)
+    archive.write_config()
+    settings = {
+        "archive_mode": "on",
+        "archive_command": f"pgbackrest --stanza={archive.stanzas()[-1]} archive-push %p",
+        "fsync": "off",
+        "listen_addresses": "",
+        "port": 5432,
+        "unix_socket_directories": "/tmp",
+        "wal_keep_size": "1GB",
+    }
+    (local.DATA / "postgresql.auto.conf").write_text("".join(f"{key} = '{it}'\n" for key, it in settings.items()))
+    archive.pgbackrest("stanza-create", f"--stanza={archive.stanzas()[-1]}", "--no-online")
+    common.run(programs / "pg_ctl", "start", "--log=/tmp/primary.log", "-D", local.DATA)
+
+
+def commit(rows):
+    """Returns the time and the segment of the mark that follows the rows, once the segment is archived."""
+    local.sql("INSERT INTO public.orders SELECT generate_series(1, %s)", rows)
+    segment = archiver.mark()
+    common.wait_until(lambda: archiver.is_sent(segment), 120, "The segment was not archived")
+    return archiver.marks[-1][0], segment
+
+
+def interrupt_push(segment):
+    """Leaves the file that pgBackRest's storage/posix/write.c leaves if it is killed."""
+    for complete in list(ARCHIVE.rglob(f"{segment}-*.zst")):
+        os.truncate(complete.rename(f"{complete}.pgbackrest.tmp"), 100)
+
+
+def restore(to):
+    """Returns the number of restored rows, or the error."""
+    try:
+        restoring.restore(ROOT / "restored", to)
+    except common.Failure as error:
+        return re.sub(r"backup \S+ of \S+", "BACKUP", str(error))
+    with private_server.started(ROOT / "restored", {}) as server:
+        return server.sql("SELECT count(*) FROM public.orders")[0][0]
+
+
+def refuse_backup(**_options):
+    raise common.Failure("The disk is full")
+
+
+start_primary()
+local.sql("CREATE TABLE public.orders (id int)")
+archive.back_up()
+common.wait_until(lambda: time.time() > archive.own_backups()[0]["timestamp"]["stop"] + 1, 10, "The clock stands")
+(first_at, first), (_, middle), (last_at, _) = commit(1), commit(80_000), commit(1)
+interrupt_push(middle)
+results = {"segment": first, "with_gap": restore("latest"), "is_left": (ROOT / "restored").exists()}
+results["before_gap"] = restore("before-gap")
+
+archiver.verify()
+results["filled"] = {"rows": restore("latest"), "is_current": archiver.state["until"] == last_at}
+
+# This time no member has the segment, and no new backup can replace it.
+interrupt_push(middle)
+(local.DATA / "pg_wal" / middle).unlink()
+archive.back_up = refuse_backup
+commit(1)
+archiver.verify()
+results["lost"] = {"fault": archiver.state.get("fault"), "stops_at_gap": archiver.state.get("until") == first_at}
+print(json.dumps(results))

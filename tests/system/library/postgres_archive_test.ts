@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { must } from "../../lab/command.ts";
+import { testWith } from "../../support/needs.ts";
+
+/** The namespaces give the servers a private `/tmp`, and end the servers with the script. */
+const script = `cd "$0"
+mount -t tmpfs tmpfs /tmp
+cp library/postgres/*.py tests/system/library/postgres_archive.py /tmp
+chmod a+r /tmp/*.py
+cd /tmp
+exec setpriv --reuid=nobody --regid=nogroup --clear-groups /usr/bin/python3 -B postgres_archive.py`;
+
+testWith(
+  ["root", "setpriv", "unshare", "pgbackrest"],
+  "an interrupted push is a gap, which fails a restore and stops the newest restorable time until it is filled",
+  async () => {
+    const { segment, with_gap, ...results } = JSON.parse(
+      await must([
+        ...["env", "-u", "TMPDIR", "unshare", "--mount-proc", "--ipc", "--pid", "--kill-child"],
+        ...["sh", "-ec", script, `${import.meta.dirname}/../../..`],
+      ], { timeoutMs: 600_000 }),
+    );
+    assert.deepEqual(results, {
+      is_left: false,
+      before_gap: 1,
+      filled: { rows: 80_002, is_current: true },
+      lost: { fault: "The disk is full", stops_at_gap: true },
+    });
+    assert.match(
+      with_gap,
+      new RegExp(
+        `^Cannot restore BACKUP to latest.* has a gap after the WAL segment ${segment}.* before-gap`,
+      ),
+    );
+  },
+);
