@@ -284,6 +284,60 @@ Deno.test("only a trusted proxy names the client and its protocol", async () => 
   equal(await second.status("http://a.test", "--haproxy-protocol"), 400);
 });
 
+/** Returns the status of a request from any client address, which a trusted proxy passes with the PROXY protocol. */
+async function statusFrom(front, client, head) {
+  using connection = await Deno.connect({ hostname: "127.0.0.1", port: front.ports.http });
+  const line = client.includes(":") ? `TCP6 ${client} ::1` : `TCP4 ${client} 127.0.0.1`;
+  await connection.write(new TextEncoder().encode(`PROXY ${line} 1 80\r\n${head}\r\n\r\n`));
+  return Number((await new Response(connection.readable).text()).split(" ")[1]);
+}
+
+/** The 6to4 and the IPv4-compatible form of 10.9.0.5. Neither proves that the client has that address. */
+const lookalikes = ["2002:a09:5::1", "::10.9.0.5"];
+
+Deno.test("an IPv4 entry of an allow list admits no IPv6 address that only contains the IPv4 address", async () => {
+  await using web = await replicas();
+  const site = (name, ...allow) => ({ name, to: web.to, settings: { allow } });
+  await using front = await LocalFront.start([
+    site("subnet.test", "10.9.0.0/24", "2001:db8::/32"),
+    site("address.test", "10.9.0.5"),
+    site("any.test", "0.0.0.0/0"),
+    site("named.test", "10.9.0.0/24", "2002:a09:5::/48"),
+  ], { trusted_proxies: ["127.0.0.1"] });
+  const status = (name, client) => front.status(name, "-H", `X-Forwarded-For: ${client}`);
+  for (const name of ["subnet.test", "address.test", "any.test"]) {
+    for (const client of lookalikes) equal(await status(name, client), 403, `${client} at ${name}`);
+    // A proxy with one socket for both families reports an IPv4 client in the mapped form.
+    for (const client of ["10.9.0.5", "::ffff:10.9.0.5"]) equal(await status(name, client), 200);
+  }
+  equal(await status("subnet.test", "10.9.1.5"), 403);
+  equal(await status("address.test", "10.9.0.4"), 403);
+  equal(await status("subnet.test", "2001:db8::1"), 200);
+  equal(await status("named.test", lookalikes[0]), 200);
+});
+
+Deno.test("an IPv6 address that contains the address of a trusted proxy is not trusted", async () => {
+  await using web = await replicas();
+  const sites = [{ name: "a.test", to: web.to, settings: { allow: ["192.0.2.1"] } }];
+  const inputs = { trusted_proxies: ["10.9.0.0/24"] };
+  const front = new LocalFront();
+  // The listener takes the connection's source from the test, because loopback has no such addresses.
+  await using _ = await front.load(() =>
+    renderFront(sites, { ...front, inputs }).replace("name plain", "$& accept-proxy")
+  );
+  const status = (source, chain) =>
+    statusFrom(
+      front,
+      source,
+      `GET / HTTP/1.0\r\nHost: a.test\r\nX-Forwarded-Proto: https\r\nX-Forwarded-For: ${chain}`,
+    );
+  equal(await status("10.9.0.5", "192.0.2.1, 10.9.0.6"), 200);
+  for (const client of lookalikes) {
+    equal(await status(client, "192.0.2.1"), 308, client);
+    equal(await status("10.9.0.5", `192.0.2.1, ${client}`), 403, client);
+  }
+});
+
 Deno.test("the header limit and the page for a site that is down follow the inputs", async () => {
   await using web = await replicas();
   const page = `<p title='a'>"$HOME" \\n 100% # ü</p>\nbackend x`;
