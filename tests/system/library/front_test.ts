@@ -134,7 +134,8 @@ Deno.test("an allow list and a login hold for every spelling of their path", asy
   const spellings = String
     .raw`/admin /admin/ /admin?x //admin /%61dmin /%2561dmin /ADMIN /./admin /x/../admin /x/%2e%2e/admin
     /x/..;/admin /x%2f..%2fadmin /x\..\admin /%2fadmin /admin%2fx /admin;x /;x/admin /;%2fx/admin /admin.json /admin%20 /admin%00
-    /admin%3f /admin#x //host/admin /%61dmin/%zz /admin/open/.. /admin/open/../x /%61dmin/OPEN admin https://b.a.test/admin /staff /St%61ff`;
+    /admin%3f /admin#x //host/admin /%61dmin/%zz /admin/open/.. /admin/open/../x /%61dmin/OPEN admin https://b.a.test/admin /staff /St%61ff
+    /%25%36%31dmin /%256%31dmin /%25%361dmin /%2525%36%31dmin /%25%32%35%36%31dmin /x;%25%32%66..%25%32%66admin /%25u0061dmin`;
   for (const target of spellings.split(/\s+/)) {
     match(
       String(await front.status("b.a.test", "--http1.1", "--request-target", target)),
@@ -168,6 +169,7 @@ Deno.test("an allow list and a login hold for every spelling of their path", asy
       "/administrator",
       "/admin/open/a.css",
       "/a%2Fb/100%25;v=1",
+      "/a%2520b",
       "/x//admin",
       "/.well-known/x",
     ]
