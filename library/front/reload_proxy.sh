@@ -1,10 +1,14 @@
 #!/bin/bash
-# Reloads HAProxy, and exits as soon as a new worker runs. systemd runs this script for every reload.
+# Reloads HAProxy, and succeeds only when the new configuration answers a request. systemd runs this script for every reload.
 set -u
 
 reload_seconds_max=80
-resend_seconds=2
+signals_max=3
+resend_polls=15
 usr2_mask=0x800
+
+# prepare_proxy.sh writes this id into the configuration.
+export GENERATION=$$-$RANDOM-$RANDOM
 
 workers() {
   grep -lsx "PPid:.$MAINPID" /proc/[0-9]*/status
@@ -19,18 +23,36 @@ handles_signal() {
   return 1
 }
 
-old_workers='' resend_at=0
+# Before HAProxy 3.1, the master loads the configuration. From 3.1, the new worker loads it, and exits if that fails.
+is_loading() {
+  ! handles_signal || { ((signals > 0)) && workers | grep -qvxF "$old_workers"; }
+}
+
+request() {
+  { printf '%bHEAD / HTTP/1.0\r\n\r\n' "$1" >&3 && timeout 1 cat <&3; } 2> /dev/null 3<> "/dev/tcp/127.0.0.1/$HTTP_PORT"
+}
+
+# If this host is a trusted proxy, HAProxy may require the PROXY protocol.
+serves_generation() {
+  local response
+  response=$(request '')
+  [ -n "$response" ] || response=$(request 'PROXY UNKNOWN\r\n')
+  [[ $response == *"x-generation: $GENERATION"$'\r'* ]]
+}
+
+# A lost signal looks like a rejected configuration, so the signal is repeated before the reload counts as failed.
+signals=0 idle_polls=$resend_polls
 while ((SECONDS < reload_seconds_max)) && [ -e "/proc/$MAINPID" ]; do
-  if ((SECONDS >= resend_at)) && handles_signal; then
-    if ((resend_at == 0)); then
-      bash "$PREPARE_SCRIPT" || exit
-      old_workers=$(workers)
-    fi
+  if is_loading; then
+    ((signals == 0)) || idle_polls=0
+  elif ((++idle_polls > resend_polls)); then
+    ((signals < signals_max)) || break
+    ((signals++ > 0)) || bash "$PREPARE_SCRIPT" || exit
+    old_workers=$(workers) idle_polls=0
     kill -USR2 "$MAINPID"
-    resend_at=$((SECONDS + resend_seconds + 1))
   fi
   sleep 0.1
-  ((resend_at > 0)) && workers | grep -qvxF "$old_workers" && exit 0
+  ((signals > 0)) && serves_generation && exit 0
 done
-echo "HAProxy has started no new worker. Its log shows the cause" >&2
+echo "HAProxy does not serve the new configuration" >&2
 exit 1

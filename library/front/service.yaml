@@ -97,7 +97,7 @@ service_template:
       default: false
 
   node_templates:
-    http: { type: Port, properties: { port: 80, open_to: [all] } }
+    http: { type: Port, properties: { port: &http_port 80, open_to: [all] } }
     https: { type: Port, properties: { port: 443, open_to: [all] } }
     # The agent listens here during an ACME order. The reservation keeps other services away.
     challenges: { type: Port, properties: { port: &challenge_port 8402 } }
@@ -133,6 +133,9 @@ service_template:
           CONFIG: { $get_artifact: [SELF, config] }
           ROUTES: /run/khutulun-front/routes.map
           CERTIFICATES: /run/khutulun-front/certificates.list
+          # The agent reads this file, for a deploy and for "khutulun why".
+          SITE_ERRORS_FILE: /run/khutulun-front/site-errors
+          HTTP_PORT: { $text: [*http_port] }
           PREPARE_SCRIPT: { $get_artifact: [SELF, prepare] }
           RELOAD_SCRIPT: { $get_artifact: [SELF, reload] }
           STOP_SCRIPT: { $get_artifact: [SELF, stop] }

@@ -160,6 +160,32 @@ Deno.test("a load balancer receives two reload signals for each change of its fi
   });
 });
 
+Deno.test("a failed reload is explained by the program's output, without its access log", async () => {
+  await IncludedPluginsHost.with(async (seeded) => {
+    const host = await seeded();
+    host.surroundings = { renderer };
+    const { agent: { handlers }, processes, stop } = await host.start();
+    const deploy = async (count) =>
+      await follow(handlers, (await handlers.services.deploy(requestOf(count))).generation);
+    await host.clock.run(deploy(1));
+    await host.clock.advance(60_000);
+    const run = processes.run.bind(processes);
+    processes.run = async (command, signal) => {
+      const { argv } = command;
+      const result = await run(command, signal);
+      if (argv[1] === "reload") return { ...result, exit: 1, stderr: "Job failed" };
+      if (argv[0] !== "journalctl") return result;
+      const requests = argv[1] === "_TRANSPORT=stdout" ? "" : "GET /\n";
+      return { ...result, stdout: `[ALERT] cannot bind socket\n${requests}` };
+    };
+    await host.clock.run(deploy(2));
+    await host.clock.advance(10_000);
+    const why = JSON.stringify(await host.clock.run(handlers.why(helloRef.service, "default")));
+    assert.match(why, /The end of its log:\\n +\[ALERT\] cannot bind socket"/);
+    await stop();
+  });
+});
+
 Deno.test("a replica with an open connection keeps running and keeps its port until its drain_timeout", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded();

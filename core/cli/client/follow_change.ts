@@ -18,7 +18,11 @@ import { ReleaseProgress } from "./release_progress.ts";
 import { type AgentFlags, isUnknownField } from "./with_agent.ts";
 
 /** The warnings that are known only at the end of a change. */
-const lateWarnings: readonly string[] = ["AGENT_DATA_UNKEPT", "AGENT_HOST_UNKNOWN"];
+const lateWarnings: readonly string[] = [
+  "AGENT_DATA_UNKEPT",
+  "AGENT_HOST_UNKNOWN",
+  "AGENT_SITE_UNREACHABLE",
+];
 
 /** The ways in which a change ends, with the service's resulting status. */
 export const statusAfter = {

@@ -1,4 +1,4 @@
-/** Runs HAProxy on loopback with the template and the script of `library/front`. */
+/** Runs HAProxy on loopback with the template and the scripts of `library/front`. */
 import { parse } from "yaml";
 import type { JsonObject } from "../../../core/base/mod.ts";
 import { render } from "../../../core/platform/jinja/render.ts";
@@ -106,34 +106,11 @@ export class LocalFront implements AsyncDisposable {
 
   /** Starts HAProxy. The access log goes to a file instead of the journal. */
   async load(config: () => string, files: Record<string, string> = {}): Promise<this> {
-    const { folder } = this;
     try {
-      const rendered = config().replaceAll("/run/khutulun-front", folder).replaceAll(
-        "bind 0.0.0.0",
-        "bind 127.0.0.1",
-      )
-        .replace("/run/systemd/journal/dev-log", "stdout").replace(
-          /^global$/m,
-          "$&\n  maxconn 400",
-        );
-      const all = { "tls.pem": await selfSigned(["issued"]), rendered, ...files };
-      for (const [name, text] of Object.entries(all)) {
-        await Deno.writeTextFile(`${folder}/${name}`, text);
-      }
-      this.#process = new Deno.Command("bash", {
-        args: [
-          "-c",
-          'PATH=$PATH:/usr/sbin exec bash "$0" haproxy -f haproxy.cfg > log 2> errors',
-          `${library}/prepare_proxy.sh`,
-        ],
-        cwd: folder,
-        env: {
-          CONFIG: "rendered",
-          RUNTIME_DIRECTORY: folder,
-          ROUTES: "routes",
-          CERTIFICATES: "certificates",
-        },
-      }).spawn();
+      this.#write(config(), { "tls.pem": await selfSigned(["issued"]), ...files });
+      this.#process = this.#bash(
+        'exec bash "$PREPARE_SCRIPT" haproxy -W -f haproxy.cfg > log 2> errors',
+      ).spawn();
       await this.#untilListening(this.#process);
       return this;
     } catch (error) {
@@ -142,7 +119,18 @@ export class LocalFront implements AsyncDisposable {
     }
   }
 
-  read(name: "log" | "errors"): string {
+  /** Runs the unit's reload command for a new configuration. The command signals `masterPid`. */
+  async reload(
+    config: string,
+    files: Record<string, string> = {},
+    masterPid: number = this.#process!.pid,
+  ): Promise<boolean> {
+    this.#write(config, files);
+    const script = `MAINPID=${masterPid} exec bash "$RELOAD_SCRIPT"`;
+    return (await this.#bash(script).output()).success;
+  }
+
+  read(name: "log" | "errors" | "site-errors"): string {
     return Deno.readTextFileSync(`${this.folder}/${name}`);
   }
 
@@ -161,6 +149,33 @@ export class LocalFront implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#process?.[Symbol.asyncDispose]();
     await Deno.remove(this.folder, { recursive: true });
+  }
+
+  #write(config: string, files: Record<string, string>): void {
+    const rendered = config.replaceAll("/run/khutulun-front", this.folder)
+      .replaceAll("bind 0.0.0.0", "bind 127.0.0.1")
+      .replace("/run/systemd/journal/dev-log", "stdout")
+      .replace(/^global$/m, "$&\n  maxconn 400");
+    for (const [name, text] of Object.entries({ rendered, ...files })) {
+      Deno.writeTextFileSync(`${this.folder}/${name}`, text);
+    }
+  }
+
+  #bash(script: string): Deno.Command {
+    return new Deno.Command("bash", {
+      args: ["-c", `PATH=$PATH:/usr/sbin ${script}`],
+      cwd: this.folder,
+      env: {
+        CONFIG: "rendered",
+        RUNTIME_DIRECTORY: this.folder,
+        ROUTES: "routes",
+        CERTIFICATES: "certificates",
+        SITE_ERRORS_FILE: "site-errors",
+        HTTP_PORT: String(this.ports.http),
+        PREPARE_SCRIPT: `${library}/prepare_proxy.sh`,
+        RELOAD_SCRIPT: `${library}/reload_proxy.sh`,
+      },
+    });
   }
 
   async #untilListening(process: Deno.ChildProcess): Promise<void> {

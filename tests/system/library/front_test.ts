@@ -247,7 +247,7 @@ Deno.test("an own certificate serves only its site's name, and a rejected one ha
   const subjectOf = async (name) =>
     /subject: CN ?= ?(\S+)/.exec(await front.curl(name, "-v", "--stderr", "-"))[1];
   deepEqual([await subjectOf("a.test"), await subjectOf("b.test")], ["a.test", "issued"]);
-  match(front.read("errors"), /rejects the certificate of c.test/);
+  match(front.read("errors"), /^c.test: HAProxy rejects the certificate/m);
 });
 
 Deno.test("only a trusted proxy names the client and its protocol", async () => {

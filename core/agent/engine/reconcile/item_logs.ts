@@ -10,6 +10,8 @@ import type { EngineContext } from "../engine_context.ts";
 /** The number of distinct log lines shown for a failed item, and the number of lines read to find them. */
 const linesShown = 10;
 const linesRead = 100;
+/** After a failed reload, a program logs its return to the old configuration below the cause. */
+const outputLinesShown = 20;
 
 /** How long to wait for a failed program's output to reach the journal. */
 const journalWaitMs = 2_000;
@@ -22,7 +24,7 @@ interface LogStart {
   readonly file?: { readonly path: string; readonly sizeBytes: number };
 }
 
-/** Reads each item's log from its last requested start, so that errors from earlier runs are not shown. */
+/** Reads each item's log from its last requested start or reload, so that errors from earlier runs are not shown. */
 export class ItemLogs {
   readonly #context: EngineContext;
   readonly #starts = new Map<string, LogStart>();
@@ -31,7 +33,7 @@ export class ItemLogs {
     this.#context = context;
   }
 
-  /** Records the log position before a step starts its item. */
+  /** Records the log position before a step starts or reloads its item. */
   async begin({ item, do: effect }: Step): Promise<void> {
     const atMs = this.#context.clock.monotonicMs();
     const path = "spawn" in effect ? effect.spawn.logPath : undefined;
@@ -57,11 +59,22 @@ export class ItemLogs {
       : { lines: await this.#read(built, resolver, false), isOwn: false };
   }
 
+  /** Returns the last distinct lines of standard output and error. A proxy's access log, which goes to syslog, would bury them. */
+  lastOutput(built: BuiltItem, resolver: PluginResolver): Promise<readonly FoldedLine[]> {
+    return this.#read(built, resolver, true, ["_TRANSPORT=stdout"], outputLinesShown);
+  }
+
   keepOnly(items: ReadonlySet<string>): void {
     for (const id of this.#starts.keys()) if (!items.has(id)) this.#starts.delete(id);
   }
 
-  async #read(built: BuiltItem, resolver: PluginResolver, own: boolean): Promise<FoldedLine[]> {
+  async #read(
+    built: BuiltItem,
+    resolver: PluginResolver,
+    own: boolean,
+    journalMatches: readonly string[] = [],
+    shown: number = linesShown,
+  ): Promise<FoldedLine[]> {
     const { clock, planner, processes } = this.#context;
     const { id } = built.item;
     const start = this.#starts.get(id);
@@ -72,7 +85,10 @@ export class ItemLogs {
     const command = responses.get(id)?.command;
     if (command === undefined) return [];
     const sizeBytes = start?.file && await this.#sizeOf(start.file.path);
-    const result = await processes.run({ ...command, timeoutMs: 5_000 });
+    const argv = command.argv[0] === "journalctl"
+      ? command.argv.toSpliced(1, 0, ...journalMatches)
+      : command.argv;
+    const result = await processes.run({ ...command, argv, timeoutMs: 5_000 });
     const refused = refusedLog(command.argv, result, this.#context.host);
     if (refused !== undefined) throw new ProblemError(refused);
     const { stdout } = result;
@@ -83,7 +99,7 @@ export class ItemLogs {
     const redacted = this.#context.redactors.of({ namespace, service }).text(text);
     return foldLines(
       redacted.split("\n").map((line) => line.trimEnd()).filter(Boolean),
-      linesShown,
+      shown,
     );
   }
 

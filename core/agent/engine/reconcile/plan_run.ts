@@ -14,6 +14,7 @@ import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type ExecutionResult, isStillRunning } from "../execute/execute.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
+import { explainFailedReload, isReload } from "./failed_reload.ts";
 import { isUnknown, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import type { InterimStatus } from "./interim_status.ts";
@@ -51,7 +52,9 @@ export function runPlan(
       if (isRequestedChange(pass, step.item) || await followsRollback(pass, step)) {
         memory.uptimeChecks.begin(step.item, pass.rollingUpdate.request);
       }
-      if (step.gate === "start" && !pass.isRestart(step.item)) await memory.logs.begin(step);
+      if (step.gate === "start" && !pass.isRestart(step.item) || isReload(step)) {
+        await memory.logs.begin(step);
+      }
     },
     after: (step) => {
       watch.touch(step.item);
@@ -66,7 +69,8 @@ export function runPlan(
       progress: { generation, done, total },
     }),
     isNewest: (item) => hasNewestData(state, context.host, item),
-    explain: (step, error) => explainFailedStart(pass, step, error),
+    explain: (step, error) =>
+      (isReload(step) ? explainFailedReload : explainFailedStart)(pass, step, error),
     gate: (gate, items, signal) => watch.wait(gate, items, signal),
     report: (step, outcome) => {
       const { item, key } = step;

@@ -1,9 +1,9 @@
 /** Claims the sites of a deploy, and checks that they work. `services/sites/` has the claims and the lists from which fronts are configured. */
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { checkSites } from "../../services/sites/check_sites.ts";
+import { answerSiteCheck, checkSites } from "../../services/sites/check_sites.ts";
+import { frontWarnings } from "../../services/sites/front_warnings.ts";
 import { missingFrontWarnings } from "../../services/sites/fronts.ts";
-import { checkLocalFronts } from "../../services/sites/local_site_check.ts";
 import {
   hasOtherSiteClaims,
   siteConflicts,
@@ -24,12 +24,13 @@ export function sitesFeature(kernel: Kernel) {
   return {
     controllers: [kernel.siteWatcher.controller(), new SiteMonitor(kernel).controller()],
     peerRequests: {
-      sites: async (request) => ({ siteFault: await checkLocalFronts(kernel, request) }),
+      sites: (request) => answerSiteCheck(kernel, request),
     },
     status: {
       async why(state) {
         const { failure, unknown } = await checkSites(kernel, state);
-        const lines = [...failure ? [failure] : [], ...unknown].map(({ what, why }) =>
+        const warnings = await frontWarnings(kernel, state);
+        const lines = [...failure ? [failure] : [], ...unknown, ...warnings].map(({ what, why }) =>
           `${what}. ${why}`
         );
         return { lines, fix: failure?.fix, isDegraded: failure !== undefined };

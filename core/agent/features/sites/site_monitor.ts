@@ -1,5 +1,6 @@
 /**
- * Reports a site whose ready replicas accept no connection from this host's front, as a cause in the cluster overview.
+ * Reports a site whose ready replicas accept no connection from this host's front, or for which that front lists an error, as a
+ * cause in the cluster overview.
  */
 import { mapConcurrently, stableJson } from "../../../base/mod.ts";
 import type { ServedSite } from "../../../mesh/mod.ts";
@@ -11,6 +12,7 @@ import {
 } from "../../services/overview/failures.ts";
 import type { ServicesContext } from "../../services/services_context.ts";
 import { checkReplicas, siteProblem } from "../../services/sites/local_site_check.ts";
+import { siteErrorProblem, siteErrorsByBackend } from "../../services/sites/site_errors.ts";
 
 const beats = 5;
 /** Together with `beats`, this gives a program 40 seconds to listen. */
@@ -49,10 +51,13 @@ export class SiteMonitor {
     );
     const routes = new Map(served.map((each) => [stableJson([each.backend, each.to]), each]));
     const isFullRound = ++this.#round % workingRounds === 0;
+    const errors = await siteErrorsByBackend(this.context);
     const failing = new Set<string>();
     const counts = await mapConcurrently([...routes], probesMax, async ([key, route]) => {
       const before = this.#failures.get(key);
-      const count = before === 0 && !isFullRound ? 0 : await this.#probe(route, (before ?? 0) + 1);
+      const error = errors.get(route.backend);
+      const isSkipped = before === 0 && !isFullRound && error === undefined;
+      const count = isSkipped ? 0 : await this.#probe(route, (before ?? 0) + 1, error);
       if (count > 0) failing.add(keyOf(route));
       return [key, count] as const;
     });
@@ -67,18 +72,19 @@ export class SiteMonitor {
     this.#failures = new Map(counts);
   }
 
-  /** Returns `count` if the probe fails, and otherwise 0. */
-  async #probe(route: ServedSite, count: number): Promise<number> {
+  /** Returns `count` if the probe fails or the front lists an error, and otherwise 0. */
+  async #probe(route: ServedSite, count: number, error: string | undefined): Promise<number> {
     const { host, membership, store } = this.context;
     const fault = await checkReplicas(this.context, route);
-    if (fault === undefined) return 0;
+    const ref = { namespace: route.namespace, service: route.service };
+    const found = fault ? siteProblem(ref, host, fault) : error && siteErrorProblem(host, error);
+    if (!found) return 0;
     if (count < failuresMin) return count;
     // One front's report is enough.
     const reporter =
       (await store.maintenance.failures().listed())?.spec.failures[keyOf(route)]?.host ?? host;
     if (reporter !== host && membership.liveness(reporter) === "alive") return count;
-    const ref = { namespace: route.namespace, service: route.service };
-    const { what: title, why, fix } = siteProblem(ref, host, fault);
+    const { what: title, why, fix } = found;
     const of = { ref, name: partsOfInstanceId(route.to[0].instance).node };
     await recordMaintenanceFailure(this.context, keyOf(route), {
       kind: "site",

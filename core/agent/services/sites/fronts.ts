@@ -1,6 +1,6 @@
 /** Finds the fronts, which are clients of every replica that has sites: for connection draining, `open_to` and a deploy's warning. */
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
-import type { Clout } from "../../../clout/mod.ts";
+import type { Clout, Vertex } from "../../../clout/mod.ts";
 import { hasFronts, hasSites, type Instance, servesSites, sitesIn } from "../../../plan/mod.ts";
 import { isDamaged, skipDamaged, type Store } from "../../../store/mod.ts";
 import {
@@ -61,6 +61,13 @@ export async function readFronts({ store, presence }: Sources): Promise<Fronts> 
     }
   }
   return { all, isComplete };
+}
+
+/** Returns the file in which a front lists its site errors, or `undefined` if the node has none. */
+export function siteErrorsFileOf(node: Vertex | undefined): string | undefined {
+  const environment = servesSites(node) ? node!.properties.get("environment") : undefined;
+  const path = environment instanceof Map ? environment.get("SITE_ERRORS_FILE") : undefined;
+  return typeof path === "string" ? path : undefined;
 }
 
 /** Returns the hosts on which a front runs. A front that is being stopped or removed counts until its host has done so. */

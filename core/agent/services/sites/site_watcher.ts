@@ -16,7 +16,7 @@ import {
 } from "../../runtime/controllers/controller.ts";
 import { type FrontHosts, isOpenToConnections } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";
-import { hostsOfFronts, readFronts } from "./fronts.ts";
+import { hostsOfFronts, readFronts, siteErrorsFileOf } from "./fronts.ts";
 import type { SiteCache } from "./site_cache.ts";
 import { hasUnsettledSites, trySettleSites } from "./site_claims.ts";
 
@@ -34,6 +34,8 @@ export class SiteWatcher {
   readonly #opened = new Map<string, ServiceRef>();
   /** The sites that each local front service has loaded, by name. */
   readonly #loaded = new Map<string, readonly ServedSite[]>();
+  /** The files in which each local front service lists its site errors. */
+  readonly #errorFiles = new Map<string, readonly string[]>();
   /** The monotonic time of each local front service's first pass. */
   readonly #placedMs = new Map<string, number>();
   /** When a front last left this host while its other replicas kept running, as in a drain. */
@@ -58,7 +60,12 @@ export class SiteWatcher {
     record(this.#fronts, here.some(servesSites));
     if (here.some(servesSites)) {
       this.#placedMs.getOrInsert(formatServiceRef(ref), clock.monotonicMs());
-    } else for (const each of [this.#loaded, this.#placedMs]) each.delete(formatServiceRef(ref));
+      this.#errorFiles.set(formatServiceRef(ref), here.flatMap((it) => siteErrorsFileOf(it) ?? []));
+    } else {
+      for (const each of [this.#errorFiles, this.#loaded, this.#placedMs]) {
+        each.delete(formatServiceRef(ref));
+      }
+    }
     record(this.#opened, here.some((each) => isSitePort(each) && isOpenToConnections(each)));
     if (here.length === 0 || !await hasUnsettledSites(store, ref, clout!)) return;
     if (!await trySettleSites(this.context, ref)) return;
@@ -83,6 +90,12 @@ export class SiteWatcher {
   /** The loaded sites of each front service on this host. */
   get loaded(): readonly (readonly ServedSite[])[] {
     return [...this.#loaded.values()];
+  }
+
+  /** Returns the error files of one local front service, or of all of them. */
+  errorFiles(service?: string): readonly string[] {
+    if (service === undefined) return [...this.#errorFiles.values()].flat();
+    return this.#errorFiles.get(service) ?? [];
   }
 
   /** Returns the hosts to which a graph's site ports must be open. Reads nothing if no such port restricts its clients. */

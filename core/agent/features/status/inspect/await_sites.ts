@@ -8,6 +8,7 @@ import {
   readServiceState,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import { frontWarnings } from "../../../services/sites/front_warnings.ts";
 import { reloadAllowanceMs } from "../../../services/sites/fronts.ts";
 import { readSiteHolders } from "../../../services/sites/site_claims.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
@@ -28,6 +29,9 @@ export async function* awaitSites(
   signal: AbortSignal,
 ): AsyncGenerator<Progress, Progress> {
   const { clock, membership, store } = context;
+  for (const problem of await frontWarnings(context, state)) {
+    yield { ...settled, kind: "phase", message: problem.what, problem };
+  }
   if (sitesIn(state.graph?.spec.clout).length === 0 || await isStop(context, state)) return settled;
   const startMs = clock.monotonicMs();
   const limitMs = waitMsMax + reloadAllowanceMs(await readSiteHolders(store).catch(skipDamaged));
