@@ -9,6 +9,7 @@ import { readServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../../data/directories/data_context.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
 import { examineAccess } from "./examine_access.ts";
+import { examineLibrary } from "./examine_library.ts";
 import { examinePlugins } from "./examine_plugins.ts";
 import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
@@ -53,6 +54,7 @@ export async function examine(
     ...await examineLogs(context),
     ...await examineHandEdits(context),
     ...await examineServices(context),
+    ...await examineLibrary(context),
     await examineLedger(context),
     await examineData(context),
     ...await examineRescued(context),
