@@ -134,3 +134,10 @@ export {
   readTarHeader,
   type TarHeader,
 } from "./tar_header.ts";
+export {
+  escapeSpecifiers,
+  quoteTmpfilesPath,
+  quoteUnitArgument,
+  quoteUnitWord,
+  unitCommandLine,
+} from "./unit_syntax.ts";

@@ -1,3 +1,5 @@
+import { quoteUnitArgument, quoteUnitWord, unitCommandLine } from "../base/mod.ts";
+
 export interface AgentUnitOptions {
   readonly mode: "system" | "user";
   readonly executable: string;
@@ -24,7 +26,7 @@ export function agentUnit(options: AgentUnitOptions): string {
     "StartLimitIntervalSec=0",
     "",
     "[Service]",
-    `ExecStart=${[options.executable, ...options.args].map(quoteArgument).join(" ")}`,
+    `ExecStart=${unitCommandLine([options.executable, ...options.args])}`,
     "Restart=always",
     "RestartSec=1",
     `RestartPreventExitStatus=${exitNotMember}`,
@@ -71,7 +73,7 @@ export function updateMountLines(
   { mode, state }: Pick<AgentUnitOptions, "mode" | "state">,
 ) {
   const lines = mode === "system" ? mountLines(state) : [];
-  const old = `\nRequiresMountsFor=${quoteForUnit(state)}\n`;
+  const old = `\nRequiresMountsFor=${quoteUnitWord(state)}\n`;
   return text.replace(old, () => ["", ...lines, ""].join("\n"));
 }
 
@@ -96,29 +98,12 @@ function escapePath(names: readonly string[]): string {
   return escaped.replace(/^\./, "\\x2e");
 }
 
-/** Quotes an argument of `ExecStart`, in which `$` also starts a variable (systemd.service(5)). */
-export function quoteArgument(text: string): string {
-  return quoteForUnit(text.replaceAll("$", "$$$$"));
-}
-
-/** Quotes a word of a unit file, in which `%` begins a specifier (systemd.syntax(7)). */
-function quoteForUnit(text: string): string {
-  const escaped = text.replaceAll("%", "%%");
-  if (/^[\w@:/.,=+%$-]+$/.test(escaped)) return escaped;
-  const inner = escaped.replace(/[\\"]/g, "\\$&").replace(
-    // deno-lint-ignore no-control-regex -- control characters must be escaped
-    /[\x00-\x1f\x7f]/g,
-    (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, "0")}`,
-  );
-  return `"${inner}"`;
-}
-
 /** Replaces the path of the state in an installed unit. A unit with another path is unchanged. */
 export function updateState(text: string, from: string, to: string): string {
-  const option = new RegExp(`${RegExp.escape(` --state ${quoteArgument(from)}`)}(?=[ \\n])`);
+  const option = new RegExp(`${RegExp.escape(` --state ${quoteUnitArgument(from)}`)}(?=[ \\n])`);
   if (!option.test(text)) return text;
   const mounts = (state: string): string => `\n${mountLines(state).join("\n")}\n`;
-  return text.replace(option, () => ` --state ${quoteArgument(to)}`).replace(
+  return text.replace(option, () => ` --state ${quoteUnitArgument(to)}`).replace(
     mounts(from),
     () => mounts(to),
   );

@@ -1,3 +1,5 @@
+import { escapeSpecifiers } from "../base/mod.ts";
+
 /** The file that the agent creates to open the gate. */
 const checkedFileName = "checked";
 
@@ -21,7 +23,7 @@ export function gateUnit(enabled: string): string {
   return [
     "[Unit]",
     "Description=Wait until the Khutulun agent has checked what may run on this host",
-    `ConditionPathExists=${enabled.replaceAll("%", "%%")}`,
+    `ConditionPathExists=${escapeSpecifiers(enabled)}`,
     "RefuseManualStop=yes",
     // Each start of a dependent unit also requests a start of the gate.
     "StartLimitIntervalSec=0",

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { quoteUnitArgument } from "../base/mod.ts";
 import type { Step } from "../plan/mod.ts";
-import { addProtection, agentUnit, quoteArgument } from "./agent_unit.ts";
+import { addProtection, agentUnit } from "./agent_unit.ts";
 import { installedPaths } from "./installed_paths.ts";
 import {
   type InstallOptions,
@@ -162,7 +163,7 @@ Deno.test("agentUnit() escapes mount unit names like systemd, and lists none in 
   assert.doesNotMatch(agentUnit({ ...unit, mode: "user" }), /mount/i);
 });
 
-Deno.test("quoteArgument() escapes the characters that systemd would interpret", () => {
+Deno.test("quoteUnitArgument() escapes the characters that systemd would interpret", () => {
   const cases: [string, string][] = [
     ["plain-1/2:3", "plain-1/2:3"],
     ["50%", "50%%"],
@@ -172,7 +173,7 @@ Deno.test("quoteArgument() escapes the characters that systemd would interpret",
     ["a\nb", '"a\\x0ab"'],
     ["", '""'],
   ];
-  for (const [text, quoted] of cases) assert.equal(quoteArgument(text), quoted);
+  for (const [text, quoted] of cases) assert.equal(quoteUnitArgument(text), quoted);
 });
 
 Deno.test("an upgrade adds the missing protections to the agent's unit, and keeps an administrator's value", () => {

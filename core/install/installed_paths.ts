@@ -1,5 +1,5 @@
+import { unitCommandLine } from "../base/mod.ts";
 import { gateUnitName } from "./gate_unit.ts";
-import { quoteArgument } from "./agent_unit.ts";
 
 export interface InstalledPaths {
   readonly executable: string;
@@ -51,5 +51,5 @@ export function updateExecutable(unit: string, before: string | undefined, now: 
 }
 
 function startLine(executable: string): string {
-  return `\nExecStart=${quoteArgument(executable)} `;
+  return `\nExecStart=${unitCommandLine([executable])} `;
 }

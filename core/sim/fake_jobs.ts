@@ -3,6 +3,7 @@ import { simulateBootGate, simulateStartScript } from "./fake_scripts.ts";
 import { type FakeUnits, type LoadedUnit, uptimeMs } from "./fake_units.ts";
 import type { FakeProcess, MachineCore } from "./machine_core.ts";
 import { parseEnvironmentFile, splitCommand } from "./unit_file.ts";
+import { isValidExecutable, matchFiles, parsePath, splitUnitNames } from "./unit_values.ts";
 
 /**
  * The job engine of the fake systemd: starts and stops units in dependency order, and applies their restart policies.
@@ -32,7 +33,7 @@ export class FakeJobs {
   queue(unit: LoadedUnit | undefined): void {
     if (!unit || unit.isQueued || unit.isStarting || unit.state === "active") return;
     unit.isQueued = true;
-    for (const wanted of (unit.file.unit.get("Wants") ?? []).flatMap(splitCommand)) {
+    for (const wanted of (unit.file.unit.get("Wants") ?? []).flatMap(splitUnitNames)) {
       this.queue(this.#units.load(wanted));
     }
   }
@@ -41,7 +42,7 @@ export class FakeJobs {
   dispatch(): void {
     const isReady = ({ isQueued, file }: LoadedUnit) =>
       isQueued &&
-      !(file.unit.get("After") ?? []).flatMap(splitCommand).some((each) => this.#isPending(each));
+      !(file.unit.get("After") ?? []).flatMap(splitUnitNames).some((each) => this.#isPending(each));
     const next = () => this.#units.all().find(isReady);
     for (let unit = next(); unit; unit = next()) {
       unit.isQueued = false;
@@ -114,7 +115,9 @@ export class FakeJobs {
   #run(unit: LoadedUnit): void {
     const { service } = unit.file;
     const command = service.get("ExecStart")?.at(-1);
-    if (!command) return this.#units.setState(unit, "failed");
+    if (!command || !isValidExecutable(splitCommand(command)[0])) {
+      return this.#units.setState(unit, "failed");
+    }
     const cwd = service.get("WorkingDirectory")?.at(-1);
     unit.isStopping = false;
     unit.startedMs = this.#machine.clock.nowMs();
@@ -123,7 +126,7 @@ export class FakeJobs {
       argv: splitCommand(command),
       env: this.#environmentOf(unit),
       unit: unit.name,
-      ...(cwd && { cwd }),
+      ...(cwd && { cwd: parsePath(cwd) }),
     });
     unit.mainPid = unit.process.pid;
     if (!this.#mayExecute(unit.process.argv[0])) {
@@ -141,8 +144,11 @@ export class FakeJobs {
   }
 
   #environmentOf({ file }: LoadedUnit): Record<string, string> {
-    const fromFiles = (file.service.get("EnvironmentFile") ?? []).flatMap((path) => {
-      const node = this.#machine.disk.find(path.replaceAll("%%", "%"));
+    const { disk } = this.#machine;
+    const paths = (file.service.get("EnvironmentFile") ?? [])
+      .flatMap((value) => matchFiles(disk, value.replace(/^-/, "")));
+    const fromFiles = paths.flatMap((path) => {
+      const node = disk.find(path);
       return node?.kind === "file"
         ? parseEnvironmentFile(new TextDecoder().decode(node.bytes))
         : [];

@@ -1,7 +1,7 @@
 import type { Clock } from "../ports/mod.ts";
 import { type LoadedUnit, uptimeMs } from "./fake_units.ts";
 import type { MemoryDisk } from "./memory_disk.ts";
-import { splitCommand } from "./unit_file.ts";
+import { splitPaths } from "./unit_values.ts";
 
 const mountinfo = "/proc/self/mountinfo";
 
@@ -22,7 +22,7 @@ export class FakeMounts {
 
   /** Returns the mount units that a unit requires (`RequiresMountsFor=`). */
   requiredBy({ file }: LoadedUnit): string[] {
-    const paths = (file.unit.get("RequiresMountsFor") ?? []).flatMap(splitCommand);
+    const paths = (file.unit.get("RequiresMountsFor") ?? []).flatMap(splitPaths);
     return [...this.#mounts].flatMap(([name, { path }]) =>
       paths.some((each) => `${each}/`.startsWith(`${path}/`)) ? [name] : []
     );

@@ -10,10 +10,10 @@ export function quoteAssignment(name: string, value: string): string {
   return quoteWord(doubled(`${name}=${value}`, "%"));
 }
 
-/** Quotes paths for `RequiresMountsFor`, and escapes `%` specifiers. */
+/** Quotes paths for `RequiresMountsFor`, and escapes `%` specifiers. That directive has no C escapes. */
 export function quotedPaths(paths: string[]): string {
   const words: string[] = [];
-  for (let i = 0; i < paths.length; i++) words.push(quoteWord(doubled(paths[i], "%")));
+  for (let i = 0; i < paths.length; i++) words.push(quoted(doubled(paths[i], "%"), false));
   return words.join(" ");
 }
 
@@ -60,9 +60,17 @@ function doubled(text: string, character: string): string {
 
 /** Quotes and escapes a word if necessary. */
 export function quoteWord(word: string): string {
+  return quoted(word, true);
+}
+
+function quoted(word: string, hasCEscapes: bool): string {
   if (isPlain(word)) return word;
   const parts: string[] = ['"'];
-  for (let i = 0; i < word.length; i++) parts.push(escaped(word.charCodeAt(i)));
+  for (let i = 0; i < word.length; i++) {
+    const code = word.charCodeAt(i);
+    const isRaw = !hasCEscapes && (code == 0x09 || code == 0x7f);
+    parts.push(isRaw ? word.charAt(i) : escaped(code));
+  }
   parts.push('"');
   return parts.join("");
 }

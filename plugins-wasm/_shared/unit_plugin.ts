@@ -7,11 +7,11 @@ import {
   panic,
   plainValue,
   Plugin,
-  quoteArgument,
   Request,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { ScriptFolder } from "./script_folder";
+import { commandLine } from "./unit_syntax";
 
 /** One machine on its host. Subclasses may observe the host only before the first step. */
 export abstract class Machine {
@@ -47,14 +47,8 @@ export abstract class Machine {
 
   /** Returns a unit directive that runs the `run` script with this verb. */
   protected scriptDirective(key: string, verb: string): string {
-    return commandLine(key, this.folder.run([verb]));
+    return `${key}=${commandLine(this.folder.run([verb]))}`;
   }
-}
-
-export function commandLine(key: string, argv: string[]): string {
-  const words: string[] = [];
-  for (let i = 0; i < argv.length; i++) words.push(quoteArgument(argv[i]));
-  return `${key}=${words.join(" ")}`;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { Host, Item, Json, JsonKind, panic, plainValue } from "../../plugin-pdk/assemblyscript/mod";
+import { mountArgument, mountPath } from "../_shared/unit_syntax";
 import { MountInfo } from "./mount_info";
 
 const builtInTypes = ["org.khutulun:1.0::Directory", "org.khutulun:1.1::Directory"];
@@ -50,11 +51,11 @@ export class MountPoint {
       `Description=${plainValue(`${this.item.id} of ${this.item.service}`)}`,
       "",
       "[Mount]",
-      `What=${plainValue(this.source)}`,
-      `Where=${plainValue(this.path)}`,
-      `Type=${plainValue(this.filesystem)}`,
+      `What=${mountArgument(this.source)}`,
+      `Where=${mountPath(this.item.id, this.path)}`,
+      `Type=${mountArgument(this.filesystem)}`,
     ];
-    if (this.options.length > 0) lines.push(`Options=${plainValue(this.options)}`);
+    if (this.options.length > 0) lines.push(`Options=${mountArgument(this.options)}`);
     const isNetwork = isRemote(this.source) || networks.includes(this.filesystem) ||
       this.options.split(",").includes("_netdev");
     const target = isNetwork ? "remote-fs.target" : "local-fs.target";

@@ -26,8 +26,9 @@ import {
 } from "../_shared/requirements";
 import { Storage } from "../_shared/storage";
 import { isPlain, machineName } from "../_shared/texts";
-import { commandLine, Machine, UnitPlugin } from "../_shared/unit_plugin";
+import { Machine, UnitPlugin } from "../_shared/unit_plugin";
 import { fitsUnitFile } from "../_shared/variables";
+import { commandLine } from "../_shared/unit_syntax";
 import { rejectUnmappableDirectories } from "./id_mapping";
 import { script } from "./script";
 
@@ -145,7 +146,7 @@ class SystemContainer extends Machine {
       "[Service]",
       "Type=notify",
       this.scriptDirective("ExecStartPre", "link"),
-      commandLine("ExecStart", this.command(inherited)),
+      `ExecStart=${commandLine(this.command(inherited))}`,
       "KillMode=mixed",
       `RestartForceExitStatus=${rebootExit}`,
       `SuccessExitStatus=${rebootExit}`,

@@ -1,5 +1,5 @@
 import { Host, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { quoteAll } from "./options";
+import { quoteAll } from "../_shared/unit_syntax";
 import { RemoteNames } from "./remote_names";
 import { VxlanSegment } from "./vxlan";
 

@@ -9,8 +9,8 @@ import { Host, Item, Relation, Step } from "../../plugin-pdk/assemblyscript/mod"
 import { fnvHash } from "../_shared/inline_files";
 import { hasClientList, listIptables } from "../_shared/packet_filter";
 import { portOf } from "../_shared/requirements";
+import { quoteAll } from "../_shared/unit_syntax";
 import { podmanName, runningMarker } from "./names";
-import { quoteAll } from "./options";
 import { podOf } from "./pod_members";
 import { publishedPorts } from "./published_ports";
 

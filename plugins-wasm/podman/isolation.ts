@@ -8,8 +8,8 @@ import { Answer, Host, Item, Json, Step } from "../../plugin-pdk/assemblyscript/
 import { fnvHash } from "../_shared/inline_files";
 import { noPacketFilter } from "../_shared/packet_filter";
 import { includesAny, noSuchPath, probe } from "../_shared/probe";
+import { quoteAll } from "../_shared/unit_syntax";
 import { networksOf } from "./network";
-import { quoteAll } from "./options";
 
 /** The firewall plugin detects the loss of a table with this resource prefix. */
 const tablePrefix = "rule:nftables:";

@@ -1,7 +1,7 @@
 import { Item, retrying } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
 import { isCurrentContainer } from "../_shared/inline_files";
-import { quoteAll } from "./options";
+import { quoteAll } from "../_shared/unit_syntax";
 
 const defaultRetryMs: i64 = 10_000;
 

@@ -15,6 +15,13 @@ import { PulledImages } from "./pulled_images";
 import { relabelOption } from "./selinux";
 import { isJob } from "./job";
 import { inlineFilesOf } from "../_shared/inline_files";
+import {
+  filePath,
+  quoteAll,
+  runDependency,
+  runDescription,
+  runProperty,
+} from "../_shared/unit_syntax";
 
 /** `PREFIX ARGUMENT...` passes the command and the variables in private files, because every user can read a unit. */
 const launching =
@@ -66,7 +73,7 @@ export function oneOffCommand(item: Item, request: Request): Answer {
     `--${host.systemd}`,
     "--quiet",
     "--collect",
-    `--description=One-off container of ${item.id} of ${item.service}`,
+    runDescription(`One-off container of ${item.id} of ${item.service}`),
   ];
   let argv = ["sh", "-ec", launching, files].concat(common).concat([
     "--scope",
@@ -75,9 +82,12 @@ export function oneOffCommand(item: Item, request: Request): Answer {
     "systemd-run",
   ])
     .concat(common).concat([`--unit=${unit}.service`, "--wait", "--pipe", "--pty"]);
-  const properties = unitProperties(item, unit, files);
-  for (let i = 0; i < properties.length; i++) argv.push(`--property=${properties[i]}`);
-  argv = argv.concat(["--", "/bin/sh", "-e", `${files}.sh`]);
+  argv = argv.concat(unitProperties(item, unit, files)).concat([
+    "--",
+    "/bin/sh",
+    "-e",
+    `${files}.sh`,
+  ]);
   const variables = Json.object();
   container.variables.describe(variables);
   const copies = form.text == "" ? copyMountedFiles(item, host, run, `${files}.d`) : "";
@@ -97,28 +107,33 @@ function unitProperties(item: Item, unit: string, files: string): string[] {
   const removal =
     `-/bin/sh -c "podman rm --force --volumes --ignore --time=5 ${unit} > /dev/null 2>&1"`;
   const properties = [
-    `BindsTo=${unit}.scope`,
-    `After=${unit}.scope`,
-    // With `PartOf=`, a restart of the instance would repeat the command.
-    `StopPropagatedFrom=${item.name}.service`,
     "Delegate=yes",
     "KillMode=mixed",
     "TimeoutStopSec=20s",
     // The missing file shows the script that its container was stopped.
-    `ExecStop=-rm -f "${files}.list"`,
+    `ExecStop=-${quoteAll(["rm", "-f", `${files}.list`])}`,
     `ExecStop=${removal}`,
     `ExecStopPost=${removal}`,
-    `ExecStopPost=-rm -rf "${files}.sh" "${files}.list" "${files}.d"`,
+    `ExecStopPost=-${
+      quoteAll(["rm", "-rf", `${files}.sh`, `${files}.list`, `${files}.d`, `${files}.volumes`])
+    }`,
   ];
-  // A stopped instance has no writer left. For a job, the order would also delay the start until a run has ended.
-  if (!isJob(item)) properties.push(`After=${item.name}.service`);
   if (item.properties.has("namespace_slice")) {
     properties.push(`Slice=${item.properties.at("namespace_slice").asText()}`);
   }
   if (item.properties.has("secret_values_file")) {
-    properties.push(`EnvironmentFile=${item.properties.at("secret_values_file").asText()}`);
+    const file = item.properties.at("secret_values_file").asText();
+    properties.push(`EnvironmentFile=${filePath(item.id, file)}`);
   }
-  return properties;
+  const dependencies = [
+    runDependency("BindsTo", `${unit}.scope`),
+    runDependency("After", `${unit}.scope`),
+    // With `PartOf=`, a restart of the instance would repeat the command.
+    runDependency("StopPropagatedFrom", `${item.name}.service`),
+  ];
+  // A stopped instance has no writer left. For a job, the order would also delay the start until a run has ended.
+  if (!isJob(item)) dependencies.push(runDependency("After", `${item.name}.service`));
+  return dependencies.concat(properties.map<string>((line: string): string => runProperty(line)));
 }
 
 /** Removes the instance's own options, and replaces its file of variables, which exists only after its first start. */

@@ -1,4 +1,5 @@
-import { plainValue, quoteArgument } from "../../plugin-pdk/assemblyscript/mod";
+import { quoteArgument } from "../../plugin-pdk/assemblyscript/mod";
+import { isQuadletPlain, quadletWords } from "../_shared/unit_syntax";
 
 /** The ordered options for `podman run`, which can be formatted as quadlet lines or as command arguments. */
 export class Options {
@@ -57,9 +58,10 @@ export class Options {
       const option = this.options[i];
       const value = option.substring(option.indexOf("=") + 1);
       // Quadlet keys differ in how they treat quotes, so values that need quoting go into `PodmanArgs`.
-      if (this.keys[i] == "Environment") lines.push(`Environment=${quoteArgument(value)}`);
-      else if (this.keys[i].length > 0 && isPlain(value)) lines.push(`${this.keys[i]}=${value}`);
-      else words.push(option);
+      if (this.keys[i] == "Environment") lines.push(`Environment=${quadletWords([value])}`);
+      else if (this.keys[i].length > 0 && isQuadletPlain(value)) {
+        lines.push(`${this.keys[i]}=${value}`);
+      } else words.push(option);
     }
     if (words.length > 0) lines.push(`PodmanArgs=${quadletWords(words)}`);
     return lines;
@@ -83,36 +85,10 @@ export class Options {
   }
 }
 
-/** Whether a value needs no quoting or escaping in a quadlet. */
-function isPlain(value: string): bool {
-  return value.length > 0 && plainValue(value) == value && quoteArgument(value) == value &&
-    !value.includes(";") && !value.includes("#");
-}
-
-/**
- * Quotes arguments for a quadlet. The generator drops the quotes of an empty argument and of a lone semicolon, which
- * breaks the command. The prefix `%i` protects both, and expands to nothing in a unit that is not a template instance.
- */
-export function quadletWords(words: string[]): string {
-  const quoted: string[] = [];
-  for (let i = 0; i < words.length; i++) {
-    const isLost = words[i].length == 0 || words[i] == ";";
-    quoted.push(isLost ? `%i${words[i]}` : quoteArgument(words[i]));
-  }
-  return quoted.join(" ");
-}
-
 /**
  * Escapes an image name for a quadlet. The generator would treat a name ending in `.image` or `.build` as another
  * quadlet.
  */
 export function quadletImage(name: string): string {
   return name.endsWith(".image") || name.endsWith(".build") ? `${name}%i` : name;
-}
-
-/** Quotes and joins arguments for `ExecStart`. */
-export function quoteAll(words: string[]): string {
-  const quoted: string[] = [];
-  for (let i = 0; i < words.length; i++) quoted.push(quoteArgument(words[i]));
-  return quoted.join(" ");
 }

@@ -1,10 +1,11 @@
 import { Answer, Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
+import { quoteAll } from "../_shared/unit_syntax";
 import { ContainerFile } from "./container_file";
 import { addHostNames } from "./host_resolver";
 import { podmanName } from "./names";
 import { addNetworks, networkType, placeOnNetworks } from "./network";
-import { Options, quoteAll } from "./options";
+import { Options } from "./options";
 import { addOwnAddress } from "./own_address";
 import { addPodPrivileges, allowPrivateLowPorts } from "./privileges";
 import { published, reserves } from "./published_ports";

@@ -1,6 +1,6 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
-import { quoteAll } from "./options";
+import { quoteAll } from "../_shared/unit_syntax";
 
 const renderedType = "org.khutulun:1.0::RenderedFile";
 

@@ -1,10 +1,11 @@
 import { Host, Item, plainValue } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
 import { slotOf } from "../_shared/slot";
+import { quadletWords, quoteAll } from "../_shared/unit_syntax";
 import { Container, Volume } from "./container";
 import { isJob, mayExit, withRetries } from "./job";
 import { networkUnitLines } from "./network";
-import { quadletImage, quadletWords, quoteAll } from "./options";
+import { quadletImage } from "./options";
 import { podUnit } from "./pod_members";
 
 /**

@@ -1,4 +1,13 @@
-import { Host, Item, Json, lookup, panic, Query, Step } from "../../plugin-pdk/assemblyscript/mod";
+import {
+  Host,
+  Item,
+  Json,
+  lookup,
+  panic,
+  plainValue,
+  Query,
+  Step,
+} from "../../plugin-pdk/assemblyscript/mod";
 import { probe } from "../_shared/probe";
 import { podmanName } from "./names";
 import { Subnet } from "./subnet";
@@ -143,7 +152,7 @@ export class VxlanSegment {
   protected unitWith(start: string[], peers: string[], stop: string[]): string {
     const lines = [
       "[Unit]",
-      `Description=${this.item.id} of ${this.item.service}`,
+      `Description=${plainValue(`${this.item.id} of ${this.item.service}`)}`,
       "After=network.target",
       "",
       "[Service]",

@@ -299,6 +299,8 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
   if (program.secretValuesFile.length > 0) {
     definition.setText("secretValuesFile", program.secretValuesFile)
       .set("secretValues", program.secretValues);
+    const literal = item.properties.objectOr("literal_values").textsOr("names", []);
+    if (literal.length > 0) definition.set("literalValues", Json.texts(literal));
   }
   setLimits(definition, item);
   setJob(definition, item);

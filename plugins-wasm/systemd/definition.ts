@@ -9,7 +9,7 @@ const defaultStopMs: i64 = 90_000;
  * The definition of a program, which calling plugins pass as an item's properties:
  *
  *     {description, command, environment, environmentFiles?, settings?, secretValues?, secretValuesFile?,
- *      workingDirectory?, user?, group?, restart, restartMs, stopMs, bindsLowPorts?, afterStop?, sandbox?,
+ *      literalValues?, workingDirectory?, user?, group?, restart, restartMs, stopMs, bindsLowPorts?, afterStop?, sandbox?,
  *      inlineCommand?, podmanVariables?,
  *      fenced?, unwell?, startLimit?, startLimitMs?, memoryMax?, cpusMax?, slice?, replaces?, replacedUnit?,
  *      content: {name: digest}, needs: [step key], after: [unit], boundTo?: [unit],
@@ -30,6 +30,8 @@ export class Definition {
   readonly secretValues: Json;
   /** The environment file with the secrets' values. Empty if there are none. */
   readonly secretValuesFile: string;
+  /** The variables of `secretValues` that the container engine reads from another file. */
+  readonly literalValues: string[];
   /** The working directory. Empty if not set, like `user` and `group`. */
   readonly directory: string;
   readonly user: string;
@@ -99,6 +101,7 @@ export class Definition {
     this.settings = json.objectOr("settings");
     this.secretValues = json.objectOr("secretValues");
     this.secretValuesFile = json.textOr("secretValuesFile", "");
+    this.literalValues = json.textsOr("literalValues", []);
     this.directory = json.textOr("workingDirectory", "");
     this.user = json.textOr("user", "");
     this.group = json.textOr("group", "");

@@ -1,3 +1,21 @@
+import { Item } from "../../plugin-pdk/assemblyscript/mod";
+import { filePath, filePattern } from "../_shared/unit_syntax";
+
+/** Returns the directives for a template's `environment_files`. A path that is not an artifact's may have wildcards. */
+export function environmentFileLines(item: Item, files: string[]): string[] {
+  const artifacts: string[] = [];
+  const names = item.artifacts.keys();
+  for (let i = 0; i < names.length; i++) {
+    artifacts.push(item.artifacts.at(names[i]).textOr("hostPath", ""));
+  }
+  const lines: string[] = [];
+  for (let i = 0; i < files.length; i++) {
+    const format = artifacts.includes(files[i]) ? filePath : filePattern;
+    lines.push(`EnvironmentFile=${format(item.id, files[i])}`);
+  }
+  return lines;
+}
+
 /**
  * A shell script that loads environment files and then executes a command. $0 is the number of files, which precede the
  * command. Like systemd, the script strips quotes from values and skips lines that are not assignments.

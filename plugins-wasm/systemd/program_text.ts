@@ -44,9 +44,16 @@ export function programText(text: string): string {
     const at = line.indexOf("=");
     const isRestartFree = at >= 0 && restartFreeDirectives.includes(line.substring(0, at)) ||
       line == lowPorts || line.startsWith("BindsTo=") && line.endsWith(".mount");
-    if (!isHead && !isRestartFree) kept.push(withoutEnvPrefix(line));
+    if (!isHead && !isRestartFree) kept.push(withoutEnvPrefix(withBareWildcards(line)));
   }
   return kept.join("\n");
+}
+
+/** Earlier versions did not escape a file's path. `*`, `?` and an unclosed `[` match themselves, so the file was loaded. */
+function withBareWildcards(line: string): string {
+  if (!line.startsWith("EnvironmentFile=")) return line;
+  const bare = line.split("\\*").join("*").split("\\?").join("?");
+  return bare.includes("]") ? bare : bare.split("\\[").join("[");
 }
 
 function withoutEnvPrefix(line: string): string {

@@ -1,5 +1,6 @@
 /** The hardening directives of a sandboxed program (systemd.exec(5)), for its unit and for the commands that run beside it. */
 import { Json } from "../../plugin-pdk/assemblyscript/mod";
+import { bindPath, temporaryPath } from "../_shared/unit_syntax";
 
 /** These need only seccomp, so they also work in a user's manager. */
 const basicDirectives = [
@@ -43,13 +44,12 @@ const accessPrefixes = (
  * Returns the directives, without those that `settings` replaces.
  *
  * @param sandbox `{isolates, hidden, writable: [path], readable: [path]}`, or an empty object for no sandbox.
- * @param percent The form of a literal "%": doubled in a unit file, where it starts a specifier.
  */
 export function sandboxLines(
+  id: string,
   sandbox: Json,
   settings: Json,
   bindsLowPorts: bool,
-  percent: string,
 ): string[] {
   if (!sandbox.has("isolates")) return [];
   const isolates = sandbox.booleanOr("isolates", false);
@@ -59,7 +59,7 @@ export function sandboxLines(
     const capabilities = `${bindsLowPorts ? "CAP_NET_BIND_SERVICE" : ""} ${ambient}`.trim();
     all = all.concat(isolatingDirectives).concat([
       `CapabilityBoundingSet=${capabilities}`,
-      `TemporaryFileSystem=${quoted(`${sandbox.at("hidden").asText()}:ro`, percent)}`,
+      `TemporaryFileSystem=${temporaryPath(id, sandbox.at("hidden").asText(), "ro")}`,
     ]);
   }
   const lines: string[] = [];
@@ -68,13 +68,32 @@ export function sandboxLines(
   }
   if (!isolates) return lines;
   const writable = sandbox.textsOr("writable", []);
-  for (let i = 0; i < writable.length; i++) lines.push(`BindPaths=${quoted(writable[i], percent)}`);
+  for (let i = 0; i < writable.length; i++) lines.push(`BindPaths=${bindPath(id, writable[i])}`);
   const readable = sandbox.textsOr("readable", []);
   for (let i = 0; i < readable.length; i++) {
-    // The "-" prefix skips a path that does not exist on this host.
-    lines.push(`BindReadOnlyPaths=${quoted(`-${readable[i]}`, percent)}`);
+    // The path may not exist on this host.
+    lines.push(`BindReadOnlyPaths=${bindPath(id, readable[i], true)}`);
   }
   return lines;
+}
+
+/**
+ * The first systemd version that loses the quotes and control characters of a bind mount's path, while it passes the unit to its
+ * executor (`execute-serialize.c`).
+ */
+export const fragilePathsFrom: i32 = 255;
+
+/** Returns a path of the sandbox that has such a character, or an empty string if there is none. */
+export function fragilePath(sandbox: Json): string {
+  if (!sandbox.booleanOr("isolates", false)) return "";
+  const paths = sandbox.textsOr("writable", []).concat(sandbox.textsOr("readable", []));
+  for (let i = 0; i < paths.length; i++) {
+    for (let n = 0; n < paths[i].length; n++) {
+      const code = paths[i].charCodeAt(n);
+      if (code < 0x20 || code == 0x22 || code == 0x27 || code == 0x7f) return paths[i];
+    }
+  }
+  return "";
 }
 
 /** Returns the settings that also apply to a command beside the program. */
@@ -89,10 +108,4 @@ export function accessSettings(settings: Json): string[] {
     }
   }
   return lines;
-}
-
-/** Always quotes, because a colon would otherwise separate the source from the destination. */
-function quoted(path: string, percent: string): string {
-  const text = path.split("\\").join("\\\\").split('"').join('\\"').split("%").join(percent);
-  return `"${text.split("\n").join(" ").split("\r").join(" ")}"`;
 }

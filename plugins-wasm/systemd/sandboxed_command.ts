@@ -2,6 +2,14 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
 import { shellWords } from "../_shared/texts";
 import { variablesPath } from "../_shared/variables";
+import {
+  filePath,
+  pathValue,
+  runDependency,
+  runDescription,
+  runProperty,
+} from "../_shared/unit_syntax";
+import { environmentFileLines } from "./environment_files";
 import { ExecRequest } from "./exec_request";
 import { lowPorts } from "./program_text";
 import { accessSettings, sandboxLines } from "./sandbox";
@@ -36,20 +44,17 @@ export function sandboxedCommand(
   const settings = json.objectOr("settings");
   const bindsLowPorts = json.booleanOr("bindsLowPorts", false);
   const version: i64 = request.isCheck ? 0 : managerVersion(host);
-  // With `PartOf=`, a restart of the program would repeat the command.
-  let properties = [
-    `${version >= 249 ? "StopPropagatedFrom" : "PartOf"}=${unit}`,
-    `JoinsNamespaceOf=${unit}`,
-  ];
   // The variables come from the unit's files, because every user can read the arguments and `Environment=`.
-  const files = [`-${variablesPath(item, host)}`].concat(request.environmentFiles);
-  if (request.secretValuesFile.length > 0) files.push(request.secretValuesFile);
-  for (let i = 0; i < files.length; i++) properties.push(`EnvironmentFile=${files[i]}`);
-  properties.push(`WorkingDirectory=${request.directory}`);
+  let properties = [`EnvironmentFile=-${filePath(item.id, variablesPath(item, host))}`]
+    .concat(environmentFileLines(item, request.environmentFiles));
+  if (request.secretValuesFile.length > 0) {
+    properties.push(`EnvironmentFile=${filePath(item.id, request.secretValuesFile)}`);
+  }
+  properties.push(`WorkingDirectory=${pathValue(item.id, request.directory)}`);
   if (request.user.length > 0) properties.push(`User=${request.user}`);
   if (request.group.length > 0) properties.push(`Group=${request.group}`);
   if (bindsLowPorts) properties.push(lowPorts);
-  properties = properties.concat(sandboxLines(json.at("sandbox"), settings, bindsLowPorts, "%"))
+  properties = properties.concat(sandboxLines(item.id, json.at("sandbox"), settings, bindsLowPorts))
     .concat(accessSettings(settings)).concat(namespaceLines(json));
   const user: string[] = host.systemd == "user" ? ["--user"] : [];
   let argv = ["systemd-run"].concat(user).concat(["--quiet", "--collect", "--wait", "--pipe"]);
@@ -59,8 +64,11 @@ export function sandboxedCommand(
     properties.push(`RuntimeMaxSec=${request.timeoutMs}ms`);
     properties.push("KillSignal=SIGKILL");
   } else argv.push("--pty");
-  argv.push(`--description=Command in ${item.id} of ${item.service}`);
-  for (let i = 0; i < properties.length; i++) argv.push(`--property=${properties[i]}`);
+  argv.push(runDescription(`Command in ${item.id} of ${item.service}`));
+  // With `PartOf=`, a restart of the program would repeat the command.
+  argv.push(runDependency(version >= 249 ? "StopPropagatedFrom" : "PartOf", unit));
+  argv.push(runDependency("JoinsNamespaceOf", unit));
+  for (let i = 0; i < properties.length; i++) argv.push(runProperty(properties[i]));
   // The shell searches the program's PATH.
   const script = `unset KHUTULUN_COMMAND; exec ${shellWords(request.command)} <&3 3<&-`;
   argv.push(`--setenv=KHUTULUN_COMMAND=${script}`);

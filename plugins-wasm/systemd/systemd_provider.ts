@@ -31,10 +31,12 @@ import {
   uptimeMs,
 } from "./loaded_files";
 import { probeExists } from "../_shared/probe";
+import { runDependency, runDescription } from "../_shared/unit_syntax";
 import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
 import { programText } from "./program_text";
 import { findReplaced, replacedIn, ReplacedUnit } from "./replaced_unit";
+import { fragilePath, fragilePathsFrom } from "./sandbox";
 import { sandboxedCommand } from "./sandboxed_command";
 import { withSecretValues } from "./secret_values";
 import { ranLongEnough, restartBackoffMs } from "./restart_backoff";
@@ -183,14 +185,14 @@ export class SystemdProvider extends Provider {
    */
   private observeOptionalFacts(): void {
     const host = this.request.host;
-    let hasControls = false;
+    let needsVersion = false;
     let isOwn = false;
     let hasLimits = false;
     let mounts: string[] = [];
     let isReloaded = false;
     for (let i = 0; i < this.request.items.length; i++) {
       const item = this.request.items[i];
-      hasControls = hasControls ||
+      needsVersion = needsVersion || fragilePath(item.properties.objectOr("sandbox")).length > 0 ||
         variableWithControls(item.properties.objectOr("environment")).length > 0;
       isOwn = isOwn || isOwnProgram(item, host);
       hasLimits = hasLimits || isLimited(item);
@@ -204,7 +206,7 @@ export class SystemdProvider extends Provider {
     this.mounts = showUnits(host, mounts);
     if (isReloaded) this.sinceBootMs = uptimeMs();
     if (hasLimits) this.missing = missingControllers(host);
-    if (hasControls) this.version = managerVersion(host);
+    if (needsVersion) this.version = managerVersion(host);
     if (isOwn) this.hasSelinux = readFile("/sys/fs/selinux/enforce") !== null;
   }
 
@@ -375,8 +377,8 @@ export class SystemdProvider extends Provider {
     argv = argv.concat(["--scope", "--quiet", "--collect"]);
     // From version 258, systemd-run expands "${NAME}" in the command by default.
     if (managerVersion(this.request.host) >= 254) argv.push("--expand-environment=no");
-    argv.push(`--description=Command in ${item.id} of ${item.service}`);
-    argv.push(`--property=PartOf=${this.unitOf(item)}`);
+    argv.push(runDescription(`Command in ${item.id} of ${item.service}`));
+    argv.push(runDependency("PartOf", this.unitOf(item)));
     if (execRequest.user.length > 0) argv.push(`--uid=${execRequest.user}`);
     if (execRequest.group.length > 0) argv.push(`--gid=${execRequest.group}`);
     argv.push("--");
@@ -406,6 +408,7 @@ export class SystemdProvider extends Provider {
    * systemd applies on daemon-reload, such as ordering or the restart policy, cause no restart.
    */
   private run(item: Item, definition: Definition): void {
+    this.checkSandbox(item, definition);
     if (definition.job.isJob) return this.runJob(item, definition);
     const unit = this.unitOf(item);
     const state = this.stateOf(item);
@@ -634,6 +637,16 @@ export class SystemdProvider extends Provider {
    */
   private okExit(item: Item): i32[] {
     return this.locationOf(item).isGenerated ? [notFoundExit] : [];
+  }
+
+  /** Rejects a directory that this systemd version cannot mount. */
+  private checkSandbox(item: Item, definition: Definition): void {
+    const path = fragilePath(definition.sandbox);
+    if (path.length == 0 || this.version < fragilePathsFrom) return;
+    panic(
+      `${item.id}: systemd ${this.version} cannot mount "${path}" into a sandbox, because the path has a quote or a ` +
+        "control character. Use another path, or set sandbox to false",
+    );
   }
 
   /** Rejects a variable that this systemd version would silently drop. */

@@ -94,7 +94,9 @@ function describeExit(state: UnitState): string {
   if (result == "timeout") return "It did not start or stop in time";
   if (result == "oom-kill") return "It was killed because it ran out of memory";
   if (result == "watchdog") return "Its watchdog timed out";
-  if (result == "resources") return "systemd lacked resources to start it";
+  if (result == "resources") {
+    return "systemd could not load an environment file, or lacked resources to start it";
+  }
   return exitOf(state, status);
 }
 

@@ -42,7 +42,7 @@ export class UnitState {
   /** Returns the drop-in files for this specific unit, as from `systemctl edit`. Global drop-ins are excluded. */
   dropIns(unit: string): string[] {
     const found: string[] = [];
-    const paths = this.get("DropInPaths").split(" ");
+    const paths = this.wordsIn("DropInPaths");
     for (let i = 0; i < paths.length; i++) {
       if (paths[i].includes(`/${unit}.d/`)) found.push(paths[i]);
     }
@@ -66,19 +66,19 @@ export class UnitState {
   /** The mount units that this unit requires. The unit stops when one of them stops. */
   get mounts(): string[] {
     const found: string[] = [];
-    const units = this.unitsIn("Requires");
+    const units = this.wordsIn("Requires");
     for (let i = 0; i < units.length; i++) if (units[i].endsWith(".mount")) found.push(units[i]);
     return found;
   }
 
   /** The sockets and timers that trigger this unit. */
   get triggers(): string[] {
-    return this.unitsIn("TriggeredBy");
+    return this.wordsIn("TriggeredBy");
   }
 
-  private unitsIn(name: string): string[] {
+  private wordsIn(name: string): string[] {
     const text = this.get(name);
-    // systemctl quotes unit names that contain escapes: "srv-a\\x2db.mount".
+    // systemctl quotes words that contain escapes: "srv-a\\x2db.mount".
     const plain = text.split('"').join("").split("\\\\").join("\\");
     return plain.length > 0 ? plain.split(" ") : [];
   }

@@ -2,17 +2,19 @@ import {
   Host,
   Item,
   plainValue,
-  quoteArgument,
   quoteAssignment,
   quotedPaths,
   unitNames,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { variablesPath } from "../_shared/variables";
+import { checkUnit, commandLine, filePath, pathValue } from "../_shared/unit_syntax";
 import { Definition } from "./definition";
+import { environmentFileLines } from "./environment_files";
 import { limitLines } from "./limits";
 import { lowPorts } from "./program_text";
 import { replacedLines } from "./replaced_unit";
 import { sandboxLines } from "./sandbox";
+import { secretValueLines } from "./secret_values";
 import { Sections } from "./sections";
 import { timeSpan } from "./time_span";
 
@@ -52,22 +54,23 @@ export function unitText(
   file.add("[Unit]", startLines(item, definition, host));
   if (!isGiven) file.add("[Service]", [definition.job.isJob ? "Type=oneshot" : "Type=exec"]);
   const script = item.boot.textOr("script", "");
-  if (script.length > 0) {
-    // The "+" prefix runs the script with systemd's privileges, regardless of the program's user.
-    const prefix = host.systemd == "user" ? "" : "+";
-    file.add("[Service]", [`ExecStartPre=${prefix}${commandLine(["/bin/sh", script])}`]);
-  }
+  // The "+" prefix runs a command with systemd's privileges, regardless of the program's user.
+  const beforeStart = host.systemd == "user" ? "ExecStartPre=" : "ExecStartPre=+";
+  if (script.length > 0) file.add("[Service]", [beforeStart + commandLine(["/bin/sh", script])]);
+  const secrets = secretValueLines(item, definition, beforeStart);
   const variables = variableLines(item, definition, host);
   file.add(
     "[Service]",
-    isGiven ? variables.concat(secretValueLines(definition)) : programLines(definition, variables),
+    isGiven ? variables.concat(secrets) : programLines(item, definition, variables, secrets),
   );
   file.add("[Service]", restartLines(item, definition, restartMs).concat(definition.nextStart));
   // A fenced unit does not start at boot, because another host may have taken it over.
   const target = host.systemd == "user" ? "default.target" : "multi-user.target";
   if (!definition.fenced && !definition.job.isJob) file.add("[Install]", [`WantedBy=${target}`]);
   const lines = [header(item, definition)].concat(replacedLines(definition.replaces));
-  return `${lines.join("\n")}\n${file.toString()}`;
+  const text = `${lines.join("\n")}\n${file.toString()}`;
+  if (!definition.isInline) checkUnit(item.id, text);
+  return text;
 }
 
 /** Returns the `[Unit]` lines for dependencies and the start limit. */
@@ -96,23 +99,27 @@ function startLines(item: Item, definition: Definition, host: Host): string[] {
 
 function variableLines(item: Item, definition: Definition, host: Host): string[] {
   if (definition.environment.keys().length == 0) return [];
-  if (!definition.isInline) return [`EnvironmentFile=${plainValue(variablesPath(item, host))}`];
+  if (!definition.isInline) {
+    return [`EnvironmentFile=${filePath(item.id, variablesPath(item, host))}`];
+  }
   // A supplied unit text already contains its inline variables.
   return definition.text.length > 0 ? [] : [`Environment=${assignments(definition)}`];
 }
 
-function programLines(definition: Definition, variables: string[]): string[] {
+function programLines(
+  item: Item,
+  definition: Definition,
+  variables: string[],
+  secrets: string[],
+): string[] {
   let lines = [`ExecStart=${commandLine(definition.command)}`];
   if (definition.reloadSignal.length > 0 && !definition.settings.has("ExecReload")) {
     lines.push(`ExecReload=kill -${definition.reloadSignal} $MAINPID`);
   }
-  lines = lines.concat(variables);
-  for (let i = 0; i < definition.environmentFiles.length; i++) {
-    lines.push(`EnvironmentFile=${plainValue(definition.environmentFiles[i])}`);
-  }
-  lines = lines.concat(secretValueLines(definition));
+  lines = lines.concat(variables).concat(environmentFileLines(item, definition.environmentFiles))
+    .concat(secrets);
   if (definition.directory.length > 0) {
-    lines.push(`WorkingDirectory=${plainValue(definition.directory)}`);
+    lines.push(`WorkingDirectory=${pathValue(item.id, definition.directory)}`);
   }
   if (definition.user.length > 0) lines.push(`User=${plainValue(definition.user)}`);
   if (definition.group.length > 0) lines.push(`Group=${plainValue(definition.group)}`);
@@ -121,7 +128,7 @@ function programLines(definition: Definition, variables: string[]): string[] {
     lines.push(`ExecStopPost=-${commandLine(definition.afterStop)}`);
   }
   lines = lines.concat(
-    sandboxLines(definition.sandbox, definition.settings, definition.bindsLowPorts, "%%"),
+    sandboxLines(item.id, definition.sandbox, definition.settings, definition.bindsLowPorts),
   );
   const keys = definition.settings.keys();
   for (let i = 0; i < keys.length; i++) {
@@ -149,31 +156,6 @@ function header(item: Item, definition: Definition): string {
     parts.push(`${names[i]} ${digest.substr(start, digestLength)}`);
   }
   return plainValue(parts.join(", "));
-}
-
-/** Quotes and joins a command for `ExecStart`. */
-export function commandLine(command: string[]): string {
-  const words: string[] = [];
-  for (let i = 0; i < command.length; i++) words.push(quoteArgument(command[i]));
-  return words.join(" ");
-}
-
-/**
- * Returns the lines that load secret values. The comment names the secrets, so that using another secret triggers a
- * restart.
- */
-function secretValueLines(definition: Definition): string[] {
-  if (definition.secretValuesFile.length == 0) return [];
-  const names = definition.secretValues.keys();
-  const words: string[] = [];
-  for (let i = 0; i < names.length; i++) {
-    words.push(`${names[i]} is "${definition.secretValues.at(names[i]).asText()}"`);
-  }
-  // The "-" prefix makes the file optional, because `ExecStartPre` writes it and runs before it exists.
-  return [
-    plainValue(`# Secrets: ${words.join(", ")}`),
-    `EnvironmentFile=-${plainValue(definition.secretValuesFile)}`,
-  ];
 }
 
 function assignments(definition: Definition): string {

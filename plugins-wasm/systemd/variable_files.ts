@@ -4,6 +4,7 @@
  */
 import { Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
 import { containerVariablesPath, variablesPath } from "../_shared/variables";
+import { variableLine } from "../_shared/unit_syntax";
 
 export class VariableFile {
   /** The text on the host; `null` if the file does not exist. */
@@ -31,7 +32,7 @@ export function readVariableFiles(item: Item, host: Host): VariableFile[] {
   const unit = item.properties.has("unit") ? item.properties.at("unit") : item.properties;
   const variables = unit.objectOr("environment");
   return [
-    new VariableFile(item, variablesPath(item, host), environmentFileText(variables)),
+    new VariableFile(item, variablesPath(item, host), environmentFileText(item, variables)),
     new VariableFile(item, containerVariablesPath(item, host), unit.textOr("podmanVariables", "")),
   ];
 }
@@ -41,17 +42,11 @@ export function anyNeedsWrite(files: VariableFile[]): bool {
   return false;
 }
 
-/** Returns `NAME="value"` lines. In double quotes, `EnvironmentFile=` preserves every character, including line feeds. */
-function environmentFileText(variables: Json): string {
-  const special = ["\\", '"', "$", "`"];
+function environmentFileText(item: Item, variables: Json): string {
   const names = variables.keys();
   let text = "";
   for (let i = 0; i < names.length; i++) {
-    let value = variables.at(names[i]).asText();
-    for (let n = 0; n < special.length; n++) {
-      value = value.split(special[n]).join("\\" + special[n]);
-    }
-    text += `${names[i]}="${value}"\n`;
+    text += variableLine(item.id, names[i], variables.at(names[i]).asText());
   }
   return text;
 }

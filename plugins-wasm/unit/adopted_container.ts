@@ -5,12 +5,13 @@ import {
   Json,
   panic,
   plainValue,
-  quoteWord,
+  quoteArgument,
   readFile,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
 import { noSuchContainer, probe } from "../_shared/probe";
+import { pathValue } from "../_shared/unit_syntax";
 import { isLimited } from "./drop_in";
 import { systemctl } from "./unit_state";
 
@@ -81,7 +82,7 @@ export class AdoptedContainer {
   /** Returns the unit definition for the systemd plugin. */
   definition(): Json {
     this.check();
-    const name = quoteWord(this.name);
+    const name = quoteArgument(this.name);
     const lines = [
       "[Unit]",
       plainValue(`Description=Container ${this.name}`),
@@ -89,7 +90,7 @@ export class AdoptedContainer {
       "After=network-online.target",
       "[Service]",
       "Type=forking",
-      `PIDFile=${plainValue(this.words[1])}`,
+      `PIDFile=${pathValue(this.item.id, this.words[1])}`,
       `ExecStart=${this.podman} start ${name}`,
       `ExecStop=${this.podman} stop --ignore ${name}`,
     ];

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { splitCommand } from "../../core/sim/unit_file.ts";
 import { PluginHost } from "../support/plugins/plugin_host.ts";
 import { item } from "../support/plugins/plugin_requests.ts";
 
@@ -40,4 +41,39 @@ Deno.test("supervised processes and exec commands load secret values from the fi
       }
     });
   }
+});
+
+Deno.test("a unit does not start its program unless systemd has loaded every secret value", async () => {
+  await PluginHost.with({}, async (host) => {
+    /** Runs the unit's check in a real shell. Any existing file stands for the file of values. */
+    const check = async (path: string, env: Record<string, string>) => {
+      const wanted = item({
+        id: "web-0",
+        types: ["org.khutulun:1.0::Process"],
+        properties: {
+          command: ["serve"],
+          secret_values: { PASSWORD: "db", TOKEN: "api", LITERAL: "other" },
+          secret_values_file: path,
+          literal_values: { file: "/run/list", names: ["LITERAL"] },
+        },
+      });
+      const { steps } = await host.call("process", "reconcile", [wanted]);
+      const text = steps.map((step) => "write" in step.do ? step.do.write.text : "").join("");
+      const [program, ...args] = splitCommand(text.match(/^ExecStartPre=\+(.*)$/m)?.[1] ?? "true");
+      const { code, stderr } = await new Deno.Command(program, { args, env }).output();
+      return [code, new TextDecoder().decode(stderr)];
+    };
+    const [path, missing] = [import.meta.filename!, `${import.meta.filename}.missing`];
+    const refusal = (
+      path: string,
+    ) => [1, `Not started: systemd did not load the secret values from ${path}\n`];
+    assert.deepEqual(
+      await Promise.all([
+        check(path, { PASSWORD: "tiger", TOKEN: "" }),
+        check(path, { PASSWORD: "tiger" }),
+        check(missing, { PASSWORD: "default", TOKEN: "default" }),
+      ]),
+      [[0, ""], refusal(path), refusal(missing)],
+    );
+  });
 });

@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { transientServiceCommand } from "../../base/mod.ts";
+import { transientServiceCommand, visibleLine } from "../../base/mod.ts";
 import type {
   BackgroundCommand,
   BackgroundCommands,
@@ -142,7 +142,8 @@ export class SystemBackgroundCommands implements BackgroundCommands {
       ];
       const argv = [
         ...["systemd-run", `--${systemd}`, "--quiet", "--collect", `--unit=${name}`],
-        `--description=Khutulun: ${description}`,
+        // systemd writes the description to the unit's file unescaped, so a line break would start another directive.
+        `--description=Khutulun: ${visibleLine(description)}`,
         ...properties.map((each) => `--property=${each}`),
         ...transientServiceCommand(["/bin/sh", script]),
       ];

@@ -1,5 +1,5 @@
 /** Keeps other users of the host out of the data directory, and gives each workload access to its own files. */
-import { Mutex, SharedRuns } from "../../../../base/mod.ts";
+import { Mutex, quoteTmpfilesPath, SharedRuns } from "../../../../base/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import {
   FileError,
@@ -156,7 +156,7 @@ class DataDirectory {
   async #extendAcl(path: string, uids: readonly number[]): Promise<boolean> {
     const { files, processes } = this.#parts;
     const acl = [...uids.map((uid) => `u:${uid}:--x`), "g::---", "m::--x", "o::---"].join(",");
-    const quoted = `"${path.replaceAll(/["\\]/g, "\\$&").replaceAll("%", "%%")}"`;
+    const quoted = quoteTmpfilesPath(path);
     const commands = [
       { argv: ["setfacl", "-m", acl, "--", path] },
       // Minimal installations lack setfacl. This tool exits with 0 even if the file system has no ACLs.
