@@ -16,30 +16,28 @@ import {
   rootlessPrefix,
   rootlessSecrets,
 } from "./rootless_build";
+import { listingOptions, unsafePattern } from "./unsafe_cache";
 
 /**
- * `build LOCK OTHERS FILE TAG ARGUMENT...`
+ * `build LOCK OTHERS FILE TAG UNSAFE ARGUMENT...`
  *
  * 1. Builds with the same inputs share LOCK. The later builds only tag the first one's image, which is among OTHERS.
  * 2. A name without a registry means Docker Hub, unless the host has its own search list.
- * 3. FILE, the build file or its folder, is given only for an old podman. With a bind mount or a here-document, its cache is not used.
+ * 3. FILE is the build file or its folder. If an instruction matches the pattern UNSAFE, the cache is not used.
  * 4. `RUN` stays in the step's control group, so that it has the step's limits and ends with the step. A signal would make podman leave
  *    its working containers behind, so a cancelled step kills only `RUN`, and lets the build fail.
  * 5. Docker's format keeps `SHELL`, `HEALTHCHECK` and `ONBUILD`.
  * 6. With `--pull=missing`, a pull is tried first. `--pull=newer` misses changes behind a mirror with a login, and podman 4.3 lacks it.
  */
-const building =
-  'exec >&2; lock=$1 others=$2 file=$3 tag=$4; shift 4; mkdir -p "${lock%/*}"; exec 9> "$lock"; flock 9; conf=$(mktemp); trap "rm -f \\"\\$lock\\" $conf" EXIT; trap "exit 143" TERM; ' +
+const building: string =
+  'exec >&2; lock=$1 others=$2 file=$3 tag=$4 unsafe=$5; shift 5; mkdir -p "${lock%/*}"; exec 9> "$lock"; flock 9; conf=$(mktemp); trap "rm -f \\"\\$lock\\" $conf" EXIT; trap "exit 143" TERM; ' +
   'for other in $others; do if podman tag "$other" "$tag" 2> /dev/null; then echo "The build of $other has the same inputs"; exit; fi; done; ' +
   'for own in ~/.config/containers/registries.conf /etc/containers/registries.conf /dev/null; do [ ! -r "$own" ] || break; done; ' +
   'sed "/^unqualified-search-registries *= *\\[ *]/d" "$own" > "$conf"; echo >> "$conf"; if ! grep -Eq "^ *(unqualified-search-|.registries[.])" "$conf"; then sed -i "1i unqualified-search-registries = [\\"docker.io\\"]" "$conf"; export CONTAINERS_REGISTRIES_CONF="$conf"; fi; ' +
-  'if [ "$file" ] && grep -Eshoe "--mount=[^ ]*|<<" "$file" "$file/Containerfile" "$file/Dockerfile" | grep -Eqv "type=(cache|secret|ssh|tmpfs)"; then set -- --no-cache "$@"; fi; ' +
+  `if (export LC_ALL=C; grep -ash "" "$file" "$file/Containerfile" "$file/Dockerfile" | ${listingOptions} | grep -Eiqe "$unsafe"); then set -- --no-cache "$@"; fi; ` +
   'stop() { for _ in $(seq 40); do kill -0 $! || break; for pid in $(find "$at" -name cgroup.procs -exec cat {} +); do if grep -q "^NSpid:.*[0-9][^0-9][0-9]" /proc/$pid/status; then kill -9 $pid || :; fi; done; sleep 0.5; done; exit 143; }; ' +
   'detach=; if group=$(grep -o "^0::/.*/khutulun-step-.*" /proc/self/cgroup) && at=/sys/fs/cgroup${group#0::} && mkdir "$at/main" 2> /dev/null; then for pid in $(cat "$at/cgroup.procs"); do echo $pid 2> /dev/null > "$at/main/cgroup.procs" || :; done; set -- --cgroup-manager=cgroupfs "--cgroup-parent=${group#0::}/run" "$@"; detach=setsid; trap stop TERM; fi; ' +
   'set -- $detach podman build --format=docker --tag "$tag" "$@"; case "$* " in *" --pull=missing "*) "$@" --pull=always 9>&- & if wait $!; then exit; fi; echo "Retrying with the base images of this host"; esac; "$@" 9>&- & wait $!';
-
-/** The cache of earlier versions can miss a change in a bind mount or a here-document, and so yield old code. */
-const exactCacheSince: f64 = 5_004;
 
 /** Appends the step, and returns its key. `podmanRelease()` must have been called before the first step. */
 export function addBuild(item: Item, host: Host, name: string, cache: BuildCache | null): string {
@@ -85,9 +83,9 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
   const others = offer.textsOr("sameBuild", []);
   for (let i = 0; i < others.length; i++) others[i] = `localhost/${nodeNameOf(others[i])}${tag}`;
   const lock = isRootless ? rootlessLock : `${host.runtime}/build-${fnvHash(service + tag)}.lock`;
-  const isExact = podmanRelease().number >= exactCacheSince;
+  const unsafe = unsafePattern(podmanRelease().number);
   const seenContext = isRootless ? rootlessContext : context;
-  const checked = isExact ? "" : file === null ? seenContext : seenFile;
+  const checked = file === null ? seenContext : seenFile;
   const secrets = sharedSecretsFolder(key, item, host);
   const secretWords = secretOptions(isRootless ? rootlessSecrets : secrets, item);
   const prefix: string[] = isRootless
@@ -102,9 +100,10 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
     )
     : [];
   step.exec(
-    prefix.concat(["sh", "-ec", building, "build", lock, others.join(" "), checked, name]).concat(
-      options,
-    )
+    prefix.concat(["sh", "-ec", building, "build", lock, others.join(" "), checked, name, unsafe])
+      .concat(
+        options,
+      )
       .concat(secretWords).concat([seenContext]),
   );
   return key;

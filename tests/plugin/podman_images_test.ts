@@ -35,7 +35,7 @@ Deno.test("a context folder is built with a layer cache, which is bounded and re
       podman.stages = [..."abcdefgh"];
       const { steps } = await host.apply("podman", "reconcile", [web({ context })]);
       const labels = [`--label=${label}`, ...version === "4.3.1" ? [] : [`--layer-label=${label}`]];
-      assert.deepEqual(commandOf(steps, "build").slice(9), [...labels, "/folders/App"]);
+      assert.deepEqual(commandOf(steps, "build").slice(10), [...labels, "/folders/App"]);
       assert.deepEqual(podman.stages, [..."abcdef"]);
       await host.apply("podman", "remove", [web({ context }, { want: "absent" })]);
       assert.deepEqual([podman.stages, [...podman.images]], [[], []]);

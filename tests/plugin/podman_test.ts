@@ -287,7 +287,7 @@ Deno.test("an image from the template is loaded or built under a content-based n
       db({ image: null }, { artifacts }),
     ]);
     const [build] = built.steps.flatMap((step) => "exec" in step.do ? [step.do.exec.argv] : []);
-    assert.deepEqual(build.slice(8), [
+    assert.deepEqual(build.slice(9), [
       "--layers=false",
       "--file",
       "/state/app/Containerfile",
@@ -310,7 +310,7 @@ Deno.test("a Containerfile's properties become build options, and different opti
       const { steps } = await host.apply("podman", "reconcile", [web]);
       argv = steps.flatMap((step) => "exec" in step.do ? [step.do.exec.argv] : [])[0];
     });
-    return [argv[7], ...argv.slice(11, -1)];
+    return [argv[7], ...argv.slice(12, -1)];
   };
   const [plain, ...none] = await options({ arguments: {} });
   const [tag, ...found] = await options({ target: "server", arguments: { VERSION: "1 beta" } });
