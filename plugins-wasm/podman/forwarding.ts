@@ -21,7 +21,12 @@ export const forwardingPrefix = "rule:iptables:";
 const replacing =
   '{ echo "*filter"; iptables -w -S | grep -F "\\"$0 " | sed s/^-A/-D/; printf "%s\\n" "$@" COMMIT; } | iptables-restore -w --noflush';
 
-const unitMarker = "iptables-restore -w --noflush";
+const unitMarker = "-A FORWARD -i podman+";
+
+/** Returns the command that replaces the rules whose comment starts with `name` and a space. */
+export function replaceRulesCommand(name: string, rules: string[]): string[] {
+  return ["sh", "-c", replacing, name].concat(rules);
+}
 
 export function hasForwardingRules(unitText: string): bool {
   return unitText.includes(unitMarker);
@@ -55,7 +60,7 @@ export class Forwarding {
     const name = podmanName(item.name);
     const matches = matchesOf(item);
     const comment = `"${name} ${fnvHash(matches.join("\n"))}"`;
-    const clear = ["sh", "-c", replacing, name];
+    const clear = replaceRulesCommand(name, []);
     const add = clear.slice(0);
     for (let i = 0; i < matches.length; i++) {
       add.push(`-A ${matches[i]} -m comment --comment ${comment} -j ACCEPT`);

@@ -11,6 +11,7 @@ import { Image } from "./image";
 import { ImageCache } from "./image_facts";
 import { dropNeedlessLimit, showLimits } from "./limits";
 import { addOwnAddress } from "./own_address";
+import { publishValueAt } from "./published_ports";
 import { PulledImages } from "./pulled_images";
 import { relabelOption } from "./selinux";
 import { isJob } from "./job";
@@ -27,8 +28,8 @@ import {
 const launching =
   '(umask 077; printf %s "$SCRIPT" > "$0.sh"; printf %s "$VARIABLES" > "$0.list"); unset SCRIPT VARIABLES; exec systemd-run "$@"';
 
-/** The options that belong to the instance alone. */
-const instanceFlags = ["--publish", "-p", "--network-alias", "--ip", "--ip6", "--mac-address"];
+/** The options that belong to the instance alone, besides its published ports. */
+const instanceFlags = ["--network-alias", "--ip", "--ip6", "--mac-address"];
 
 /** The option `oneOff` is an id that is unique on the host. */
 export function oneOffCommand(item: Item, request: Request): Answer {
@@ -141,7 +142,9 @@ function ownOptions(words: string[], instanceFile: string, file: string): string
   const kept: string[] = [];
   for (let i = 0; i < words.length; i++) {
     const word = words[i];
-    if (instanceFlags.includes(word)) i++;
+    const portAt = publishValueAt(word);
+    if (instanceFlags.includes(word) || portAt == word.length) i++;
+    else if (portAt >= 0) continue;
     else if (word == `--env-file=${instanceFile}`) kept.push(`--env-file=${file}`);
     else if (word.startsWith("--network=")) kept.push(word.split(":ip=")[0]);
     else if (!instanceFlags.includes(word.split("=")[0]) && word != "--tty") kept.push(word);

@@ -25,6 +25,7 @@ import { describeExport } from "./image_store";
 import { isolationLines } from "./isolation";
 import { isJob, mayExit } from "./job";
 import { dropNeedlessLimit, reportIneffectiveLimits, showLimits } from "./limits";
+import { isLoopbackRule, LoopbackGuard, removeLoopbackRules } from "./loopback_guard";
 import { ArchiveNames, borrowedBy, restoreName } from "./archive_names";
 import { podmanName, runningMarker } from "./names";
 import { placeOnNetworks } from "./network";
@@ -122,6 +123,7 @@ class Podman extends Plugin {
     podmanPath();
     const label = relabelOption();
     const forwarding = new Forwarding(request.host);
+    const guards: LoopbackGuard[] = [];
     const notices: string[][] = [];
     const pulled = new PulledImages(request.host);
     const images = new ImageCache();
@@ -132,6 +134,7 @@ class Podman extends Plugin {
       const item = request.items[i];
       rejectUnusablePorts(item, request.host, files[i].text);
       notices.push(forwarding.notices(item));
+      guards.push(new LoopbackGuard(item, request.host));
       if (isPod(item)) {
         const isInUnit = isPodInUnit(item, files[i], request.host);
         pods.set(item.id, podText(item, request.host, isInUnit, files[i]));
@@ -155,7 +158,8 @@ class Podman extends Plugin {
       const item = request.items[i];
       const unit = files[i].unit();
       units.set(item.id, unit);
-      const rules = forwarding.apply(item, files[i].text) + isolationLines(item, request.host);
+      const rules = forwarding.apply(item, files[i].text) + isolationLines(item, request.host) +
+        guards[i].lines;
       if (wanted.has(item.id)) planUnit(unit, item, request, files[i], wanted.get(item.id), pulled);
       else if (pods.has(item.id)) {
         unit.setText("text", pods.get(item.id))
@@ -176,6 +180,7 @@ class Podman extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       files[i].change(item, processAnswers[i]);
+      guards[i].change(stepsOf(processAnswers[i]));
       if (wanted.has(item.id)) {
         removeUnused(item, files[i], wanted.get(item.id), stepsOf(processAnswers[i]), pulled);
       }
@@ -250,6 +255,7 @@ class Podman extends Plugin {
         steps = removeContainer(item, podmanName(item.name), steps);
       }
       removeAll(item, item.owned, steps, pulled);
+      removeLoopbackRules(item, steps);
       answers.push(new Answer(item.id).phase("absent").owned([]));
     }
     return answers;
@@ -525,8 +531,8 @@ function answerOf(item: Item, form: ContainerFile, found: Json): Answer {
     if (isPodmanResource(each) && !owned.includes(each)) owned.push(each);
   }
   const current = owned.filter((each: string) =>
-    each != runningMarker && !each.startsWith(forwardingPrefix)
-  );
+    each != runningMarker && !each.startsWith(forwardingPrefix) && !isLoopbackRule(each)
+  ).concat(item.owned.filter((each: string) => isLoopbackRule(each)));
   // Jobs are not marked as running, so that their image is checked before each run.
   if (phase == "ready" && !isJob(item)) {
     current.push(runningMarker);

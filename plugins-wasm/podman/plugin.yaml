@@ -110,6 +110,20 @@ commands:
       nft,
       '/add table inet khutulun\.isolated\.\w+; delete table inet khutulun\.isolated\.\w+/',
     ]
+  - change: [
+      sh,
+      -c,
+      'nft "add table inet $1; delete table inet $1; table inet $1 { chain prerouting { type filter hook prerouting priority -300; iifname != lo ip daddr 127.0.0.0/8 drop; }; }"',
+      load,
+      '/khutulun\.[\w.-]+\.loopback/',
+    ]
+  - change: [
+      sh,
+      -c,
+      '! command -v nft > /dev/null || nft "add table inet $1; delete table inet $1"',
+      unload,
+      '/khutulun\.[\w.-]+\.loopback/',
+    ]
   - change: [podman, network, create, --internal, "/--subnet=.+/", "/[^-].*/"]
   - change: [
       podman,

@@ -18,3 +18,30 @@ export function published(relation: Relation): string {
   const end = properties.textOr("protocol", "tcp") == "udp" ? "/udp" : "";
   return `${address.length > 0 ? address + ":" : ""}${port}:${inside}${end}`;
 }
+
+/** Returns all values of `--publish` of a container or a pod, including those in `podman_arguments`. */
+export function allPublished(item: Item): string[] {
+  let values = publishedPorts(item).map<string>((each: Relation): string => published(each));
+  const words = item.properties.textsOr("podman_arguments", []);
+  for (let i = 0; i < words.length; i++) {
+    const at = publishValueAt(words[i]);
+    if (at < 0) continue;
+    const value = at == words[i].length && i + 1 < words.length ? words[++i] : words[i].slice(at);
+    values = values.concat(value.split(","));
+  }
+  return values;
+}
+
+/**
+ * Returns the position of the value in an argument such as `--publish=VALUE`, `-pVALUE` or `-dp=VALUE`. Returns the
+ * argument's length if the value is the next argument, and -1 for any other option.
+ */
+export function publishValueAt(word: string): i32 {
+  if (word == "--publish") return word.length;
+  if (word.startsWith("--publish=")) return "--publish=".length;
+  let at = 1;
+  // Short options without a value may come first.
+  while (at < word.length && "diqtP".includes(word.charAt(at))) at++;
+  if (!word.startsWith("-") || word.charAt(at) != "p") return -1;
+  return word.charAt(at + 1) == "=" ? at + 2 : at + 1;
+}

@@ -12,6 +12,7 @@ import type { Faults, Program, VirtualClock } from "../../../core/sim/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
 import { serveInMemory } from "../fake_agent.ts";
 import { ContainerLifecycle } from "../simulation/container_lifecycle.ts";
+import { fakeLoopbackRules } from "../plugins/fake_loopback_rules.ts";
 import { IncludedPluginsHost } from "../simulation/included_plugins_host.ts";
 import type { SimulatedHost } from "../simulation/simulated_host.ts";
 import { type CliRun, type FakeCliOptions, runInMemory } from "./fake_environment.ts";
@@ -67,6 +68,7 @@ export class ComposeHost {
         ...host.surroundings,
         commands: {
           ...host.surroundings.commands,
+          ...fakeLoopbackRules("iptables", host.surroundings.commands?.sh).commands,
           getent: succeed,
           groupadd: succeed,
           useradd: succeed,
