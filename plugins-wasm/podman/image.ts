@@ -2,9 +2,12 @@ import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/m
 import { BuildCache, buildCacheOf } from "./build_cache";
 import { ContainerFile, podmanRelease } from "./container_file";
 import { addBuild } from "./image_build";
+import { checkCommand, hasCheck, isConfined, refusalFix, refusalOf } from "./image_check";
 import { ImageCache, ImageFacts } from "./image_facts";
 import { buildDigest, isFolder, isReference, localName, nodeName } from "./image_names";
+import { stageCommand } from "./image_staging";
 import { loadCommand, StoredImage, storedImageOf, storeStepKey } from "./image_store";
+import { runningMarker } from "./names";
 import { ArchiveNames, restoreName, withImageLock } from "./archive_names";
 import { imagePrefix, PulledImages } from "./pulled_images";
 import { sharedSecretsFolder } from "./step_secrets";
@@ -34,6 +37,8 @@ export class Image {
   /** The stored image that the container gets. */
   private stored: StoredImage | null = null;
   private cache: BuildCache | null = null;
+  /** Whether a confined container's image has yet to be fetched, or is known to be refused. */
+  private needsCheck: bool = false;
 
   constructor(private readonly item: Item) {
     const given = item.properties.textOr("image", "");
@@ -94,6 +99,31 @@ export class Image {
     return key;
   }
 
+  /** The name by which users know the image. */
+  get shownName(): string {
+    return this.given.length > 0 ? this.given : this.name;
+  }
+
+  /** Reads the host's state for `addCheck`. A running container is checked only before it is replaced. */
+  observeRefusal(form: ContainerFile, images: ImageCache, needsFetch: bool): void {
+    const isKept = this.item.owns(runningMarker) && form.hasRevision(this.item.revision) &&
+      form.runs(this.unitName);
+    this.needsCheck = isConfined(this.item) &&
+      (needsFetch ||
+        !isKept && images.get(this.name) !== null && refusalOf(this.name, this.shownName) != "");
+  }
+
+  /** Appends the step that fails for a refused image, and returns the keys that the container's unit must wait for. */
+  addCheck(form: ContainerFile, needs: string[]): string[] {
+    if (!this.needsCheck) return [];
+    const key = `check ${this.name}${this.name == this.shownName ? "" : ` (${this.shownName})`}`;
+    new Step(key, this.item.id, `check the image of ${this.item.id}`).needingAll(needs.slice(0))
+      .fix(`${refusalFix}. If podman failed, the agent retries automatically`)
+      .exec(checkCommand(this.name, this.shownName));
+    // A unit that already runs the image unchecked must be rewritten, or systemd could still start the image.
+    return form.runs(this.unitName) && !hasCheck(form) ? [] : [key];
+  }
+
   /** Whether the host's image differs from the stored image, because another host published its build first. */
   isSuperseded(local: ImageFacts): bool {
     return this.stored !== null && this.stored!.id != local.id;
@@ -148,27 +178,47 @@ export class Image {
    */
   fetch(host: Host, before: string, isThere: bool, pulled: PulledImages): string[] {
     if (this.stored !== null) return this.loadStored(this.stored!, before, pulled);
-    if (isFolder(this.shipped)) return this.loadFolder(this.shipped!.at("path").asText());
+    if (isFolder(this.shipped)) return this.loadFolder(this.shipped!.at("path").asText(), pulled);
     if (this.shipped !== null) {
       return this.load(this.shipped!.at("path").asText(), before, pulled);
     }
     if (this.isBuilt) return [addBuild(this.item, host, this.name, this.cache)];
     const login = this.item.properties.textOr("registry_login", "");
     const key = `pull ${this.name}`;
-    const argv = ["podman", "pull"];
+    const options: string[] = [];
     if (login.length > 0) {
-      argv.push(`--authfile=${sharedSecretsFolder(key + " " + login, this.item, host)}/${login}`);
+      options.push(
+        `--authfile=${sharedSecretsFolder(key + " " + login, this.item, host)}/${login}`,
+      );
     }
+    const argv = this.pullCommand(options, pulled);
     const step = new Step(key, this.item.id, `pull the image of ${this.item.id}`).lasting().whole()
-      .fix(this.pullFix(login));
+      .fix(this.withRefusalFix(this.pullFix(login)));
     if (isThere) {
       if (before.length > 0) step.needing(this.tagPrevious(before, pulled.lock));
-      step.exec(argv.concat([this.name]));
+      step.exec(argv);
       return [key];
     }
     if (pulled.has(this.name)) step.needing(pulled.deleteStaleRecord(this.item, this.name));
-    step.owning(imagePrefix + this.name).exec(argv.concat([this.name]));
+    step.owning(imagePrefix + this.name).exec(argv);
     return [pulled.record(this.item, this.name, [key]), key];
+  }
+
+  /** Returns the command that pulls the image with these options of `podman pull`. */
+  pullCommand(options: string[], pulled: PulledImages): string[] {
+    return isConfined(this.item)
+      ? stageCommand("registry", this.name, this.name, this.name, pulled.lock).concat(options)
+      : ["podman", "pull"].concat(options).concat([this.name]);
+  }
+
+  private directoryCommand(format: string, path: string, pulled: PulledImages): string[] {
+    return isConfined(this.item)
+      ? stageCommand(format, path, this.name, this.shownName, pulled.lock)
+      : loadCommand(format, path, this.name);
+  }
+
+  private withRefusalFix(fix: string): string {
+    return isConfined(this.item) ? `${refusalFix}. If no setting was refused: ${fix}` : fix;
   }
 
   /** Returns a warning if `fetch` pulls a name without a registry, or else an empty string. */
@@ -220,12 +270,14 @@ export class Image {
     return [restoreKey, key];
   }
 
-  private loadFolder(path: string): string[] {
+  private loadFolder(path: string, pulled: PulledImages): string[] {
     const key = `load ${this.name}`;
     new Step(key, this.item.id, `load the image of ${this.item.id}`).lasting().whole()
       .owning(imagePrefix + this.name).fix(
-        "Create the folder with: podman save --format oci-dir --uncompressed --output FOLDER IMAGE. Then deploy again",
-      ).exec(loadCommand("oci", path, this.name));
+        this.withRefusalFix(
+          "Create the folder with: podman save --format oci-dir --uncompressed --output FOLDER IMAGE. Then deploy again",
+        ),
+      ).exec(this.directoryCommand("oci", path, pulled));
     return [key];
   }
 
@@ -235,7 +287,7 @@ export class Image {
       .lasting().owning(imagePrefix + this.name)
       .fix(`Wait: the agent ${this.isBuilt ? "builds" : "pulls"} the image instead`);
     if (before.length > 0) step.needing(this.tagPrevious(before, pulled.lock));
-    step.exec(loadCommand(stored.format, stored.path, this.name));
+    step.exec(this.directoryCommand(stored.format, stored.path, pulled));
     return [key];
   }
 }

@@ -2,7 +2,9 @@
 import { Host, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { containerMap, fnvHash } from "../_shared/inline_files";
 import { BuildCache, labelOf, labelOptions } from "./build_cache";
+import { checkedBuildPrefix, checkedRuntimeOption } from "./checked_build";
 import { podmanRelease } from "./container_file";
+import { isConfined } from "./image_check";
 import { buildOptions, isFolder, nodeName, nodeNameOf, rebuildOf } from "./image_names";
 import { storeStepKey } from "./image_store";
 import { imagePrefix } from "./pulled_images";
@@ -50,7 +52,9 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
   const step = new Step(key, item.id, `build the image of ${item.id}${scope}`).owning(
     imagePrefix + name,
   ).lasting().fix(
-    "Fix the Containerfile and deploy again, or make its base image available on this host",
+    isConfined(item)
+      ? "Fix the Containerfile and deploy again. If an image is refused, remove the setting from that image or use another image"
+      : "Fix the Containerfile and deploy again, or make its base image available on this host",
   );
   // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
   let options = [`--layers=${cache !== null}`];
@@ -88,7 +92,7 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
   const checked = file === null ? seenContext : seenFile;
   const secrets = sharedSecretsFolder(key, item, host);
   const secretWords = secretOptions(isRootless ? rootlessSecrets : secrets, item);
-  const prefix: string[] = isRootless
+  let prefix: string[] = isRootless
     ? rootlessPrefix(
       item,
       host,
@@ -99,6 +103,10 @@ export function addBuild(item: Item, host: Host, name: string, cache: BuildCache
       labelOf(nodeName(item)),
     )
     : [];
+  if (isRootless && isConfined(item)) {
+    prefix = prefix.concat(checkedBuildPrefix());
+    options.push(checkedRuntimeOption);
+  }
   step.exec(
     prefix.concat(["sh", "-ec", building, "build", lock, others.join(" "), checked, name, unsafe])
       .concat(

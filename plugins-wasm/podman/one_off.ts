@@ -8,6 +8,7 @@ import { Container } from "./container";
 import { readContainerFiles } from "./container_file";
 import { addHostNames } from "./host_resolver";
 import { Image } from "./image";
+import { checkCommand, isConfined, refusalFix, refusalOf } from "./image_check";
 import { ImageCache } from "./image_facts";
 import { dropNeedlessLimit, showLimits } from "./limits";
 import { addOwnAddress } from "./own_address";
@@ -45,6 +46,8 @@ export function oneOffCommand(item: Item, request: Request): Answer {
       "Wait for the deploy, or name another node",
     );
   }
+  const refusal = isConfined(item) ? refusalOf(image.name, image.shownName) : "";
+  if (refusal != "") panic(`${item.id}: ${refusal}`, refusalFix);
   const container = new Container(item, host, relabelOption());
   addOwnAddress(container.options, item, host, form.text);
   dropNeedlessLimit(container.options);
@@ -93,7 +96,7 @@ export function oneOffCommand(item: Item, request: Request): Answer {
   container.variables.describe(variables);
   const copies = form.text == "" ? copyMountedFiles(item, host, run, `${files}.d`) : "";
   const login = item.properties.textOr("registry_login", "");
-  const pull = ["podman", "pull", "--quiet", image.name];
+  const pull = image.pullCommand(["--quiet"], pulled);
   if (login != "") pull.push(`--authfile=${host.runtime}/secrets/${item.name}/${login}`);
   const fetch = image.needsOwnPull(form, pulled) ? `${shellLine(pull)} > /dev/null\n` : "";
   const script = fetch + copies + scriptOf(container, variables.at("environment"), run);

@@ -147,6 +147,7 @@ class Podman extends Plugin {
         addHostNames(container.options, item, request.host, files[i]);
         const replaced = findReplaced(item, request.host, files[i].text);
         const desired = observeContainer(item, files[i], container, found, replaced);
+        desired.image.observeRefusal(files[i], images, desired.needsFetch);
         wanted.set(item.id, desired);
         const shortName = desired.needsFetch ? desired.image.shortNameNotice : "";
         if (shortName != "") notices[i].push(shortName);
@@ -369,12 +370,13 @@ function planUnit(
 ): void {
   const host = request.host;
   const name = desired.image.name;
-  const fetchKeys = desired.needsFetch
+  let fetchKeys = desired.needsFetch
     ? desired.image.fetch(host, desired.before, !desired.isMissing, pulled)
     : [];
   for (let i = 0; i < desired.borrowed.length; i++) {
     fetchKeys.push(restoreName(item, desired.borrowed[i], [], pulled.lock));
   }
+  fetchKeys = fetchKeys.concat(desired.image.addCheck(form, fetchKeys));
   const pin = desired.image.pin;
   const owns = desired.isOwned && (pin.length == 0 || desired.image.isPulled)
     ? [imagePrefix + name]

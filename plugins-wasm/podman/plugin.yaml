@@ -8,6 +8,15 @@ commands:
   - observe: [podman, --version]
   - observe: [podman, info, --format, "*"]
   - observe: [podman, image, inspect, --format, "*", "/[^-].*/", "**"]
+  - observe: [
+      sh,
+      -ec,
+      &check 'name=$1; shift; parts=$(podman image inspect --format ''image {{println .ID}}{{range .RepoDigests}}image {{println .}}{{end}}{{range .RepoTags}}image {{println .}}{{end}}{{range $key, $_ := .Annotations}}annotation {{println (printf `%q` $key)}}{{end}}{{range $key, $_ := .Labels}}label {{println (printf `%q` $key)}}{{end}}{{range .Config.Env}}{{if eq (len (split . `=`)) 1}}inherited variable {{println (printf `%q` .)}}{{end}}{{end}}'' "$@"); printf "%s\n" "$parts" | while read -r part; do case $part in image?*) image=${name:-${part#image }}; continue;; annotation??org.opencontainers.image.*|annotation??org.label-schema.*|annotation??com.docker.*|annotation??vnd.docker.*|annotation??moby.buildkit.*|annotation??com.redhat.*|annotation??com.vmware.*|annotation??dev.chainguard.*|annotation??io.artifacthub.*|annotation??io.buildah.*|annotation??io.buildpacks.*|annotation??io.k8s.*|annotation??io.openshift.*|label??io.containers.capabilities?) continue;; annotation*.*|label??io.containers.*|label??PODMAN_*) ;; annotation*|label*|"") continue;; esac; echo "Error: The image $image has the $part, which a confined namespace does not allow" >&2; exit 65; done',
+      observe-image,
+      "*",
+      "/[^-].*/",
+    ]
+  - change: [sh, -ec, *check, check-image, "*", "/[^-].*/"]
   - change: [podman, pull, "/[^-].*/"]
   - change: [podman, pull, "/--authfile=.+/", "/[^-].*/"]
   - change: [
@@ -39,8 +48,44 @@ commands:
       -ec,
       'exec >&2; top=/var/lib/containers/khutulun-builds/$3 context=$7 file=$8 tag=$9; mkdir -p "$top"; chmod 700 "${top%/*}"; chmod 755 "$top"; cd "$top"; exec 8> lock; flock 8; trap "rm -rf $top/work" EXIT; trap "kill -9 \$!; wait; exit 143" TERM; rm -rf work; mkdir -p home run work; cp -a --reflink=auto "$context/." work/context; [ -z "$file" ] || cp "$file" work/Containerfile; chown -Rh "$3:$3" work; chown "$3:$3" home; unshare --pid --kill-child --mount-proc --propagation=slave sh -ec "$@" 8>&- & wait $!; test "$(find work/image ! -type f -printf %y)" = d; link=$(echo "${tag#*/}" | tr : .); ln -sfT work/image "$link"; id=$(podman pull --quiet "dir:$link"); rm "$link"; podman tag "$id" "$tag"; podman untag "$id" "localhost/$link" 2> /dev/null || :',
       build,
-      'user=$1 root=$2 data=$3 secrets=$4; shift 6; mount -t tmpfs -o "mode=700,uid=$user,gid=$user" tmpfs run; [ ! -d "$secrets" ] || cp -r "$secrets" run/secrets; chown -R "$user:$user" run; echo "$user:$((root + 1)):65535" > ids; chmod 644 ids; for file in /etc/subuid /etc/subgid; do [ -e $file ] || install -m 644 /dev/null $file; mount --bind ids $file; done; for folder in "$data" /home /tmp /var/tmp /dev/shm; do [ ! -d "$folder" ] || mount -t tmpfs tmpfs "$folder"; done; mkdir /tmp/build; mount --no-canonicalize --rbind . /tmp/build; cd /tmp/build; mount --make-rshared /; setpriv "--reuid=$user" "--regid=$user" --clear-groups sh -ec "$0" "$@"; exit',
-      'export HOME=/tmp/build/home XDG_RUNTIME_DIR=/tmp/build/run TMPDIR=/tmp/build/home/tmp STORAGE_DRIVER=overlay; label=$1; shift; mkdir -p ~/tmp ~/.config/containers; printf "%s\n" "[engine]" "cgroup_manager=\"cgroupfs\"" "events_logger=\"none\"" > ~/.config/containers/containers.conf; podman --log-level=error ps --all --external --quiet | xargs -r podman rm --force > /dev/null; podman images --quiet --sort=created "--filter=label=$label" | uniq | tail -n +8 | xargs -r podman image rm --force > /dev/null 2>&1 || :; "$@"; podman push --quiet --remove-signatures "$0" dir:/tmp/build/work/image',
+      &isolating 'user=$1 root=$2 data=$3 secrets=$4; shift 6; mount -t tmpfs -o "mode=700,uid=$user,gid=$user" tmpfs run; [ ! -d "$secrets" ] || cp -r "$secrets" run/secrets; chown -R "$user:$user" run; echo "$user:$((root + 1)):65535" > ids; chmod 644 ids; for file in /etc/subuid /etc/subgid; do [ -e $file ] || install -m 644 /dev/null $file; mount --bind ids $file; done; for folder in "$data" /home /tmp /var/tmp /dev/shm; do [ ! -d "$folder" ] || mount -t tmpfs tmpfs "$folder"; done; mkdir /tmp/build; mount --no-canonicalize --rbind . /tmp/build; cd /tmp/build; mount --make-rshared /; setpriv "--reuid=$user" "--regid=$user" --clear-groups sh -ec "$0" "$@"; exit',
+      &unprivileged 'export HOME=/tmp/build/home XDG_RUNTIME_DIR=/tmp/build/run TMPDIR=/tmp/build/home/tmp STORAGE_DRIVER=overlay; label=$1; shift; mkdir -p ~/tmp ~/.config/containers; printf "%s\n" "[engine]" "cgroup_manager=\"cgroupfs\"" "events_logger=\"none\"" > ~/.config/containers/containers.conf; podman --log-level=error ps --all --external --quiet | xargs -r podman rm --force > /dev/null; podman images --quiet --sort=created "--filter=label=$label" | uniq | tail -n +8 | xargs -r podman image rm --force > /dev/null 2>&1 || :; "$@"; podman push --quiet --remove-signatures "$0" dir:/tmp/build/work/image',
+      "/[1-9]\\d+/",
+      "/[1-9]\\d+/",
+      "**",
+    ]
+  - change: [
+      sh,
+      -ec,
+      &stage 'kind=$1 source=$2 tag=$3 name=$4 lock=$5; shift 5; top=/var/lib/containers/khutulun-staging; mkdir -p $top; chmod 700 $top; exec 6< $top; flock 6; for old in $top/*; do flock -n "$old" rm -rf "$old" || :; done; store=$(mktemp -d $top/XXXXXX) turn=; trap "cd /; rm -rf $store \$turn" EXIT; trap "exit 143" HUP INT TERM; exec 7< $store; flock 7; exec 6<&-; cd $store; staged() { TMPDIR=$store unshare --mount podman --root=$store/root --runroot=$store/run --tmpdir=$store/tmp --events-backend=none --storage-driver=$driver "$@"; }; driver=overlay; staged images > /dev/null 2>&1 || { rm -rf root run tmp; driver=vfs; }; if [ $kind = build ]; then cp -R --reflink=auto "$source" copy; test "$(find copy ! -type f -printf %y)" = d; kind=dir source=copy; fi; if [ $kind != registry ]; then link=$(echo "${tag#*/}" | tr : .); ln -s "$source" "$link"; source=$kind:$link extra=localhost/$link; fi; id=$(staged pull "$@" "$source"); (podman() { staged "$@"; }; set -- "$name" "$id"; name=$1; shift; parts=$(podman image inspect --format ''image {{println .ID}}{{range .RepoDigests}}image {{println .}}{{end}}{{range .RepoTags}}image {{println .}}{{end}}{{range $key, $_ := .Annotations}}annotation {{println (printf `%q` $key)}}{{end}}{{range $key, $_ := .Labels}}label {{println (printf `%q` $key)}}{{end}}{{range .Config.Env}}{{if eq (len (split . `=`)) 1}}inherited variable {{println (printf `%q` .)}}{{end}}{{end}}'' "$@"); printf "%s\n" "$parts" | while read -r part; do case $part in image?*) image=${name:-${part#image }}; continue;; annotation??org.opencontainers.image.*|annotation??org.label-schema.*|annotation??com.docker.*|annotation??vnd.docker.*|annotation??moby.buildkit.*|annotation??com.redhat.*|annotation??com.vmware.*|annotation??dev.chainguard.*|annotation??io.artifacthub.*|annotation??io.buildah.*|annotation??io.buildpacks.*|annotation??io.k8s.*|annotation??io.openshift.*|label??io.containers.capabilities?) continue;; annotation*.*|label??io.containers.*|label??PODMAN_*) ;; annotation*|label*|"") continue;; esac; echo "Error: The image $image has the $part, which a confined namespace does not allow" >&2; exit 65; done); case $kind:$source in registry:*@*) extra=;; registry:*) found=$(staged image inspect --format "{{index .RepoDigests 0}}@{{.Digest}}" "$id"); source=${found%%@*}@${found##*@} extra=$source; turn=$top/$(echo "$source" | sha256sum | cut -c -32); exec 6> $turn; flock 6; names=$(podman images --format "{{range .Names}}{{println .}}{{end}}"); ! echo "$names" | grep -Fqx "$source" || extra=;; esac; rm -rf root; id=$(podman pull --quiet "$@" "$source"); case $tag in *@*) ;; *) flock "$lock" podman tag "$id" "$tag";; esac; [ -z "$extra" ] || flock "$lock" podman untag "$id" "$extra" 2> /dev/null || :',
+      stage-image,
+      "/registry|oci|dir/",
+      "/[^-].*/",
+      "/[^-].*/",
+      "*",
+      "/\\/.+\\.images\\.lock/",
+    ]
+  - change: [
+      sh,
+      -ec,
+      *stage,
+      stage-image,
+      registry,
+      "/[^-].*/",
+      "/[^-].*/",
+      "*",
+      "/\\/.+\\.images\\.lock/",
+      "/--authfile=.+/",
+    ]
+  - change: [
+      sh,
+      -ec,
+      'staging=$1 lock=$2; shift 2; exec >&2; top=/var/lib/containers/khutulun-builds/$3 context=$7 file=$8 tag=$9; mkdir -p "$top"; chmod 700 "${top%/*}"; chmod 755 "$top"; cd "$top"; exec 8> lock; flock 8; trap "rm -rf $top/work" EXIT; trap "kill -9 \$!; wait; exit 143" TERM; rm -rf work; mkdir -p home run work; cp -a --reflink=auto "$context/." work/context; [ -z "$file" ] || cp "$file" work/Containerfile; chown -Rh "$3:$3" work; chown "$3:$3" home; unshare --pid --kill-child --mount-proc --propagation=slave sh -ec "$@" 8>&- & wait $!; sh -ec "$staging" stage-image build "$top/work/image" "$tag" "$tag" "$lock"',
+      build,
+      *stage,
+      "/\\/.+\\.images\\.lock/",
+      *isolating,
+      *unprivileged,
       "/[1-9]\\d+/",
       "/[1-9]\\d+/",
       "**",

@@ -25,7 +25,7 @@ export class PulledImages {
   constructor(host: Host) {
     const directory = `${host.data}/khutulun.images`;
     const found = listDirectory(directory);
-    this.lock = `${host.runtime}.images.lock`;
+    this.lock = imageLockOf(host);
     this.directory = directory;
     this.names = found === null ? [] : found;
   }
@@ -64,6 +64,10 @@ export class PulledImages {
   private pathOf(image: string): string {
     return `${this.directory}/${fileName(image)}`;
   }
+}
+
+export function imageLockOf(host: Host): string {
+  return `${host.runtime}.images.lock`;
 }
 
 /** Encodes an image name as a file name. The encoding is unambiguous, because image names contain no percent sign. */

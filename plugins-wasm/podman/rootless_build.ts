@@ -3,6 +3,9 @@
  * store, because a build file can make the builder read any image and many files that its user can read.
  */
 import { Host, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { isConfined } from "./image_check";
+import { stagingImage } from "./image_staging";
+import { imageLockOf } from "./pulled_images";
 
 /** Resource prefix for the image store of a service's builds, followed by the id of its user. */
 export const builderPrefix = "other:builder:";
@@ -14,14 +17,20 @@ export const rootlessSecrets = "/tmp/build/run/secrets";
 export const rootlessLock = "/tmp/build/run/build.lock";
 
 /**
- * `build ISOLATING UNPRIVILEGED USER ROOT DATA SECRETS CONTEXT FILE TAG LABEL COMMAND...` copies the inputs, and loads the result after
- * all of the builder's processes have ended. The format `dir` has no image names, so the result cannot move a tag of the host.
+ * `build ISOLATING UNPRIVILEGED USER ROOT DATA SECRETS CONTEXT FILE TAG LABEL COMMAND...` copies the inputs, and waits until all of the
+ * builder's processes have ended. The result's format `dir` has no image names, so it cannot move a tag of the host.
  */
 const supervising =
   'exec >&2; top=/var/lib/containers/khutulun-builds/$3 context=$7 file=$8 tag=$9; mkdir -p "$top"; chmod 700 "${top%/*}"; chmod 755 "$top"; cd "$top"; exec 8> lock; flock 8; ' +
   'trap "rm -rf $top/work" EXIT; trap "kill -9 \\$!; wait; exit 143" TERM; rm -rf work; mkdir -p home run work; cp -a --reflink=auto "$context/." work/context; [ -z "$file" ] || cp "$file" work/Containerfile; ' +
-  'chown -Rh "$3:$3" work; chown "$3:$3" home; unshare --pid --kill-child --mount-proc --propagation=slave sh -ec "$@" 8>&- & wait $!; ' +
+  'chown -Rh "$3:$3" work; chown "$3:$3" home; unshare --pid --kill-child --mount-proc --propagation=slave sh -ec "$@" 8>&- & wait $!; ';
+
+const loadingResult =
   'test "$(find work/image ! -type f -printf %y)" = d; link=$(echo "${tag#*/}" | tr : .); ln -sfT work/image "$link"; id=$(podman pull --quiet "dir:$link"); rm "$link"; podman tag "$id" "$tag"; podman untag "$id" "localhost/$link" 2> /dev/null || :';
+
+/** A confined build has the additional first arguments `STAGING LOCK`. */
+const supervisingConfined: string = "staging=$1 lock=$2; shift 2; " + supervising +
+  'sh -ec "$staging" stage-image build "$top/work/image" "$tag" "$tag" "$lock"';
 
 /** Process 1 of a private PID and mount namespace. It provides the secrets and subordinate ids, and hides the data of services. */
 const isolating =
@@ -48,11 +57,10 @@ export function rootlessPrefix(
   label: string,
 ): string[] {
   const root = item.properties.at("root_id").asInteger().toString();
-  return [
-    "sh",
-    "-ec",
-    supervising,
-    "build",
+  const start = isConfined(item)
+    ? ["sh", "-ec", supervisingConfined, "build", stagingImage, imageLockOf(host)]
+    : ["sh", "-ec", supervising + loadingResult, "build"];
+  return start.concat([
     isolating,
     unprivileged,
     userOf(item),
@@ -63,7 +71,7 @@ export function rootlessPrefix(
     file,
     tag,
     label,
-  ];
+  ]);
 }
 
 export function builderOf(item: Item): string {

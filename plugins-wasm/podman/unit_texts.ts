@@ -3,6 +3,7 @@ import { podmanPath } from "../_shared/podman_path";
 import { slotOf } from "../_shared/slot";
 import { quadletWords, quoteAll } from "../_shared/unit_syntax";
 import { Container, Volume } from "./container";
+import { checkCommand, checkPrefix, isConfined } from "./image_check";
 import { isJob, mayExit, withRetries } from "./job";
 import { networkUnitLines } from "./network";
 import { quadletImage } from "./options";
@@ -48,9 +49,8 @@ export function quadletText(item: Item, container: Container, image: string, hos
   for (let i = 0; i < container.volumes.length; i++) {
     lines.push(`ExecStartPre=${createVolumeCommand(container.volumes[i], ["--ignore"])}`);
   }
-  return lines.concat(agentLines(item, container)).concat(successLines(item)).concat([""]).join(
-    "\n",
-  );
+  return lines.concat(agentLines(item, container, image)).concat(successLines(item)).concat([""])
+    .join("\n");
 }
 
 /**
@@ -84,8 +84,10 @@ export function serviceText(item: Item, container: Container, image: string, hos
     const shell = quoteAll(["/bin/sh", "-c", unlessThere, container.volumes[i].name]);
     lines.push(`ExecStartPre=${shell} ${createVolumeCommand(container.volumes[i], [])}`);
   }
-  lines = lines.concat(agentLines(item, container));
+  lines = lines.concat(agentLines(item, container, image));
   if (isJob(item)) {
+    // Each retry starts a new container, so a job has the check in its command.
+    if (isConfined(item)) words.unshift(quoteAll(checkPrefix(image)));
     lines.push(`ExecStart=${withRetries(item, words.join(" "))}`);
     return lines.concat([`ExecStopPost=-${removal}`, ""]).join("\n");
   }
@@ -106,13 +108,15 @@ export function unitSection(item: Item, host: Host): string[] {
   return lines.concat(networkUnitLines(item)).concat([""]);
 }
 
-/** Returns the `[Service]` lines for `may_exit`, for the mesh socket directory and for reloading files. */
-function agentLines(item: Item, container: Container): string[] {
+/** Returns the `[Service]` lines for `may_exit`, for the mesh socket directory, for the image check and for reloading files. */
+function agentLines(item: Item, container: Container, image: string): string[] {
   const lines: string[] = [];
   if (mayExit(item)) lines.push("RemainAfterExit=yes");
   if (container.socketDirectory.length > 0) {
     lines.push(`ExecStartPre=${quoteAll(["mkdir", "--parents", container.socketDirectory])}`);
   }
+  // An image's id does not cover its annotations, so a later pull can change even a pinned image.
+  if (isConfined(item) && !isJob(item)) lines.push(`ExecStartPre=${quoteAll(checkCommand(image))}`);
   return lines.concat(container.reload.lines(container.name));
 }
 

@@ -19,6 +19,8 @@ export class FakePodman {
   /** The image content for each tag, in the registry and locally. The default content is the tag itself. */
   readonly registry = new Map<string, string>();
   readonly contents = new Map<string, string>();
+  /** A setting that a confined namespace does not allow, by image content. */
+  readonly refused = new Map<string, string>();
   /** Dangling images, whose last tag moved to another image. */
   readonly unnamed = new Set<string>();
   /** Whether the registry is unreachable. */
@@ -63,12 +65,21 @@ export class FakePodman {
   }
 
   /** sh -ec SCRIPT load FORMAT DIRECTORY NAME, or sh -ec SCRIPT export DIRECTORY ID */
-  readonly #script: FakeCommand = ([, , , verb, ...words], machine) => {
+  readonly #script: FakeCommand = ([, , , verb, ...words], machine, command) => {
+    if (verb === "stage-image") {
+      const [kind, source, tag, name, , ...options] = words;
+      const setting = this.refused.get(this.registry.get(source) ?? source);
+      if (setting) return refusal(name, setting);
+      return kind === "registry"
+        ? this.run(["podman", "pull", ...options, source], machine, command)
+        : this.#script(["sh", "-ec", "", "load", kind, source, tag], machine, command);
+    }
     if (verb === "release") {
       this.containers.delete(`${words[0]}.release`);
       return {};
     }
     if (verb === "build") return this.#build(words);
+    if (verb === "check-image" || verb === "observe-image") return this.#check(words);
     if (verb !== "load" && verb !== "export") return { failure: "not-found" };
     this.lines.push([verb, ...words].join(" "));
     const path = words.at(-2)!;
@@ -107,7 +118,14 @@ export class FakePodman {
     return { lasts: { forMs: this.imageFetchMs, end } };
   };
 
-  #build([lock, others, , tag, layers, ...rest]: string[]): ReturnType<FakeCommand> {
+  #check([name, image]: string[]): ReturnType<FakeCommand> {
+    const content = this.#find(image);
+    if (content === undefined) return noImage;
+    const setting = this.refused.get(content);
+    return setting ? refusal(name, setting) : {};
+  }
+
+  #build([lock, others, , tag, , layers, ...rest]: string[]): ReturnType<FakeCommand> {
     const shared =
       others.split(" ").flatMap((each) =>
         this.#find(each) ?? this.#building.get(`${lock} ${each}`) ?? []
@@ -285,3 +303,7 @@ export function idOf(content: string): string {
 
 const noContainer = { exit: 125, stderr: "Error: no such container\n" };
 const noImage = { exit: 125, stderr: "Error: image not known\n" };
+
+function refusal(name: string, setting: string): ReturnType<FakeCommand> {
+  return { exit: 65, stderr: `Error: The image ${name} has the ${setting}\n` };
+}

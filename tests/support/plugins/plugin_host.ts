@@ -250,6 +250,7 @@ function arrange(steps: readonly Step[]): Step[] {
 const observing = [
   /^(systemctl (--user )?(show|is-enabled)|stat|ss|find|\S+-generator)\b/,
   /^podman (--version|info|images|(image|container) (exists|inspect|ls)|network exists|update --help)\b/,
+  /^sh -ec .* observe-image /,
   /^(bridge fdb|ip -brief link|ip address) show\b/,
   /^(ip6?tables -w -S|realpath|semodule --list-modules|id -Z|firewall-cmd --get-active-zones)\b/,
   /^(dpkg-query|rpm|apt-mark showauto|dnf --version)\b/,
