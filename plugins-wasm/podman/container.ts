@@ -96,15 +96,6 @@ export class Container {
     return false;
   }
 
-  /** Whether a path in the container is on a mount, so that its data survives a restart. */
-  isPersistent(path: string): bool {
-    for (let i = 0; i < this.mounted.length; i++) {
-      const mounted = this.mounted[i];
-      if (`${path}/`.startsWith(mounted.endsWith("/") ? mounted : `${mounted}/`)) return true;
-    }
-    return false;
-  }
-
   private addEnvironment(): void {
     const properties = this.item.properties;
     const secrets = properties.objectOr("secrets");

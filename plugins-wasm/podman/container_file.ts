@@ -51,13 +51,13 @@ export class ContainerFile {
   }
 
   /** Appends the steps that write or remove a quadlet file. The systemd plugin delegates those steps to its caller. */
-  change(item: Item, found: Json): void {
+  change(item: Item, found: Json, after: string[] = []): void {
     const files = found.objectOr("data").find("files");
     const changes: Json[] = files === null ? [] : files.asList();
     for (let i = 0; i < changes.length; i++) {
       const file = changes[i];
       const step = new Step(file.at("key").asText(), item.id, file.at("why").asText())
-        .needingAll(file.at("needs").asTexts());
+        .needingAll(file.at("needs").asTexts()).needingAll(after);
       const owns = file.at("owns").asTexts();
       for (let n = 0; n < owns.length; n++) step.owning(owns[n]);
       if (file.has("text")) step.write(this.path, "0644", file.at("text").asText());

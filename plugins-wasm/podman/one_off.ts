@@ -16,6 +16,9 @@ import { publishValueAt } from "./published_ports";
 import { PulledImages } from "./pulled_images";
 import { relabelOption } from "./selinux";
 import { isJob } from "./job";
+import { volumeArguments, volumeCommand } from "./image_volumes";
+import { Mounts } from "./mounts";
+import { shellLine } from "./volume_shell";
 import { inlineFilesOf } from "../_shared/inline_files";
 import {
   filePath,
@@ -99,7 +102,12 @@ export function oneOffCommand(item: Item, request: Request): Answer {
   const pull = image.pullCommand(["--quiet"], pulled);
   if (login != "") pull.push(`--authfile=${host.runtime}/secrets/${item.name}/${login}`);
   const fetch = image.needsOwnPull(form, pulled) ? `${shellLine(pull)} > /dev/null\n` : "";
-  const script = fetch + copies + scriptOf(container, variables.at("environment"), run);
+  const volumes = volumeCommand(host).concat([`${files}.volumes`])
+    .concat(volumeArguments(item, container, image.name, unit));
+  // The check is repeated, because the pull can change the image.
+  const check = isConfined(item) ? `${shellLine(checkCommand(image.name, image.shownName))}\n` : "";
+  const script = fetch + check + copies +
+    scriptOf(container, variables.at("environment"), run, volumes);
   return new Answer(item.id).command(
     argv,
     Json.object().setText("SCRIPT", script).set("VARIABLES", variables.at("podmanVariables")),
@@ -181,7 +189,8 @@ function copyMountedFiles(item: Item, host: Host, run: string[], folder: string)
   return text;
 }
 
-function scriptOf(container: Container, inherited: Json, run: string[]): string {
+/** @param volumes The command that writes the options for the image's volumes. */
+function scriptOf(container: Container, inherited: Json, run: string[], volumes: string[]): string {
   const lines: string[] = [];
   for (let i = 0; i < container.volumes.length; i++) {
     const volume = container.volumes[i];
@@ -190,6 +199,10 @@ function scriptOf(container: Container, inherited: Json, run: string[]): string 
       `${shellLine(["podman", "volume", "exists", volume.name])} || ${create} > /dev/null`,
     );
   }
+  if (new Mounts(container).storeImageVolumes) {
+    lines.push(`${shellLine(volumes)} < /dev/null`);
+    lines.push('set -- $(cut -d = -f 2- "${0%.sh}.volumes")');
+  }
   const names = inherited.keys();
   for (let i = 0; i < names.length; i++) {
     lines.push(shellLine(["export", `${names[i]}=${inherited.at(names[i]).asText()}`]));
@@ -197,13 +210,8 @@ function scriptOf(container: Container, inherited: Json, run: string[]): string 
   // systemd takes death by SIGTERM for a success, and a program may answer the signal with exit code 0.
   return lines.concat([
     "trap : TERM HUP INT; code=0",
-    `${shellLine(run)} || code=$?`,
+    `${shellLine(run.slice(0, 2))} "$@" ${shellLine(run.slice(2))} || code=$?`,
     'if [ -e "${0%.sh}.list" ]; then exit $code; fi',
     'echo "The command was ended, because its instance was stopped or restarted" >&2; exit 143\n',
   ]).join("\n");
-}
-
-function shellLine(words: string[]): string {
-  return words.map<string>((word: string): string => "'" + word.split("'").join("'\\''") + "'")
-    .join(" ");
 }

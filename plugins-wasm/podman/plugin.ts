@@ -22,11 +22,13 @@ import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
 import { ImageCache } from "./image_facts";
 import { describeExport } from "./image_store";
+import { imageVolumeLines } from "./image_volumes";
 import { isolationLines } from "./isolation";
 import { isJob, mayExit } from "./job";
 import { dropNeedlessLimit, reportIneffectiveLimits, showLimits } from "./limits";
 import { isLoopbackRule, LoopbackGuard, removeLoopbackRules } from "./loopback_guard";
 import { ArchiveNames, borrowedBy, restoreName } from "./archive_names";
+import { Mounts } from "./mounts";
 import { podmanName, runningMarker } from "./names";
 import { placeOnNetworks } from "./network";
 import { WithNetworks } from "./networks";
@@ -52,6 +54,7 @@ import { quadletText, serviceText, withRunningPodman } from "./unit_texts";
 import { keepsUserLine, userNotices } from "./user";
 import { nameInUnit } from "./image_choice";
 import { hasUserNamespace } from "./user_namespace";
+import { readMigrations } from "./volume_migration";
 import { oneOffCommand } from "./one_off";
 import { probeExists } from "../_shared/probe";
 
@@ -120,6 +123,7 @@ class Podman extends Plugin {
 
   override reconcile(request: Request): Answer[] {
     const files = readContainerFiles(request.items, request.host);
+    const migrations = readMigrations(request);
     podmanPath();
     const label = relabelOption();
     const forwarding = new Forwarding(request.host);
@@ -152,6 +156,9 @@ class Podman extends Plugin {
         const shortName = desired.needsFetch ? desired.image.shortNameNotice : "";
         if (shortName != "") notices[i].push(shortName);
         if (label != "") notices[i] = notices[i].concat(selinuxNotices(item, container));
+        migrations[i].findVolumes(container, files[i]);
+      } else if (item.want == "stopped") {
+        migrations[i].findVolumes(new Container(item, request.host, label), files[i]);
       }
     }
     const units = Json.object();
@@ -159,10 +166,20 @@ class Podman extends Plugin {
       const item = request.items[i];
       const unit = files[i].unit();
       units.set(item.id, unit);
+      migrations[i].keep(unit);
       const rules = forwarding.apply(item, files[i].text) + isolationLines(item, request.host) +
         guards[i].lines;
-      if (wanted.has(item.id)) planUnit(unit, item, request, files[i], wanted.get(item.id), pulled);
-      else if (pods.has(item.id)) {
+      if (wanted.has(item.id)) {
+        const desired = wanted.get(item.id);
+        planUnit(unit, item, request, files[i], desired, pulled);
+        const lines = imageVolumeLines(
+          item,
+          desired.container,
+          desired.image.unitName,
+          request.host,
+        );
+        unit.set("lateLines", Json.texts(migrations[i].lines(files[i]).concat(lines)));
+      } else if (pods.has(item.id)) {
         unit.setText("text", pods.get(item.id))
           .set("owns", Json.texts([podPrefix + podmanName(item.name)]));
       } else if (item.want == "stopped") {
@@ -180,12 +197,14 @@ class Podman extends Plugin {
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      files[i].change(item, processAnswers[i]);
+      files[i].change(item, processAnswers[i], migrations[i].keys);
+      if (item.want == "stopped") migrations[i].move(stepsOf(processAnswers[i]));
       guards[i].change(stepsOf(processAnswers[i]));
       if (wanted.has(item.id)) {
         removeUnused(item, files[i], wanted.get(item.id), stepsOf(processAnswers[i]), pulled);
       }
       const answer = answerOf(item, files[i], processAnswers[i]);
+      migrations[i].report(answer, processAnswers[i]);
       if (notices[i].length > 0) answer.attribute("notices", Json.texts(notices[i]));
       reportIneffectiveLimits(answer, item, files[i], request.host);
       if (wanted.has(item.id)) {
@@ -202,6 +221,7 @@ class Podman extends Plugin {
     const exportTo = request.options.textOr("exportImageTo", "");
     if (exportTo.length > 0) return [exportOf(request.items[0], files[0], exportTo)];
     const found = callProcess(request, "observe", files);
+    const migrations = readMigrations(request);
     const runs: ContainerRun[] = [];
     const checked: string[] = [];
     const started: string[] = [];
@@ -218,6 +238,7 @@ class Podman extends Plugin {
       const item = request.items[i];
       const answer = answerOf(item, files[i], found[i]);
       reportIneffectiveLimits(answer, item, files[i], request.host);
+      migrations[i].report(answer, found[i]);
       const hasExited = runs[i].hasExited;
       if (runs[i].isNew) reportImage(answer, item, files[i], request, images);
       const name = podmanName(item.name);
@@ -246,12 +267,13 @@ class Podman extends Plugin {
   override remove(request: Request): Answer[] {
     const files = readContainerFiles(request.items, request.host);
     const pulled = new PulledImages(request.host);
+    const migrations = readMigrations(request);
     const found = callProcess(request, "remove", files);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       files[i].change(item, found[i]);
-      let steps = stepsOf(found[i]);
+      let steps = migrations[i].move(stepsOf(found[i]));
       if (item.owned.length > 0 && !isPod(item)) {
         steps = removeContainer(item, podmanName(item.name), steps);
       }
@@ -500,9 +522,10 @@ function reportUnpersistedVolumes(
   container: Container,
   volumes: string[],
 ): void {
+  const mounts = new Mounts(container);
   const lost: string[] = [];
   for (let i = 0; i < volumes.length; i++) {
-    if (!container.isPersistent(volumes[i])) lost.push(volumes[i]);
+    if (!mounts.isPersistent(volumes[i])) lost.push(volumes[i]);
   }
   if (lost.length > 0 || item.attributes.has("unkept")) {
     answer.attribute("unkept", Json.texts(lost));

@@ -136,6 +136,7 @@ commands:
   - change: [podman, image, rm, "/[^-].*/"]
   - change: [podman, rm, --force, --volumes, --ignore, "/[^-].*/"]
   - change: [podman, volume, rm, "/[^-].*/"]
+  - change: [sh, "/\\/.+\\.volumes\\.sh/", "/keep|move/"]
   - change: [podman, pod, rm, "/[^-].*/"]
   - observe: [podman, network, exists, "/[^-].*/"]
   - change: [podman, network, create, "/[^-].*/"]
@@ -294,6 +295,7 @@ reads:
 writes:
   - "{quadlets}/{name}.container"
   - "{data}/khutulun.images/*"
+  - "{data}/{name}.volumes.sh"
 calls: [process, systemd]
 sees: service
 limits: { deadline: 60 s, memory: 128 MiB }

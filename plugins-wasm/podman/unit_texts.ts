@@ -1,10 +1,12 @@
 import { Host, Item, plainValue } from "../../plugin-pdk/assemblyscript/mod";
+import { volumeOptionsWord } from "../_shared/image_volumes";
 import { podmanPath } from "../_shared/podman_path";
 import { slotOf } from "../_shared/slot";
 import { quadletWords, quoteAll } from "../_shared/unit_syntax";
 import { Container, Volume } from "./container";
 import { checkCommand, checkPrefix, isConfined } from "./image_check";
 import { isJob, mayExit, withRetries } from "./job";
+import { Mounts } from "./mounts";
 import { networkUnitLines } from "./network";
 import { quadletImage } from "./options";
 import { podUnit } from "./pod_members";
@@ -43,6 +45,7 @@ export function quadletText(item: Item, container: Container, image: string, hos
   lines.push("Pull=never");
   const options = container.options.lines();
   for (let i = 0; i < options.length; i++) lines.push(options[i]);
+  if (new Mounts(container).storeImageVolumes) lines.push(`PodmanArgs=${volumeOptionsWord}`);
   if (container.command.length > 0) lines.push(`Exec=${quadletWords(container.command)}`);
   lines.push("");
   lines.push(serviceSection(host).join("\n"));
@@ -69,7 +72,8 @@ export function serviceText(item: Item, container: Container, image: string, hos
     how,
   );
   const words = [quoteAll(run)].concat(container.options.words());
-  words.push(image);
+  if (new Mounts(container).storeImageVolumes) words.push(volumeOptionsWord);
+  words.push(quoteAll([image]));
   if (container.command.length > 0) words.push(quoteAll(container.command));
   const removal = quoteAll([podman, "rm", "--force", "--volumes", "--ignore", container.name]);
   let lines = unitSection(item, host).concat(serviceSection(host));

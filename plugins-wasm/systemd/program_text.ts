@@ -1,3 +1,4 @@
+import { withoutVolumeOptions } from "../_shared/image_volumes";
 import { replacedMark } from "./replaced_unit";
 import { nextStartLinesIn } from "./next_start";
 
@@ -18,6 +19,7 @@ const restartFreeDirectives = [
   "StartLimitBurst",
   "Restart",
   "RestartSec",
+  "TimeoutStartSec",
   "TimeoutStopSec",
   "WantedBy",
 ];
@@ -36,7 +38,9 @@ const throughEnv = "ExecStart=/usr/bin/env ";
  * without a restart.
  */
 export function programText(text: string): string {
-  const lines = text.replace(nextStartLinesIn(text).join("\n"), "").split("\n");
+  const lines = withoutVolumeOptions(text).replace(nextStartLinesIn(text).join("\n"), "").split(
+    "\n",
+  );
   const kept: string[] = [];
   for (let i = 0; i < lines.length; i++) {
     const line = lines[i];

@@ -49,7 +49,9 @@ export abstract class Provider {
   /** Starts a step, and records its key for the calling plugin. */
   protected step(item: Item, key: string, why: string): Step {
     this.keys.push(key);
-    return new Step(key, item.id, why);
+    // The plugin that supplies a unit can name steps that must precede every change of the unit.
+    return new Step(key, item.id, why)
+      .needingAll(item.properties.objectOr("unit").textsOr("firstSteps", []));
   }
 
   /** Records the keys of steps that another class appended. */

@@ -63,6 +63,8 @@ export function unitText(
     "[Service]",
     isGiven ? variables.concat(secrets) : programLines(item, definition, variables, secrets),
   );
+  // These lines follow the start script, which checks the data disks, and override the variables above.
+  file.add("[Service]", item.properties.objectOr("unit").textsOr("lateLines", []));
   file.add("[Service]", restartLines(item, definition, restartMs).concat(definition.nextStart));
   // A fenced unit does not start at boot, because another host may have taken it over.
   const target = host.systemd == "user" ? "default.target" : "multi-user.target";

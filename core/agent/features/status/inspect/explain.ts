@@ -155,14 +155,19 @@ function describeDeviations(state: ServiceState, instance: Instance): string[] {
   ];
 }
 
-/** Warns of image volumes that no Directory backs, because their data is lost at each restart. */
+/** Warns of image volumes that no Directory backs, and of those that an earlier version has left outside their Directory. */
 function describeEphemeralVolumes(
   writer: string,
-  { unkept }: ObservedItem["attributes"],
+  { unkept, unmoved }: ObservedItem["attributes"],
 ): string[] {
-  return (Array.isArray(unkept) ? unkept : []).map((each) =>
-    `Data that ${writer} writes to "${each}" is lost at each restart: the image declares a volume there, but no Directory is mounted on it`
-  );
+  return [
+    ...(Array.isArray(unkept) ? unkept : []).map((each) =>
+      `Data that ${writer} writes to "${each}" is lost at each restart: the image declares a volume there, but no Directory is mounted on it`
+    ),
+    ...(Array.isArray(unmoved) ? unmoved : []).map((each) =>
+      `The data in "${each}" is in an anonymous volume, which backups lack. The next restart of ${writer} moves the data into its mount`
+    ),
+  ];
 }
 
 /** Warns of secrets that an instance receives as environment variables. */
