@@ -102,9 +102,7 @@ export async function createDataBackup(
       `Warning: "${to}" is on the same disk as ${directory}, so a disk failure would destroy both\n`,
     );
   }
-  for (const warning of new Set(outcome.results.flatMap((each) => each.warning ?? []))) {
-    env.stderr.write(`Warning: ${warning}\n`);
-  }
+  printWarnings(env, outcome);
   await printResults(
     env,
     flags,
@@ -131,6 +129,7 @@ export async function restoreBackup(
     `backup ${backup} of ${directory}, ${ago(made, env.nowMs())} old, on host "${host}" in ` +
     formatDurationMs(tookMs);
   const { change, results } = outcome;
+  printWarnings(env, outcome);
   if (change === undefined) {
     await printResults(
       env,
@@ -210,6 +209,12 @@ async function pollUntilDone(
     );
   }
   env.stderr.write(`${interrupted}\n`);
+}
+
+function printWarnings(env: CliEnvironment, { results }: BackupOutcome): void {
+  for (const warning of new Set(results.flatMap((each) => each.warning ?? []))) {
+    env.stderr.write(`Warning: ${warning}\n`);
+  }
 }
 
 async function printResults(

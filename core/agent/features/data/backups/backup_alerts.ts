@@ -27,21 +27,27 @@ export async function recordFailure(
 /**
  * Records the warning of a successful backup, or clears the previous warning. Returns the warning's text. Damage raises
  * an alert at once. Another warning raises an alert only if it repeats, because the next backup retries it.
+ * A directory without files raises no alert, because a program may not have written any yet.
  */
 export async function recordWarning(
   context: AgentContext,
   group: readonly Series[],
-  { damage, failedDeletion, missedPause }: Partial<
-    Record<"damage" | "failedDeletion" | "missedPause", Fault>
+  { damage, unmoved, failedDeletion, missedPause, noFiles }: Partial<
+    Record<"damage" | "unmoved" | "failedDeletion" | "missedPause" | "noFiles", Fault>
   >,
 ): Promise<string | undefined> {
   const [first] = group;
-  const fault = damage ?? failedDeletion ?? missedPause;
+  const fault = damage ?? unmoved ?? failedDeletion ?? missedPause;
   const isRepeated = (await readRecord(context.store, first))?.warning !== undefined;
-  const warning = fault && `${reasonOf(fault)}${fault.fix ? `. ${fault.fix}` : ""}`;
-  if (fault || isRepeated) await changeSeries(context, group, (before) => ({ ...before, warning }));
+  const warning = [fault, noFiles].flatMap((each) => each ? [reasonOf(each), each.fix ?? []] : [])
+    .flat().join(". ") || undefined;
+  if (warning || isRepeated) {
+    await changeSeries(context, group, (before) => ({ ...before, warning }));
+  }
   const title = fault && fault === missedPause
     ? `The backup of ${formatServiceRef(first.ref)} cannot pause its programs`
+    : fault && fault === unmoved
+    ? `The backup of ${formatServiceRef(first.ref)} is incomplete`
     : `The backup repository "${withoutLogin(first.rule.to)}" needs attention`;
   const cause = fault && (damage || isRepeated) ? causeOf(first, title, fault) : undefined;
   for (const series of group) {

@@ -170,3 +170,27 @@ Deno.test("a requested backup returns after the only replica serves again", asyn
   await setup.clock.run(setup.backUp());
   equal(setup.isServing("alpha"), true);
 });
+
+Deno.test("a backup and a trial restore without any file have a warning", async () => {
+  await using setup = await deployReplicas(1, { schedule: "minutely", stop: false });
+  const { cluster, clock, handlers, backUp } = setup;
+  const { machine } = cluster.of("alpha").host;
+  const { SITE } = machine.running().find(({ argv }) => argv[0] === "web")!.env;
+  machine.disk.removeAll(`${SITE}/page`);
+  machine.disk.makeDirectory(`${SITE}/data/base`, 0o755, true);
+  const listedWarning = async () => (await clock.run(handlers.backups.list({})))[0].warning;
+
+  await clock.advance(120_000);
+  match(await listedWarning() ?? "", /^The backup has no files of site-0/);
+  match((await clock.run(backUp())).results[0].warning ?? "", /^The backup has no files of site-0/);
+  // The simulated archives have no content.
+  let trial: BackupOutcome;
+  do trial = await clock.run(handlers.backups.trial(helloRef, { id: "trial" })); while (
+    trial.underway
+  );
+  match(trial.results[0].warning ?? "", /^Backup \w+ of site-0 has no files/);
+
+  machine.disk.append(`${SITE}/data/base/table`, new Uint8Array(1), 0o644, true);
+  equal((await clock.run(backUp())).results[0].warning, undefined);
+  equal(await listedWarning(), undefined);
+});

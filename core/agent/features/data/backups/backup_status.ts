@@ -139,7 +139,7 @@ export async function examineBackups(context: AgentContext): Promise<DoctorFindi
   }
   const warnings = ([
     [found.failed, "The last backup has failed for", "See why: khutulun data backups"],
-    [found.warned, "The repository needs attention for", "See why: khutulun data backups"],
+    [found.warned, "The last backup has a warning for", "See why: khutulun data backups"],
     [found.none, "No backup is configured for", "Add a policy: khutulun type show Backup"],
     [found.near, "Backups are on the same disk as", 'Set "to" to another disk, or mount that disk'],
   ] as const).filter(([names]) => names.length > 0).map(([names, prefix, fix]) => ({

@@ -36,6 +36,7 @@ import {
   type Series,
   storedName,
 } from "./series.ts";
+import { hasNoFiles, noFilesFault, unmovedFault } from "./missing_content.ts";
 import { PausedCopy } from "./paused_copy.ts";
 
 export interface MakeOptions extends PrepareOptions {
@@ -53,6 +54,9 @@ export class BackupRun {
   readonly #signal: AbortSignal;
   readonly #pausedCopy: PausedCopy;
   #whyNotPaused: string | undefined;
+  #wereStopped = false;
+  /** The series whose directories had no file when they were read. */
+  readonly #withoutFiles: Series[] = [];
 
   constructor(context: BackupContext, state: ServiceState, group: readonly Series[]) {
     this.#context = context;
@@ -136,6 +140,9 @@ export class BackupRun {
     const failedDeletion = await this.#prune(prepared, saved, backup);
     const warning = await recordWarning(this.#context, this.#group, {
       damage: damage && { what: `The repository "${to}" is damaged`, ...damage },
+      // A stop moves the data into the directory.
+      unmoved: this.#wereStopped ? undefined : unmovedFault(this.#state, this.#group),
+      noFiles: noFilesFault(this.#withoutFiles),
       failedDeletion,
       ...(this.#whyNotPaused &&
         {
@@ -160,6 +167,7 @@ export class BackupRun {
     const read = async (sources = [...paths.values()]) => {
       for (const [at, each] of [...paths.keys()].entries()) {
         const path = sources[at];
+        if (await hasNoFiles(this.#context.files, path)) this.#withoutFiles.push(each);
         if ((await this.#context.files.list(path)).length === 0) continue;
         await repository.add(this.#storedOf(each, backup), path, !stops);
         saved.push(each);
@@ -176,6 +184,7 @@ export class BackupRun {
         );
       } else if (stops) {
         await this.#context.exports.whileStopped(this.#state, directories, read, options);
+        this.#wereStopped = true;
       } else await read();
     } catch (error) {
       await this.runAfter(backup);

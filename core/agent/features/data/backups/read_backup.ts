@@ -27,6 +27,7 @@ import {
   evaluateCommand,
   repositoryOf,
 } from "./backup_context.ts";
+import { hasNoFiles, noFilesFix } from "./missing_content.ts";
 import { changeSeries, readRecord, type Series, storedName } from "./series.ts";
 
 const checkMsMax = 6 * 60 * 60 * 1_000;
@@ -85,8 +86,12 @@ async function readClaimed(
   const to = withoutLogin(rule.to);
   const place = { path, from: `${to}, backup ${backup}`, isTrial };
   let found: Pick<BackupResult, "sizeBytes" | "checked"> = {};
+  let warning: string | undefined;
   const copy = await copies.create(ref, id, place, async (aside) => {
     await repository.extract(stored, aside);
+    if (await hasNoFiles(context.files, aside)) {
+      warning = `Backup ${backup} of ${id} has no files. ${noFilesFix}`;
+    }
     const trees = copying.openTrees(signal);
     if (!isTrial) return await trees.flush(aside);
     found = {
@@ -95,7 +100,8 @@ async function readClaimed(
     };
   });
   const tookMs = Math.round(clock.monotonicMs() - startMs);
-  const result = { directory: id, host, backup, made: madeAt(backup), to, tookMs };
+  const made = madeAt(backup);
+  const result = { directory: id, host, backup, made, to, tookMs, ...(warning && { warning }) };
   if (!isTrial) return { ...result, copy };
   const tried = { backup, at: formatRfc3339(clock.nowMs()), tookMs };
   await changeSeries(context, [series], (before) => ({ ...before, tried }));
