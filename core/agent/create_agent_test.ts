@@ -351,6 +351,8 @@ Deno.test("concurrent deploy() and delete() calls leave the complete result of o
 Deno.test("deploy() reports the problem with an invalid request and changes no files", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
+  // The agent writes its own files just after its start.
+  await host.clock.advance(1_000);
   const before = host.files();
   const { handlers } = life.agent;
   const codes: string[] = [];

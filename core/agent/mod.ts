@@ -93,6 +93,7 @@ export type * from "./services/packages/views.ts";
 export type * from "./features/tasks/runs/requests.ts";
 export type * from "./services/state/views.ts";
 export type * from "./features/status/event_summaries/views.ts";
+export { missingDataWarnings } from "./features/hosts/enrollment/missing_data_warnings.ts";
 export { checkShare } from "./features/hosts/enrollment/check_share.ts";
 export { type ApiHandlers, declarations } from "./operations.ts";
 export type { Access, Permissions, Scope } from "./runtime/api/access.ts";

@@ -286,12 +286,19 @@ export interface CliEnvironment {
   >;
   /**
    * Joins this host to a cluster, without starting its agent. The callback receives a progress message before each slow
-   * step. In the result, `by` is absent if the host had already joined.
+   * step. In the result, `by` is absent if the host had already joined, and `warnings` names its missing data.
    */
   join(
     options: JoinOptions,
     onProgress: (doing: string) => void,
-  ): Promise<{ readonly host: string; readonly cluster: string; readonly by?: string }>;
+  ): Promise<
+    {
+      readonly host: string;
+      readonly cluster: string;
+      readonly by?: string;
+      readonly warnings?: readonly Problem[];
+    }
+  >;
   /** Unpacks a backup into the empty state directory. The default is this host's newest automatic backup. */
   restoreState(
     backup: string | undefined,

@@ -3,6 +3,7 @@ import type { Generations, SingleWriterDocument } from "./documents/types.ts";
 import type { ClaimHolder, ClaimOwner } from "./schemas/claims.ts";
 import type {
   AsideSpec,
+  DataCounterSpec,
   DataDirectorySpec,
   DiskSpec,
   HostDataSpec,
@@ -116,6 +117,7 @@ export interface HostStore {
   /** The list of set-aside directories that a host publishes. */
   data(host: string): SingleWriterDocument<HostDataSpec>;
   keptData(host: string): SingleWriterDocument<KeptDataSpec>;
+  dataCounter(host: string): SingleWriterDocument<DataCounterSpec>;
 }
 
 export interface TrustStore {
@@ -319,6 +321,7 @@ export interface LocalStore {
   /** The disks that this host has used for data. */
   readonly disks: SingleWriterDocument<{ readonly disks: readonly DiskSpec[] }>;
   readonly keptData: SingleWriterDocument<KeptDataSpec>;
+  readonly dataCounter: SingleWriterDocument<DataCounterSpec>;
   /** The script folders to clean up when their disks are mounted again. */
   readonly staleFolders: SingleWriterDocument<{ readonly folders: readonly StaleFolderSpec[] }>;
   /**

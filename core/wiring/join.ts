@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import { checkShare, joinByToken } from "../agent/mod.ts";
-import type { JoinOptions } from "../cli/mod.ts";
+import { checkShare, joinByToken, missingDataWarnings } from "../agent/mod.ts";
+import type { CliEnvironment, JoinOptions } from "../cli/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
 import { defaultAddress, openHostPlatform } from "../platform/host/mod.ts";
 import { parseToken } from "../trust/mod.ts";
@@ -12,7 +12,7 @@ import { joinClient } from "./tls.ts";
 export async function join(
   { token, mayBeMember, ...given }: JoinOptions,
   onProgress: (doing: string) => void,
-): Promise<{ readonly host: string; readonly cluster: string; readonly by?: string }> {
+): ReturnType<CliEnvironment["join"]> {
   const mode = given.mode ?? defaultMode();
   const paths = resolvePaths(given.root, mode);
   const logger = lineLogger({ form: "text" });
@@ -33,7 +33,8 @@ export async function join(
       { token, address, isAddressGiven, mayBeMember, report: onProgress },
       joinClient,
     );
-    return { host: joined.host, cluster: joined.cluster.name, by: joined.by };
+    const warnings = await missingDataWarnings(world.ports, { ...options, state });
+    return { host: joined.host, cluster: joined.cluster.name, by: joined.by, warnings };
   } finally {
     await world.close();
   }

@@ -18,7 +18,7 @@ function performedSteps(effects: readonly string[], planned: readonly string[]):
   return effects.flatMap((line) => {
     const [operation, ...rest] = line.split(" ");
     const last = rest.at(-1) ?? "";
-    if (/^\/(state|own\/(ledger|placements|agent|marks|mirror))/.test(last)) return [];
+    if (/^\/(state|own\/(ledger|placements|agent|marks|mirror|data-counter))/.test(last)) return [];
     if (operation === "run") return [`run ${rest.join(" ")}`];
     if (operation === "spawnDetached") return [`spawn ${rest.join(" ")}`];
     if (operation === "rename") return [`write ${last}`];
@@ -39,6 +39,8 @@ async function check(
   options: HelloOptions,
 ): Promise<string[]> {
   const { handlers } = life.agent;
+  // The agent updates its data counter just after its start, and after a deploy.
+  await host.clock.advance(1_000);
   const before = life.faults.effects.length;
   const plan = await host.clock.run(handlers.services.plan(helloRequest(options)));
   const onHost = life.faults.effects.slice(before).filter((line) => !line.includes("/state/"));

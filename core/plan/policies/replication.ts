@@ -49,8 +49,9 @@ export function replacementCommands(
   { remaining, quorum, recovery }: Copies,
   service: string,
   id: string,
+  host = "HOST",
 ): string[] | undefined {
-  const replace = `khutulun data restore ${service} ${id} --empty --to HOST --confirm --no-wait`;
+  const replace = `khutulun data restore ${service} ${id} --empty --to ${host} --confirm --no-wait`;
   if (remaining >= quorum) return [replace];
   return remaining > 0 && recovery
     ? [`khutulun service run ${service} ${recovery}`, replace]

@@ -66,6 +66,7 @@ class HostLocalStore implements LocalStore {
   readonly mirror: LocalMirror;
   readonly disks: LocalStore["disks"];
   readonly keptData: LocalStore["keptData"];
+  readonly dataCounter: LocalStore["dataCounter"];
   readonly staleFolders: LocalStore["staleFolders"];
   readonly #context: StoreContext;
   readonly #placements: string;
@@ -102,6 +103,11 @@ class HostLocalStore implements LocalStore {
       this.#context,
       `${directory}/kept-data.yaml`,
       plainCodec("kept-data"),
+    );
+    this.dataCounter = new ReplacedDocument(
+      this.#context,
+      `${directory}/data-counter.yaml`,
+      plainCodec("data-counter"),
     );
     this.staleFolders = new ReplacedDocument(
       this.#context,

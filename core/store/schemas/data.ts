@@ -17,6 +17,8 @@ export interface HeldDirectorySpec {
   readonly restored?: string;
   /** The mount point of the directory's disk, set while the disk is not mounted. */
   readonly unmounted?: string;
+  /** The host had reported the directory, and has lost both the files and its record of them. */
+  readonly isLost?: true;
 }
 
 /**
@@ -25,6 +27,8 @@ export interface HeldDirectorySpec {
 export interface DataDirectorySpec extends HeldDirectorySpec {
   /** The mount point of the directory's file system. */
   readonly mount?: string;
+  /** The mount point of the file system on which a lost directory was last found without data. */
+  readonly lostOn?: string;
   /** The inode of the directory when it was last used. */
   readonly inode?: number;
   /** The directory has contained files. */
@@ -111,7 +115,7 @@ export interface HostDataSpec {
 
 /** A directory that has stayed at its path after its service or its node was removed. */
 export interface KeptDirectorySpec
-  extends Pick<DataDirectorySpec, "directory" | "users" | "path" | "mount"> {
+  extends Pick<DataDirectorySpec, "directory" | "users" | "path" | "mount" | "isLost"> {
   /** Identifies the record on its host. */
   readonly copy: string;
   readonly namespace: string;
@@ -123,4 +127,9 @@ export interface KeptDirectorySpec
 /** The kept directories of a host. Only that host writes the document. */
 export interface KeptDataSpec {
   readonly directories: readonly KeptDirectorySpec[];
+}
+
+/** A number that a host increases on its own disk and then in shared storage, to detect that the disk has returned to an older state. */
+export interface DataCounterSpec {
+  readonly counter: number;
 }

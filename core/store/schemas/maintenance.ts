@@ -99,6 +99,7 @@ export interface FailureSpec {
     | "disk"
     | "memory"
     | "heal"
+    | "data"
     | "tasks";
   /** The host that has observed the failure. The failure applies only while that host is up. */
   readonly host?: string;

@@ -5,7 +5,7 @@ import { hideAndRemove } from "../files/hidden_removal.ts";
 import { guarded } from "../files/file_problems.ts";
 import { type ClaimLists, LinkedClaims } from "./claims.ts";
 import type { Generations, SingleWriterDocument } from "../documents/types.ts";
-import type { HostDataSpec, KeptDataSpec } from "../schemas/data.ts";
+import type { DataCounterSpec, HostDataSpec, KeptDataSpec } from "../schemas/data.ts";
 import type { AbsenceSpec, HostSpec, HostWantedSpec } from "../schemas/hosts.ts";
 import { HeartbeatFiles } from "./heartbeat_files.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
@@ -74,6 +74,11 @@ export function hostStore(documents: SharedDocuments): HostStore {
     keptData(host: string): SingleWriterDocument<KeptDataSpec> {
       const path = `${layout.host(host)}/kept-data.yaml`;
       return new ReplacedDocument(context, path, plainCodec<KeptDataSpec>("kept-data"));
+    },
+
+    dataCounter(host: string): SingleWriterDocument<DataCounterSpec> {
+      const path = `${layout.host(host)}/data-counter.yaml`;
+      return new ReplacedDocument(context, path, plainCodec<DataCounterSpec>("data-counter"));
     },
   };
 }

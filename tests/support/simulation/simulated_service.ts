@@ -48,7 +48,14 @@ export function deleteHello(host: SimulatedHost, { agent }: AgentProcess) {
 export function traces(host: SimulatedHost): string[] {
   return Object.keys(host.files()).filter((path) =>
     !path.startsWith("/state/hosts/") && !path.includes("/template/") &&
-    !["/own/agent.lock", "/own/summaries.json", "/own/mirror/index.json"].includes(path) &&
+    ![
+      "/own/agent.lock",
+      "/own/machine.yaml",
+      "/own/data-counter.yaml",
+      "/own/summaries.json",
+      "/own/mirror/index.json",
+    ]
+      .includes(path) &&
     !isTemporary(path)
   );
 }

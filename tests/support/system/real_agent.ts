@@ -8,7 +8,8 @@ import { killIfRunning, Sandbox, type SandboxProcess } from "./sandbox.ts";
 import { listTree } from "./live_tree.ts";
 
 /** Temporary files, and the parts of the state that an agent writes periodically. */
-const volatile = /\/(?:\.[^/]*|heartbeat|listeners\.yaml|events[^/]*|audit)$/;
+const volatile =
+  /\/(?:\.[^/]*|heartbeat|(?:listeners|data-counter)\.yaml|events[^/]*|audit|state-backups\/automatic\.\w+)$/;
 
 export interface CommandResult {
   readonly code: number;

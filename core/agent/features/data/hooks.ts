@@ -1,6 +1,7 @@
 import type { PassHooks, ReconcileHooks } from "../../engine/hooks.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { DataContext } from "./directories/data_context.ts";
+import type { DataCounter } from "./directories/data_counter.ts";
 import { DirectoryTracker } from "./directories/directory_tracker.ts";
 import { DisposalPlanner } from "./directories/disposal_planner.ts";
 import type { StaleScriptFolders } from "./directories/stale_script_folders.ts";
@@ -8,7 +9,11 @@ import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
 import { restoreData } from "./restore/restore_data.ts";
 
 /** The hooks that protect data directories while the engine plans and executes steps. */
-export function dataHooks(context: DataContext, staleFolders: StaleScriptFolders): ReconcileHooks {
+export function dataHooks(
+  context: DataContext,
+  staleFolders: StaleScriptFolders,
+  counter: DataCounter,
+): ReconcileHooks {
   const { setAsideStore: copies, options } = context;
   const disposals = new DisposalPlanner({ ...context, dataDirectory: options.paths.data });
   return {
@@ -16,7 +21,7 @@ export function dataHooks(context: DataContext, staleFolders: StaleScriptFolders
     beforePluginCall: () => staleFolders.cleanUp(),
     protectData: (planned) => disposals.protect(planned),
     previewSteps: (snapshot) => plannedRenames(context, snapshot),
-    forPass: (state) => passHooks(context, state),
+    forPass: (state) => passHooks(context, state, counter),
     beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
     beforeRelease: (ref, items) => staleFolders.beforeRelease(ref, items),
     setAside: (ref, item, effect, facts) => copies.setAside(ref, item, effect, facts),
@@ -24,7 +29,11 @@ export function dataHooks(context: DataContext, staleFolders: StaleScriptFolders
   };
 }
 
-async function passHooks(context: DataContext, state: ServiceState): Promise<PassHooks> {
+async function passHooks(
+  context: DataContext,
+  state: ServiceState,
+  counter: DataCounter,
+): Promise<PassHooks> {
   const tracker = await DirectoryTracker.of(context, state);
   return {
     async beforeObserve(snapshot, signal) {
@@ -43,8 +52,11 @@ async function passHooks(context: DataContext, state: ServiceState): Promise<Pas
     holdReasons: (items, pathOf) => tracker.missing(items, pathOf),
     beforeStart: (items, pathOf) => tracker.bind(items, pathOf),
     isOutdated: (starting) => tracker.isOutdated(starting),
-    checkStart: (item, pathOf) => tracker.unmounted(item, pathOf),
+    checkStart: (item, pathOf) => tracker.checkStart(item, pathOf),
     heldData: () => tracker.records.holds,
-    afterPass: async () => await tracker.records.settle(await context.own.ledger.of(state.ref)),
+    async afterPass() {
+      await tracker.settle();
+      if (tracker.records.hasChanged) counter.increase();
+    },
   };
 }

@@ -15,6 +15,8 @@ import { ArchiveImporter } from "./directories/archive_importer.ts";
 import { SetAsideStore } from "./directories/set_aside_store.ts";
 import { copyParts } from "./directories/copy_parts.ts";
 import type { DataContext } from "./directories/data_context.ts";
+import { DataCounter } from "./directories/data_counter.ts";
+import { examineOldData, oldDataNotes } from "./directories/old_data.ts";
 import { DataDisks } from "./directories/data_disks.ts";
 import { OutgoingMoves } from "./directories/outgoing_moves.ts";
 import { StaleScriptFolders } from "./directories/stale_script_folders.ts";
@@ -41,6 +43,8 @@ export async function dataFeature(
   const outgoing = new OutgoingMoves(clock, bus, random);
   const copying = copyParts(kernel.ports, paths.runtime);
   const context: DataContext = { ...kernel, setAsideStore, keptStore, disks, outgoing, copying };
+  const counter = new DataCounter(context);
+  await counter.start();
   const staleFolders = new StaleScriptFolders(context);
   const moves = new MoveHandler(context);
   const incoming = new IncomingMoves(context, moves);
@@ -65,6 +69,7 @@ export async function dataFeature(
     controllers: [
       setAsideStore,
       keptStore,
+      counter,
       staleFolders,
       incoming,
       outgoing,
@@ -75,7 +80,7 @@ export async function dataFeature(
       each,
     ) => each.controller()),
     hooks: {
-      ...dataHooks(context, staleFolders),
+      ...dataHooks(context, staleFolders, counter),
       localServices: () => incoming.servicesWithCopies(),
       stoppedInstances: (ref) => outgoing.stopped(ref),
       onService(state) {
@@ -87,8 +92,12 @@ export async function dataFeature(
     peerHandlers,
     peerRequests: { backup: async ({ task }) => ({ backups: await backups.runTask(task) }) },
     status: {
-      why: (state) => backupNotes(context, state),
-      doctor: () => examineBackups(context),
+      async why(state) {
+        const old = await oldDataNotes(context, state);
+        const notes = await backupNotes(context, state);
+        return { ...notes, fix: old.fix, lines: [...old.lines, ...notes.lines] };
+      },
+      doctor: async () => [...await examineOldData(context), ...await examineBackups(context)],
       metrics: (perService) => backupMetrics(context, backups.services(), perService),
     },
   } satisfies Feature & Record<string, unknown>;

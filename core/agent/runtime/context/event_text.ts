@@ -91,6 +91,10 @@ const texts: {
   purged: ({ path }, { item }) => `Deleted the data of ${item} that was set aside: "${path}"`,
   replaced: ({ path }, { item }) =>
     `${item} now uses a different directory: "${path}" was replaced`,
+  "data-lost": ({ host, path }, { item }) =>
+    `Host "${host}" no longer has the data of ${item} that it had reported: "${path}"`,
+  "data-old": ({ host }, { item }) =>
+    `The data of ${item} may be old: the disk of host "${host}" has returned to an older state`,
   restored: (data, { item }) => {
     switch (data.source) {
       case "backup":

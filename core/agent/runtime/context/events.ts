@@ -73,6 +73,10 @@ export interface EventValues extends Record<Phase, PhaseValues> {
   readonly "set-aside": { readonly path: string; readonly isDiskBack?: true };
   readonly purged: { readonly path: string };
   readonly replaced: { readonly path: string };
+  /** The host had reported data at this path, and has lost both the files and its record of them. */
+  readonly "data-lost": { readonly host: string; readonly path: string };
+  /** The host's disk has returned to an older state. */
+  readonly "data-old": { readonly host: string };
   readonly restored: RestoredFrom;
   readonly "backed-up": { readonly backup: string; readonly to: string; readonly tookMs: number };
   readonly "backup-failed": { readonly policy: string; readonly why: string };

@@ -22,6 +22,7 @@ export const causeView = z.strictObject({
     "heal",
     "memory",
     "tasks",
+    "data",
   ]),
   title: z.string(),
   since: z.string().optional(),

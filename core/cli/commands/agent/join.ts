@@ -1,6 +1,7 @@
 import { type Problem, ProblemError } from "../../../base/mod.ts";
 import type { CliEnvironment, JoinOptions } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
+import { printProblems } from "../../render/problems.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
 export type JoinFlags = Omit<JoinOptions, "token" | "mayBeMember"> & { readonly install?: boolean };
@@ -27,12 +28,16 @@ export async function join(
     )
     : word;
   const request = { ...options, token, ...(isUnit && { mayBeMember: true }) };
-  const { host, cluster, by } = await env.join(request, (doing) => env.stderr.write(`${doing}\n`));
+  const { host, cluster, by, warnings = [] } = await env.join(
+    request,
+    (doing) => env.stderr.write(`${doing}\n`),
+  );
   env.stderr.write(
     by === undefined
       ? `Host "${host}" is already in cluster "${cluster}"\n`
       : `Host "${host}" joined cluster "${cluster}" through host "${by}"\n`,
   );
+  await printProblems(env, warnings);
   if (isUnit) {
     await installAgent(env, { root, state, mode, address });
     return await waitForOtherHosts(env, { mode });

@@ -247,6 +247,7 @@ function listing(state: Column<DataView>): Listing<DataView> {
 
 function formatState(row: DataView, nowMs: number): string {
   const { state, unmounted } = row;
+  if (row.isLost) return `missing; was ${formatUse(row, nowMs)}`;
   if (unmounted === undefined) return formatUse(row, nowMs);
   return state === "left"
     ? "on a disk that is not mounted"

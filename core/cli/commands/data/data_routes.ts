@@ -1,7 +1,8 @@
 import { command, group } from "../../parser/command.ts";
-import type { BackupFlags, RestoreFlags } from "./backups.ts";
+import type { BackupFlags } from "./backups.ts";
 import type { DataFlags, PurgeFlags } from "./data.ts";
 import type { ExportFlags } from "./export.ts";
+import type { RestoreDataFlags } from "./restore.ts";
 import {
   copiedDirectoryNames,
   copyNames,
@@ -46,7 +47,7 @@ const directoryParameter = {
   brief: "Directory, as data-0 (default: all directories of the service)",
 } as const;
 
-const restore = command<RestoreFlags, [string, string?]>({
+const restore = command<RestoreDataFlags, [string, string?]>({
   brief: "Restore data that was set aside, or data from a backup",
   details: [
     "Instances that use the data stop, and start again on the host that has it. The current data is set",
@@ -69,6 +70,7 @@ const restore = command<RestoreFlags, [string, string?]>({
       ),
       from: textFlag("BACKUP", "Folder or tar file to restore; needs DIRECTORY and --confirm"),
       empty: switchFlag("Start without data; needs DIRECTORY and --confirm"),
+      accept: switchFlag("Keep the current data, and end the notice that it may be old"),
       to: {
         kind: "parsed",
         parse: String,

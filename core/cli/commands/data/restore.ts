@@ -10,10 +10,12 @@ import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 import { cancelRestore } from "./cancel_restore.ts";
 
+export type RestoreDataFlags = RestoreFlags & { readonly accept?: boolean };
+
 /** Restores data from a set-aside copy or a backup, or starts a service with an empty directory. */
 export async function restoreData(
   env: CliEnvironment,
-  flags: RestoreFlags,
+  flags: RestoreDataFlags,
   name: string,
   directory?: string,
 ): Promise<number> {
@@ -28,10 +30,11 @@ export async function restoreData(
 
 async function restore(
   env: CliEnvironment,
-  flags: RestoreFlags,
+  flags: RestoreDataFlags,
   ref: ServiceRef,
   directory: string | undefined,
 ): Promise<number> {
+  if (flags.accept) return await accept(env, flags, ref, directory);
   if (flags.backup !== undefined || flags.policy !== undefined || flags.trial) {
     return await restoreBackup(env, flags, ref, directory);
   }
@@ -62,6 +65,34 @@ async function restore(
       : `Restored the data of "${formatServiceRef(ref)}"`,
     continues: "The restore continues in the agents",
   });
+}
+
+async function accept(
+  env: CliEnvironment,
+  flags: RestoreFlags,
+  ref: ServiceRef,
+  directory: string | undefined,
+): Promise<number> {
+  const { backup, copy, empty, from, policy, to, trial } = flags;
+  if (empty || trial || (backup ?? copy ?? from ?? policy ?? to) !== undefined) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --accept together with an option that replaces the data",
+      fix: "Usage: khutulun data restore SERVICE [DIRECTORY] --accept",
+    });
+  }
+  const path = { namespace: ref.namespace, name: ref.service };
+  const { changed } = await withAgent(
+    env,
+    flags,
+    (client) => client.call("restoreData", { path, body: { directory, accept: true } }),
+  );
+  const data = `data of ${directory === undefined ? "" : `${directory} of `}"${
+    formatServiceRef(ref)
+  }"`;
+  env.stdout.write(
+    changed ? `Accepted the current ${data}\n` : `No changes: no host reports old ${data}\n`,
+  );
+  return 0;
 }
 
 /** Returns the backup source with an absolute path, because the agent does not know the command's working directory. */

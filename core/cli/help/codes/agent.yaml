@@ -545,8 +545,8 @@ AGENT_DATA_UNKNOWN:
 AGENT_DATA_MISSING:
   cause: >-
     A data directory is not at its expected path: its disk is not mounted, its files were removed,
-    or the template changed its path or source. The agent does not start the instances that use the
-    directory, so that they cannot run with empty data.
+    its host was reinstalled, or the template changed its path or source. The agent does not start
+    the instances that use the directory, so that they cannot run with empty data.
   fix: >-
     Run `khutulun why SERVICE` for the path, then mount the disk or put the files there, and the
     instances start automatically. If the data is lost, restore a backup, or start without data:

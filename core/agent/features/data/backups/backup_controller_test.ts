@@ -1,5 +1,6 @@
 /** Backups of a simulated cluster to one shared borg repository. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { takeSnapshot } from "../../../../../tests/support/simulation/host_disks.ts";
 import { TestCluster } from "../../../../../tests/support/simulation/test_cluster.ts";
 import {
   deployAndFollow,
@@ -92,6 +93,25 @@ Deno.test("hosts back up one at a time, and a replica stops only while the other
   equal(Math.min(...serving), 1);
   equal(borg.collisions, 0);
   match([...waits][0], /^the backup of hello on host "\w+", because hosts use "ssh:/);
+});
+
+Deno.test("old data displaces no backup until it has been accepted", async () => {
+  await using setup = await deployReplicas(2, { stop: false });
+  const { cluster, clock, borg, backUp, handlers } = setup;
+  const revert = takeSnapshot(cluster, "bravo");
+  await clock.run(backUp());
+  await clock.advance(40_000);
+  await revert();
+  await clock.run(cluster.boot("bravo"));
+  await clock.advance(20_000);
+  const directory = (await clock.run(handlers.backups.list({})))
+    .find(({ host }) => host === "bravo")!.directory;
+  const before = [...borg.archives.keys()];
+  const outcome = await clock.run(backUp({ directory })).catch((error) => error.problem);
+  match(JSON.stringify(outcome), /may be old.*--accept/);
+  equal([...borg.archives.keys()].join(), before.join());
+  await clock.run(handlers.data.restore(helloRef, { directory, accept: true }));
+  equal((await clock.run(backUp({ directory }))).results.length, 1);
 });
 
 Deno.test("a scheduled backup goes ahead after the host with the claim has lost power", async () => {

@@ -16,6 +16,7 @@ import { recordMaintenanceFailure } from "../../../services/overview/failures.ts
 import { loadRedactor } from "../../../services/state/redaction.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { copySourceId, findCopySource } from "../directories/moved_data.ts";
+import { oldDataNotices } from "../directories/old_data.ts";
 import { recordFailure, recordWarning } from "./backup_alerts.ts";
 import {
   type BackupContext,
@@ -260,8 +261,9 @@ export class BackupRun {
   }
 
   async #paths(): Promise<ReadonlyMap<Series, string>> {
-    const { files, own } = this.#context;
+    const { files, host, own, store } = this.#context;
     const { marks = [] } = await own.marks(this.#state.ref).read() ?? {};
+    const notices = await oldDataNotices(store, this.#state.ref);
     const paths = new Map<Series, string>();
     for (const each of this.#group) {
       const { ref, directory: { id }, rule: { to } } = each;
@@ -278,6 +280,8 @@ export class BackupRun {
           'Set "to" to a path outside the directory',
         );
       }
+      const old = notices.find((notice) => notice.host === host && notice.of?.instance === id);
+      if (old) refuse(old.title, old.fix!);
       const hadFiles = marks.some((mark) => mark.directory.id === id && mark.hadFiles);
       // Backups of an empty directory would displace the good backups under the retention rules.
       if (hadFiles && (await files.list(path).catch(() => [])).length === 0) {

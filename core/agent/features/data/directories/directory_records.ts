@@ -49,20 +49,42 @@ export class DirectoryRecords {
   /** The records as they are published in the host's status. */
   get holds(): readonly HeldDirectorySpec[] {
     const records = this.#records.filter(({ leaves }) => !leaves);
-    return records.map(({ directory, users, path, restored, mount }) => ({
+    return records.map(({ directory, users, path, restored, mount, isLost }) => ({
       directory,
       users,
       path,
       ...(restored !== undefined && { restored }),
       ...(this.#directories.wasDiskMissing(path) && { unmounted: mount }),
+      ...(isLost && { isLost }),
     }));
   }
 
   async write(records: readonly DataDirectorySpec[]): Promise<void> {
     if (sameJson(records, this.#records)) return;
+    await this.#withdraw(
+      this.#records.map(({ directory }) => directory.id).filter((id) =>
+        !records.some(({ directory }) => directory.id === id)
+      ),
+    );
     const document = this.#parts.own.marks(this.#state.ref);
     await (records.length > 0 ? document.write({ marks: records }) : document.remove());
     this.#records = records;
+  }
+
+  /** Removes directories from the host's status before their records go, because a reported directory without a record counts as lost. */
+  async #withdraw(ids: readonly string[]): Promise<void> {
+    const remains = ({ directory }: HeldDirectorySpec) => !ids.includes(directory.id);
+    if (this.#published?.every(remains) ?? true) return;
+    const document = this.#parts.store.observed(this.#state.ref, this.#parts.host);
+    const status = await document.read();
+    const holds = status?.holds?.filter(remains);
+    if (status && holds) await document.write({ ...status, holds });
+    this.#published = holds;
+  }
+
+  /** Whether this pass has changed the directories that the host reports. */
+  get hasChanged(): boolean {
+    return !sameJson(this.holds, this.#state.observed.get(this.#parts.host)?.holds ?? []);
   }
 
   /** Publishes the records immediately. The rest of the host's status is written at the end of the pass. */
@@ -130,7 +152,9 @@ export class DirectoryRecords {
       // Instances will not see the files that are below a mount point.
       const isHidden = isDiskMissing ||
         isMountPoint && !await this.#directories.isMounted(record.path);
-      const found = record.hadFiles || isHidden ? {} : await this.#directories.inspect(record.path);
+      const found = record.hadFiles || record.isLost || isHidden
+        ? {}
+        : await this.#directories.inspect(record.path);
       if (record.inode === undefined && found.inode !== undefined) {
         await this.#directories.syncParents(record.path);
       }

@@ -4,15 +4,9 @@
  * `DirectoryTracker` keeps an instance from starting without its data, `DataDisks` detects unmounted disks,
  * `DisposalPlanner` turns deletions into renames, and `SetAsideStore` manages the renamed directories.
  */
-import {
-  formatServiceRef,
-  type Problem,
-  problem,
-  type ServiceRef,
-  shellLine,
-} from "../../../../base/mod.ts";
+import { type Problem, type ServiceRef, shellLine } from "../../../../base/mod.ts";
 import { type Instance, isMountedByService, isSharedVolume } from "../../../../plan/mod.ts";
-import type { DataDirectorySpec } from "../../../../store/mod.ts";
+import type { DataDirectorySpec, HeldDirectorySpec } from "../../../../store/mod.ts";
 import type { PathOf } from "../../../engine/hooks.ts";
 import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
 import { isEmptyKey, needsDisk } from "../../../services/data/restore_keys.ts";
@@ -21,6 +15,14 @@ import type { DataContext } from "./data_context.ts";
 import type { DataDisk } from "./data_disks.ts";
 import { DirectoryUsers } from "./directory_users.ts";
 import { LocalDirectories } from "./local_directories.ts";
+import {
+  hasData,
+  missingData,
+  notFound,
+  recordLoss,
+  unconfirmedFiles,
+  unrecordedDirectories,
+} from "./lost_data.ts";
 import { DirectoryRecords, withRecord } from "./directory_records.ts";
 import { notOnShare } from "./shared_volumes.ts";
 
@@ -31,6 +33,8 @@ import { notOnShare } from "./shared_volumes.ts";
  *    instance is then pinned to this host, even while the host is down.
  * 2. Before each later start, each directory is compared with its record. Otherwise a program whose disk is not mounted
  *    would silently start with an empty directory.
+ * 3. A published directory without a local record gets a new record, as after a reinstallation of the host. If the files
+ *    are gone too, the directory counts as lost until it is restored.
  */
 export class DirectoryTracker {
   readonly #parts: DataContext;
@@ -55,9 +59,76 @@ export class DirectoryTracker {
     await parts.setAsideStore.setAsidePending();
     const records = (await parts.own.marks(state.ref).read())?.marks ?? [];
     const tracker = new DirectoryTracker(parts, state, records);
+    await tracker.#adoptReported();
     await tracker.#findRenamed();
     await tracker.records.dropStale();
     return tracker;
+  }
+
+  async #adoptReported(): Promise<void> {
+    const { host, own } = this.#parts;
+    for (const reported of await unrecordedDirectories(own, this.#state, host, this.records.all)) {
+      const record = await this.#adopt(reported);
+      if (record?.isLost && !reported.isLost) {
+        await recordLoss(this.#parts, this.#state.ref, record.directory.id, record.path);
+      }
+    }
+  }
+
+  /** Records a directory that has had data, of which this host has no record. Returns the record. */
+  async #adopt(
+    { directory, users, path, restored }: HeldDirectorySpec,
+  ): Promise<DataDirectorySpec | undefined> {
+    const known = { directory, users, path, ...(restored !== undefined && { restored }) };
+    const disk = this.#isMountedByService(directory, path)
+      ? undefined
+      : await this.#parts.disks.of(path);
+    if (disk?.isShared || !await this.#directories.isPersistent(path)) return undefined;
+    const record: DataDirectorySpec = await this.#hasData(known)
+      ? { ...known, ...await this.#inspect(path) }
+      : {
+        ...known,
+        isLost: true,
+        lostOn: await this.#mountPoint(path),
+        ...(disk && !disk.isMounted && { mount: disk.at }),
+      };
+    await this.records.write(withRecord(this.records.all, record));
+    return record;
+  }
+
+  async #hasData(record: DataDirectorySpec): Promise<boolean> {
+    const { path } = record;
+    if (this.#isMounting(record) && !await this.#directories.isMounted(path)) return false;
+    return await hasData(this.#parts, path);
+  }
+
+  /** Whether a disk with the files of a lost directory has been mounted. Files on the same disk may be an unfinished copy. */
+  async #hasReturned(record: DataDirectorySpec): Promise<boolean> {
+    return await this.#hasData(record) && await this.#mountPoint(record.path) !== record.lostOn;
+  }
+
+  async #mountPoint(path: string): Promise<string> {
+    return (await this.#directories.mountOf(path))?.at ?? "/";
+  }
+
+  /** Only an agent that uses the system's systemd can mount a directory. */
+  #isMounting(record: DataDirectorySpec): boolean {
+    return this.#parts.options.systemd === "system" && this.#users.isMountPoint(record);
+  }
+
+  async #inspect(path: string): Promise<Pick<DataDirectorySpec, "mount" | "inode" | "hadFiles">> {
+    const mount = (await this.#directories.mountOf(path))?.at;
+    return { ...(mount !== undefined && { mount }), ...await this.#directories.inspect(path) };
+  }
+
+  /** Updates the records at the end of a pass. */
+  async settle(): Promise<void> {
+    for (const record of this.records.all.filter(({ isLost }) => isLost)) {
+      const lostOn = await this.#mountPoint(record.path);
+      if (await this.#hasReturned(record)) await this.#acceptReplaced(record);
+      else await this.records.write(withRecord(this.records.all, { ...record, lostOn }));
+    }
+    await this.records.settle(await this.#parts.own.ledger.of(this.#state.ref));
   }
 
   /**
@@ -121,6 +192,7 @@ export class DirectoryTracker {
       if (!this.#isMountedByService(directory, path)) await this.#parts.disks.remember(path);
       if (!await this.#directories.isPersistent(path)) continue;
       const known = records.find((each) => each.directory.id === directory.id);
+      if (known?.isLost) continue;
       const isSame = known?.path === path;
       const disk = isSame ? undefined : await this.#diskToRecord(directory, path);
       if (disk?.isShared) continue;
@@ -185,24 +257,27 @@ export class DirectoryTracker {
       const path = pathOf!(directory.id);
       if (path === undefined || this.records.of(directory.id)?.path === path) continue;
       if (!affected.some((each) => items.has(each))) continue;
+      // A loss outlasts a change of the path, and a deletion that has kept the directory.
+      const known = this.records.of(directory.id);
+      if (known ? known.isLost : await this.#parts.keptStore.isLost(this.#state.ref, path)) {
+        if (await this.#adopt(await this.#recordOf(directory, path, known?.restored))) continue;
+      }
       const found = await this.#unmountedProblem(directory, path);
       if (found) { for (const each of affected) problems.set(each, found); }
     }
     for (const record of this.records.all) {
       const { directory: { id }, users } = record;
-      const affected = [id, ...users];
+      const instance = this.#users.instanceOf(record);
       // Skip directories that are being removed and scratch directories, because no instance needs their data.
-      const isBeingRemoved = this.#users.instanceOf(record)?.want === "absent";
+      const isBeingRemoved = instance?.want === "absent";
+      const affected = [id, ...users, ...instance ? this.#users.of(instance) : []];
       if (
         isBeingRemoved || !this.#users.mayStayUnused(record) ||
         !affected.some((each) => items.has(each))
       ) {
         continue;
       }
-      // Only an agent that uses the system's systemd can mount the directory.
-      const isMounting = this.#parts.options.systemd === "system" &&
-        this.#users.isMountPoint(record);
-      if (isMounting && !await this.#directories.isMounted(record.path)) continue;
+      if (this.#isMounting(record) && !await this.#directories.isMounted(record.path)) continue;
       const why = await this.#whyMissing(record);
       if (why === undefined) {
         await this.#acceptReplaced(record);
@@ -214,12 +289,15 @@ export class DirectoryTracker {
     return problems;
   }
 
-  /** Returns a problem if the disk of a directory that an item uses is not mounted. */
-  async unmounted(item: string, pathOf: PathOf): Promise<Problem | undefined> {
+  /** Returns a problem if the disk of a directory that an item uses is not mounted, or was just mounted without its data. */
+  async checkStart(item: string, pathOf: PathOf): Promise<Problem | undefined> {
     for (const directory of this.#users.persistent(new Set([item]))) {
       const path = pathOf(directory.id);
       const found = path === undefined ? undefined : await this.#unmountedProblem(directory, path);
       if (found) return found;
+      const record = this.records.of(directory.id);
+      const why = record?.isLost ? await this.#whyLost(record) : undefined;
+      if (why !== undefined) return this.#missingData(directory.id, why);
     }
   }
 
@@ -245,14 +323,7 @@ export class DirectoryTracker {
   }
 
   #missingData(id: string, why: string): Problem {
-    const restore = `khutulun data restore ${formatServiceRef(this.#state.ref)} ${id}`;
-    return problem("AGENT_DATA_MISSING", {
-      what: `The data of ${id} is missing`,
-      where: { host: this.#parts.options.hostName, subject: id },
-      why,
-      fix: "Mount its disk, or put its files back. The agent then starts the service\n" +
-        `To start with an empty directory: ${restore} --empty --confirm`,
-    });
+    return missingData(this.#state, this.#parts, id, why, this.records.of(id)?.isLost);
   }
 
   async #diskOf(directory: Instance, path: string): Promise<DataDisk | undefined> {
@@ -268,7 +339,7 @@ export class DirectoryTracker {
     return (await this.#directories.inspect(path)).hadFiles ? undefined : disk;
   }
 
-  #isMountedByService({ vertex }: Instance, path: string): boolean {
+  #isMountedByService({ vertex }: Pick<Instance, "vertex">, path: string): boolean {
     return isMountedByService(this.#state.graph!.spec.clout, vertex, path);
   }
 
@@ -291,6 +362,7 @@ export class DirectoryTracker {
   async #whyMissing(record: DataDirectorySpec): Promise<string | undefined> {
     const { path, mount, inode, hadFiles } = record;
     if (await this.#directories.isDiskMissing(record)) return notMounted(mount!);
+    if (record.isLost) return await this.#whyLost(record);
     if (inode === undefined) return undefined;
     const current = await this.#directories.inspect(path);
     if (current.inode === undefined) {
@@ -305,13 +377,17 @@ export class DirectoryTracker {
       : `"${path}" was replaced by an empty directory`;
   }
 
+  async #whyLost(record: DataDirectorySpec): Promise<string | undefined> {
+    if (!await this.#hasData(record)) return notFound(record.path);
+    return await this.#hasReturned(record) ? undefined : unconfirmedFiles(record.path);
+  }
+
   /** Accepts a directory that an administrator has put in place of the recorded directory, and records an event. */
   async #acceptReplaced(record: DataDirectorySpec): Promise<void> {
-    const current = await this.#directories.inspect(record.path);
-    if (record.inode === undefined || current.inode === record.inode) return;
-    const { mount: _, ...others } = record;
-    const at = (await this.#directories.mountOf(record.path))?.at;
-    const found = { ...others, ...(at !== undefined && { mount: at }), ...current };
+    const current = await this.#inspect(record.path);
+    const { mount: _, lostOn: __, isLost, ...others } = record;
+    if (!isLost && (record.inode === undefined || current.inode === record.inode)) return;
+    const found = { ...others, ...current };
     await this.records.write(this.records.all.map((each) => each === record ? found : each));
     const { ref } = this.#state;
     const item = record.directory.id;

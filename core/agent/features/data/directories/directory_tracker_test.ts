@@ -60,8 +60,8 @@ function withDisk(systemd: "system" | "user") {
     options: { own: "/own", hostName: "a", systemd },
     keptStore: { reuse() {}, keep() {}, forget() {} },
     setAsideStore: { setAsidePending: () => Promise.resolve(), list: () => Promise.resolve([]) },
-    own: { marks: () => document },
-    store: { observed: () => ({ write: () => Promise.resolve() }) },
+    own: { marks: () => document, ledger: { services: () => Promise.resolve([]) } },
+    store: { observed: () => ({ read: () => Promise.resolve(), write: () => Promise.resolve() }) },
     recorder: { record: () => Promise.resolve() },
   } as unknown as Parameters<typeof DirectoryTracker.of>[0];
   const state = {
@@ -98,7 +98,15 @@ function withDisk(systemd: "system" | "user") {
       await marks.records.settle(new Map([["data-0", owned]]));
       return [...missing.keys()];
     })());
-  return { disk: machine.disk, mount, pass, remove, noted: () => kept };
+  /** Starts a pass of a host that has reported the directory and has no record of it. Returns the check before the database's start. */
+  const afterReinstall = async () => {
+    const directory = state.instances.find(({ id }) => id === "data-0");
+    const holds = [{ directory, users: [...users], path: "/srv/db" }];
+    Object.assign(state, { away: new Set(), observed: new Map([["a", { items: [], holds }]]) });
+    const tracker = await clock.run(DirectoryTracker.of(parts, state));
+    return async () => (await clock.run(tracker.checkStart("db-0", () => "/srv/db")))?.code;
+  };
+  return { afterReinstall, disk: machine.disk, mount, pass, remove, noted: () => kept };
 }
 
 Deno.test("the directory below a mount point is not reported as missing data after the disk is mounted", async () => {
@@ -132,4 +140,14 @@ Deno.test("a disk that was unmounted with a deleted service does not block a new
     await pass();
     equal(noted(), undefined);
   }
+});
+
+Deno.test("a reinstalled host checks a disk that the service mounts between the mount and the start", async () => {
+  const { afterReinstall, disk, mount } = withDisk("system");
+  mount(false);
+  const checkStart = await afterReinstall();
+  mount(true);
+  equal(await checkStart(), "AGENT_DATA_MISSING");
+  disk.append("/srv/db/rows", new TextEncoder().encode("1"), 0o644, true);
+  equal(await checkStart(), undefined);
 });

@@ -11,6 +11,7 @@ import { type Controller, onStart } from "../../../runtime/controllers/controlle
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { overlaps } from "../../../services/data/kept_data.ts";
 import { LocalDirectories } from "./local_directories.ts";
+import { hasData, recordLoss } from "./lost_data.ts";
 import { isDiskMissing, readMounts } from "./read_mounts.ts";
 import { asidePath, copyName, hourMs, isDiskFull } from "./set_aside_records.ts";
 import type { SetAsideStore } from "./set_aside_store.ts";
@@ -74,6 +75,26 @@ export class KeptStore {
     return this.#change((records) => records.filter(({ copy }) => copy !== this.#idOf(ref, path)));
   }
 
+  async isLost(ref: ServiceRef, path: string): Promise<boolean> {
+    return (await this.#all()).some(({ copy, isLost }) => isLost && copy === this.#idOf(ref, path));
+  }
+
+  /** Marks the published directories that have neither a local record nor files as lost, so that a later deploy waits for a restore. */
+  async adoptPublished(): Promise<void> {
+    const { host, own, store } = this.context;
+    const local = (await own.keptData.read().catch(skipDamaged))?.directories ?? [];
+    const published = await store.keptData(host).read().catch(skipDamaged);
+    for (const record of published?.directories ?? []) {
+      const { copy, directory, isLost, path } = record;
+      if (isLost || local.some((each) => each.copy === copy)) continue;
+      if (await hasData(this.context, path)) continue;
+      await this.#change((records) =>
+        records.map((each) => each.copy === copy ? { ...each, isLost: true } : each)
+      );
+      await recordLoss(this.context, record, directory.id, path);
+    }
+  }
+
   /** Returns another service that keeps data at or below a path. */
   async otherOwner(ref: ServiceRef, path: string): Promise<ServiceRef | undefined> {
     return (await this.#all()).find((each) =>
@@ -87,6 +108,9 @@ export class KeptStore {
     const chosen = (await this.#all()).filter(({ copy }) => ids.includes(copy));
     if (chosen.length === 0) return [];
     await this.refresh();
+    await this.#change((records) =>
+      records.filter(({ copy, isLost }) => !isLost || !ids.includes(copy))
+    );
     for (
       const record of (await this.#all()).filter(({ copy, isMade }) => isMade && ids.includes(copy))
     ) {
@@ -124,7 +148,9 @@ export class KeptStore {
       const existing: KeptDirectorySpec[] = [];
       for (const each of [...records, ...await this.#unrecorded(records)]) {
         const isAway = await isDiskMissing(files, await readMounts(files), each);
-        if (isAway || (await directories.inspect(each.path)).hadFiles) existing.push(each);
+        const { isLost, ...found } = each;
+        if (isLost) existing.push(await hasData(this.context, each.path) ? found : each);
+        else if (isAway || (await directories.inspect(each.path)).hadFiles) existing.push(each);
       }
       return existing;
     }, published?.directories ?? []);

@@ -1,4 +1,4 @@
-import { fail, isDnsLabel, type ServiceRef } from "../../../../base/mod.ts";
+import { fail, formatServiceRef, isDnsLabel, type ServiceRef } from "../../../../base/mod.ts";
 import { type HeldData, insideEdges, type Instance } from "../../../../plan/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
 import { heldData } from "../../../services/data/held_data.ts";
@@ -74,6 +74,12 @@ export async function findCopySource(
   const ref = { namespace, service };
   const { marks = [] } = await own.marks(ref).read() ?? {};
   const found = marks.find(({ directory }) => copySourceId(ref, directory.id) === id);
+  if (found?.isLost) {
+    fail("AGENT_DATA_MISSING", {
+      what: `Cannot copy the data of ${found.directory.id}: it is missing`,
+      fix: `See: khutulun why ${formatServiceRef(ref)}`,
+    });
+  }
   if (found?.mount === undefined) return found;
   if ((await readMounts(files)).some(({ at }) => at === found.mount)) return found;
   fail("COPY_UNMOUNTED", {

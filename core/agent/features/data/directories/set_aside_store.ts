@@ -9,10 +9,17 @@ import {
 import type { RemoveEffect } from "../../../../plan/mod.ts";
 import { removalWrappers } from "../../../../plugin/mod.ts";
 import { FileError, type Files } from "../../../../ports/mod.ts";
-import { type AsideSpec, type Mount, mountOf, type Store } from "../../../../store/mod.ts";
+import {
+  type AsideSpec,
+  type Mount,
+  mountOf,
+  skipDamaged,
+  type Store,
+} from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
+import { recordLoss } from "./lost_data.ts";
 import { isDiskMissing, isUnreadable, readMounts } from "./read_mounts.ts";
 import {
   asidePath,
@@ -261,6 +268,26 @@ export class SetAsideStore {
       else await this.#records.remove(each.copy);
     }
     return known;
+  }
+
+  /**
+   * Records the published copies that have no local record, and starts their retention period again. `missingDisk` returns the
+   * mount point of a path's disk if the disk is not mounted.
+   */
+  async adoptPublished(missingDisk: (path: string) => Promise<string | undefined>): Promise<void> {
+    const { files, host, store } = this.#parts;
+    const known = new Set((await this.#records.all()).map(({ copy }) => copy));
+    for (const each of (await store.data(host).read().catch(skipDamaged))?.aside ?? []) {
+      const { ageHours: _, until, unmounted: _unmounted, ...record } = each;
+      if (known.has(each.copy)) continue;
+      const mount = await missingDisk(each.path);
+      if (mount !== undefined || await files.stat(each.aside)) {
+        const { hours } = await this.#stamp();
+        // Without an expiry date, the directory has not been renamed yet.
+        const disk = mount !== undefined && { mount, ...(!until && { isAwaited: true as const }) };
+        await this.#records.add({ ...record, hours, ...disk });
+      } else if (!each.purging) await recordLoss(this.#parts, each, each.item, each.aside);
+    }
   }
 
   /** Returns the path of a copy that another host wants to read. */

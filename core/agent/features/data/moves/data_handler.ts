@@ -21,6 +21,7 @@ import {
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import { type DataContext, isHostDown, livePeer } from "../directories/data_context.ts";
+import { acceptOldData } from "../directories/old_data.ts";
 import { RestoreCancellations } from "../directories/restore_cancellations.ts";
 import { hourMs } from "../directories/set_aside_records.ts";
 import { viewCopy, viewData, viewKept } from "./data_views.ts";
@@ -62,6 +63,7 @@ export class DataHandler {
 
   async restore(ref: ServiceRef, options: RestoreDataOptions & RequestedBy): Promise<DeployAnswer> {
     const { directory, copy, empty, to, by } = options;
+    if (options.accept) return await this.#accept(ref, options);
     if (options.from?.cancel) {
       this.#cancellations.cancel(ref, options.from.id);
       return { generation: 0, changed: false, problems: [] };
@@ -94,6 +96,29 @@ export class DataHandler {
     );
     if (copy !== undefined || !answer.changed) return answer;
     return { ...answer, problems: [...answer.problems, ...warnOfOtherCopies(ref, chosen, usable)] };
+  }
+
+  /** Ends the notices that the data of a service may be old. */
+  async #accept(
+    ref: ServiceRef,
+    { directory, copy, empty, from, to }: RestoreDataOptions,
+  ): Promise<DeployAnswer> {
+    if ((copy ?? empty ?? from ?? to) !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: "Cannot both accept and replace the data",
+        fix: "Leave out --accept, or the other options",
+      });
+    }
+    const { membership, store } = this.#context;
+    const state = await requireService(store, ref, membership);
+    if (
+      directory !== undefined &&
+      !state.instances.some((each) => each.id === directory && isDirectory(state, each))
+    ) {
+      refuseNoDirectory(state, directory);
+    }
+    const changed = await acceptOldData(store, ref, directory);
+    return { generation: state.graph?.generation ?? 0, changed, problems: [] };
   }
 
   /** Restarts a directory without data, on its current host or on the host `to`. */

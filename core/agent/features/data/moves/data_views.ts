@@ -34,7 +34,7 @@ export function viewData(
 }
 
 export function viewKept(
-  { copy, directory, host, namespace, path, service }: KeptDirectory,
+  { copy, directory, host, isLost, namespace, path, service }: KeptDirectory,
 ): DataView {
   return {
     ref: { namespace, service },
@@ -44,6 +44,7 @@ export function viewKept(
     state: "kept",
     usedBy: [],
     copy,
+    ...(isLost && { isLost }),
   };
 }
 
@@ -89,19 +90,20 @@ function directoriesOf(state: ServiceState): DataView[] {
       ...(typeof path === "string" && { path }),
       state: isLeft ? "left" : "used",
       usedBy: isLeft ? [] : usersOfData(clout, instances, each).map(({ id }) => id),
-      ...unmountedOf(state, each.host, held),
+      ...absenceOf(state, each.host, held),
     }];
   });
   return [...used, ...unusedDirectories(state, used)];
 }
 
-/** Returns the mount point of a directory's missing disk. The state of the disk is unknown while the host is down. */
-function unmountedOf(
+/** Returns whether a directory or its disk is missing. The state of the disk is unknown while the host is down. */
+function absenceOf(
   { away }: ServiceState,
   host: string,
   held: HeldDirectorySpec | undefined,
-): Pick<DataView, "unmounted"> {
-  return held?.unmounted === undefined || away.has(host) ? {} : { unmounted: held.unmounted };
+): Pick<DataView, "isLost" | "unmounted"> {
+  if (held?.unmounted !== undefined) return away.has(host) ? {} : { unmounted: held.unmounted };
+  return held?.isLost ? { isLost: true } : {};
 }
 
 /** Returns the directories that hosts keep in place although no instance uses them. */
@@ -121,6 +123,6 @@ function unusedDirectories(state: ServiceState, used: readonly DataView[]): Data
     const use = isSuperseded
       ? { state: "left" as const, usedBy: [] }
       : { state: "rest" as const, usedBy: users };
-    return [{ ref, directory: id, host, path, ...use, ...unmountedOf(state, host, held) }];
+    return [{ ref, directory: id, host, path, ...use, ...absenceOf(state, host, held) }];
   });
 }

@@ -12,6 +12,7 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { type Instance, isProgram, mountedType } from "../../../../plan/mod.ts";
+import type { FailureSpec } from "../../../../store/mod.ts";
 import type { ServiceChange } from "../../../engine/deploy/draft.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
 import type { GenerationCause } from "../../../runtime/context/events.ts";
@@ -27,6 +28,7 @@ import {
 import { type DataContext, isHostDown } from "../directories/data_context.ts";
 import { type MovedData, movedKey, movedWith } from "../directories/moved_data.ts";
 import type { MoveRef } from "../directories/outgoing_moves.ts";
+import { oldDataNotices } from "../directories/old_data.ts";
 import type { MoveOptions } from "./requests.ts";
 
 const idBytes = 6;
@@ -70,13 +72,15 @@ export class MoveHandler {
       ? { action: "cancel-move", instance }
       : { action: "move", instance, from, to };
     const there = (await listSetAside(store, ref)).filter(({ host }) => host === to);
+    const notices = await oldDataNotices(store, ref);
     return await deployer.change(ref, cause, (state) => {
       const current = findMovableInstance(state, instance);
       if (current.host === to) return current.moves && { moves: new Map([[instance, undefined]]) };
       if (movedWith(state, current).directories.length === 0) return placed(state);
       refuseDown(this.#context, current);
       refuseMounted(state, current);
-      refuseUnmounted(state, current);
+      refuseMissing(state, current);
+      refuseOld(state, current, notices);
       refuseHidden(current, there);
       return { moves: new Map([[instance, move]]) };
     }, { by });
@@ -228,14 +232,35 @@ function refuseMounted(state: ServiceState, instance: Instance): void {
   }
 }
 
-/** Fails if the source host's data disk is not mounted. */
-function refuseUnmounted(state: ServiceState, instance: Instance): void {
+/** Fails until the user has restored or accepted data that may be old. */
+function refuseOld(state: ServiceState, instance: Instance, notices: readonly FailureSpec[]): void {
+  const { id, host } = instance;
+  const moved = movedWith(state, instance).directories.map(({ directory }) => directory.id);
+  const old = notices.find((each) => each.host === host && moved.includes(each.of!.instance!));
+  if (old === undefined) return;
+  fail("AGENT_MOVE", {
+    what: `Cannot move ${id}`,
+    where: { host, subject: id },
+    why: old.title,
+    fix: old.fix,
+  });
+}
+
+/** Fails if the source host has lost the data, or if its data disk is not mounted. */
+function refuseMissing(state: ServiceState, instance: Instance): void {
   const { id, host } = instance;
   const { holds = [] } = state.observed.get(host) ?? {};
   for (const { directory } of movedWith(state, instance).directories) {
     const held = holds.find((each) => each.directory.id === directory.id);
-    if (held?.unmounted === undefined) continue;
     const restore = `khutulun data restore ${formatServiceRef(state.ref)} ${directory.id}`;
+    if (held?.isLost) {
+      fail("AGENT_MOVE", {
+        what: `Cannot move ${id}: the data of ${directory.id} is missing`,
+        where: { host, subject: id },
+        fix: `Restore it on the new host: ${restore} --from BACKUP --to HOST --confirm`,
+      });
+    }
+    if (held?.unmounted === undefined) continue;
     fail("AGENT_MOVE", {
       what: `Cannot move ${id}: the disk with its data is missing`,
       where: { host, subject: id },

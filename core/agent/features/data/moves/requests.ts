@@ -24,6 +24,8 @@ export const dataView = z.strictObject({
   sizeBytes: z.number().optional(),
   /** The mount point of the data's disk, while the disk is not mounted. */
   unmounted: z.string().optional(),
+  /** The host no longer has the files, as after a reinstallation. */
+  isLost: z.literal(true).optional(),
 }).meta({ id: "Data", description: "A directory that a service uses or has used" });
 export type DataView = Infer<typeof dataView>;
 
@@ -32,6 +34,8 @@ export const restoreDataOptions = z.strictObject({
   copy: copyName.optional(),
   /** Starts with an empty `directory`, and sets the existing data aside. */
   empty: z.literal(true).optional(),
+  /** Keeps the current data, and ends the notice that it may be old. Excludes all options but `directory`. */
+  accept: z.literal(true).optional(),
   /** A host id or name. Defaults to the directory's current host. */
   to: z.string().min(1).optional(),
   /** A folder or tar file on that host. Repeat the request with the same `id` while the response is `underway`. */
