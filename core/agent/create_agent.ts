@@ -45,7 +45,7 @@ type TrustedOptions = AgentOptions & {
 
 /**
  * Creates an agent on the given ports. Fails without changing anything if the state is missing, empty, read-only, of another cluster
- * or of a newer format, or if another agent runs for the same host.
+ * or of a newer format, or if another agent runs for the same host. On a copy of another machine, also stops the local units.
  *
  * @param held The host's lock, if the caller has already taken it with `lockHost`. The agent releases it.
  */
@@ -73,7 +73,7 @@ async function assemble(
   const gate = new WriteGate(ungated.clock, ungated.stateFiles);
   const ports = { ...ungated, stateFiles: gate.files };
   const entered = await enterCluster(ports, requested);
-  const { membership, heartbeatBefore, publishHost } = entered;
+  const { membership, admitted, heartbeatBefore, publishHost } = entered;
   const kernel = createKernel(createServicesContext(entered.context, language), ports, entered);
   const queue = new ReconcileQueue(kernel, kernel.deployer);
 
@@ -84,7 +84,7 @@ async function assemble(
   });
   const tasks = tasksFeature(kernel);
   const mesh = meshFeature(kernel, { ...requested, audit: (entry) => security.trust.audit(entry) });
-  const hosts = await hostsFeature(kernel, { data, security, heartbeatBefore });
+  const hosts = await hostsFeature(kernel, { data, security, admitted, heartbeatBefore });
   const recovery = await recoveryFeature(
     kernel,
     () =>
@@ -131,7 +131,10 @@ async function assemble(
       membership.announce(api);
     },
     attach: (command, terminal) => attachAnywhere(ports, command, terminal),
-    run: (signal) => runAgent(kernel, { queue, membership, features }, signal),
+    async run(signal) {
+      await runAgent(kernel, { queue, membership, features }, signal);
+      await hosts.quarantineIfDuplicate();
+    },
     async close() {
       kernel.shutdown.abort();
       await membership.stop();

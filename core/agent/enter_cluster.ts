@@ -16,6 +16,8 @@ import {
   checkMode,
   withClusterHostName,
 } from "./features/hosts/enrollment/host_identity.ts";
+import { admit, refuseDuplicate } from "./features/hosts/identity/admission.ts";
+import type { AdmittedHost } from "./features/hosts/identity/identity_controller.ts";
 import { hostIdOf } from "./features/hosts/enrollment/seed.ts";
 import type { HostTrust } from "./features/security/trust/host_trust.ts";
 import type { AgentContext } from "./runtime/context/agent_context.ts";
@@ -36,8 +38,8 @@ import { StateLocation } from "./runtime/members/state_location.ts";
 import { Pauses } from "./runtime/context/pauses.ts";
 
 /**
- * Startup: opens local and shared storage, starts gossip, and writes the host document. `apiBefore` and
- * `heartbeatBefore` come from the previous agent process.
+ * Startup: opens local and shared storage, claims the host for this machine, starts gossip, and writes the host document.
+ * `apiBefore` and `heartbeatBefore` come from the previous agent process.
  */
 export async function enterCluster(
   ports: AgentPorts,
@@ -68,6 +70,15 @@ export async function enterCluster(
   const writer = { host: self.host, boot };
   const own = openLocalStore({ ...localStoreOptions, writer });
   await own.syncDirectories();
+  const identity = {
+    ports,
+    options: { ...requested, hostName: hostIdOf(requested) },
+    own,
+    host: self.host,
+    cluster: self.cluster,
+  };
+  // Opening the state already writes to it.
+  const identityCheck = await refuseDuplicate(identity);
   const { store, root } = await openCurrentStore({
     clock,
     random,
@@ -79,6 +90,7 @@ export async function enterCluster(
   const options = { ...configured, state: root };
   const cluster = await store.cluster();
   checkMode(cluster, options);
+  const record = await admit(identity, store, identityCheck);
   const { state, machine = self.machine } = options;
   if (self.state !== state || self.machine !== machine) {
     await own.agent.write({ ...self, state, ...(machine !== undefined && { machine }) });
@@ -95,6 +107,8 @@ export async function enterCluster(
     portBefore: parseEndpoint(before?.gossip ?? "")?.port,
     keys: hostTrust ? ringKeys(hostTrust.ring) : options.keys,
   });
+  // A copy that has replaced its original must not list itself.
+  const duplicates = before?.address === self.address ? before.duplicates ?? [] : [];
   const spec: HostSpec = {
     id: self.host,
     name: options.hostName,
@@ -111,6 +125,7 @@ export async function enterCluster(
     confines: options.mode === "system" && options.systemd === "system" && !options.isRelocated,
     boot: options.boot,
     facts: options.facts,
+    ...(duplicates.length > 0 && { duplicates }),
   };
   await hostDocument.write(spec).catch(async (error) => {
     await membership.stop();
@@ -129,8 +144,22 @@ export async function enterCluster(
   }
   const { mode, systemd, paths, facts } = options;
   let published = spec;
+  const publishing = new Mutex();
+  const publish = (): Promise<void> => publishing.run(() => hostDocument.write(published));
+  const admitted: AdmittedHost = {
+    context: identity,
+    record,
+    processId: boot,
+    duplicates,
+    publish(duplicates) {
+      const { duplicates: _, ...rest } = published;
+      published = duplicates.length > 0 ? { ...rest, duplicates } : rest;
+      return publish();
+    },
+  };
   return {
     context,
+    admitted,
     membership,
     writer,
     facts: { id: self.host, mode, systemd, address: self.address, paths, facts },
@@ -138,8 +167,8 @@ export async function enterCluster(
     apiBefore: parseEndpoint(before?.api ?? ""),
     /** Writes the host's document again, with the API's endpoint if one is given. */
     publishHost: (api?: Endpoint): Promise<void> => {
-      if (api) published = { ...spec, api: formatEndpoint(api) };
-      return hostDocument.write(published);
+      if (api) published = { ...published, api: formatEndpoint(api) };
+      return publish();
     },
   };
 }

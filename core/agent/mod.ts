@@ -22,6 +22,12 @@ export { builtInDigest } from "./services/packages/built_in.ts";
 export { heartbeatDuringUpgrade } from "./runtime/fencing/upgrade_heartbeat.ts";
 export { bootIdPrefixLength } from "./runtime/members/boot_id.ts";
 export { joinCluster, type JoinOptions } from "./features/hosts/enrollment/join.ts";
+export {
+  openIdentity,
+  refuseDuplicate,
+  waitInQuarantine,
+} from "./features/hosts/identity/admission.ts";
+export { isDuplicateHost } from "./features/hosts/identity/quarantine.ts";
 export { lockHost } from "./features/hosts/enrollment/lock_host.ts";
 export { chooseAdvertisedAddress } from "./features/hosts/enrollment/advertised_address.ts";
 export { checkMachine } from "./features/hosts/enrollment/host_identity.ts";

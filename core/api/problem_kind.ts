@@ -63,6 +63,7 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   AGENT_STALE_PLAN: "conflict",
   AGENT_ALREADY_RUNNING: "conflict",
   AGENT_OTHER_MACHINE: "conflict",
+  AGENT_DUPLICATE_HOST: "conflict",
   AGENT_ALREADY_SEEDED: "not-member",
   AGENT_PACKAGE_USED: "conflict",
   AGENT_SERVICE_USED: "conflict",

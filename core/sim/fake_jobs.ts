@@ -92,9 +92,8 @@ export class FakeJobs {
   #start(unit: LoadedUnit): void {
     cancelRestart(unit);
     unit.hasFailed = false;
-    const { unit: head, service } = unit.file;
-    const conditions = head.get("ConditionPathExists") ?? [];
-    if (conditions.some((path) => !this.#machine.disk.find(path, false))) return;
+    const { service } = unit.file;
+    if (!this.#units.meetsConditions(unit)) return;
     unit.isOverLimit = !countStart(unit, this.#machine.clock.monotonicMs());
     if (unit.isOverLimit) return this.#units.setState(unit, "failed");
     // Only the start script is simulated. Other `ExecStartPre=` commands succeed without effect.

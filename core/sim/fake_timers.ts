@@ -23,6 +23,7 @@ export class FakeTimers {
   }
 
   start(unit: LoadedUnit): void {
+    if (!this.#units.meetsConditions(unit)) return;
     this.#units.setState(unit, "active");
     this.#await(unit, this.#stampMs(unit) ?? this.#recordRun(unit));
   }

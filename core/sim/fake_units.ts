@@ -110,6 +110,16 @@ export class FakeUnits {
     }
   }
 
+  /** Evaluates `ConditionPathExists=` of a unit and of its drop-ins. No other setting of a drop-in is simulated. */
+  meetsConditions({ name, file }: LoadedUnit): boolean {
+    const { disk } = this.#machine;
+    const dropIns = this.#directories.map((each) => `${each}/${name}.d`)
+      .flatMap((path) => disk.find(path) ? Object.values(disk.texts(path)) : []);
+    return [file, ...dropIns.map(parseUnit)]
+      .flatMap(({ unit }) => unit.get("ConditionPathExists") ?? [])
+      .every((path) => !disk.find(path.replace(/^!/, ""), false) === path.startsWith("!"));
+  }
+
   textOf(path: string): string | undefined {
     const node = this.#machine.disk.find(path);
     return node?.kind === "file" ? new TextDecoder().decode(node.bytes) : undefined;

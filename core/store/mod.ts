@@ -28,6 +28,12 @@ export type {
 export { type StateDocument, stateFormat } from "./schemas/documents.ts";
 export type { AbsenceSpec, ClusterSpec, HostSpec, HostWantedSpec } from "./schemas/hosts.ts";
 export type {
+  DuplicateMarkerSpec,
+  DuplicateSpec,
+  MachineClaimSpec,
+  MachineRecordSpec,
+} from "./schemas/identity.ts";
+export type {
   BeginningRun,
   JobRequestSpec,
   JobRequestsSpec,
@@ -71,7 +77,7 @@ export {
   parseMounts,
 } from "./mount/mount_table.ts";
 export { type MountFinding, probeMount, type ProbeOptions } from "./mount/probe_mount.ts";
-export { openHeartbeats, openStore } from "./shared/open_store.ts";
+export { openHostRecords, openStore } from "./shared/open_store.ts";
 export { type LocalStoreOptions, openLocalStore } from "./local/local_store.ts";
 export { fileClock } from "./files/file_time.ts";
 export { FileDigests, partBytes, readPieces } from "./files/file_digests.ts";

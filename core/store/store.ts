@@ -12,6 +12,11 @@ import type {
 } from "./schemas/data.ts";
 import type { StateDocument } from "./schemas/documents.ts";
 import type { AbsenceSpec, ClusterSpec, HostSpec, HostWantedSpec } from "./schemas/hosts.ts";
+import type {
+  DuplicateMarkerSpec,
+  MachineClaimSpec,
+  MachineRecordSpec,
+} from "./schemas/identity.ts";
 import type { JobRequestsSpec, JobsSpec } from "./schemas/jobs.ts";
 import type { AuditEntry, StateEvent } from "./schemas/logs.ts";
 import type { ObservedSpec, ReportedSpec, RolloutSpec } from "./schemas/observed.ts";
@@ -101,6 +106,8 @@ export interface HostStore {
   wanted(host: string): Generations<HostWantedSpec>;
   /** The record of a host's latest outage. */
   absence(host: string): Generations<AbsenceSpec>;
+  /** The machine that holds a host's identity. */
+  machine(host: string): Generations<MachineClaimSpec>;
   /** Writes this host's heartbeat, whose content changes on every call. `words` is optional extra text. */
   beat(host: string, sequence: number, words?: string): Promise<void>;
   heartbeat(host: string): Promise<string | undefined>;
@@ -315,6 +322,8 @@ export interface CurrentPackage extends PackageRef {
 /** The host's local storage, outside the shared state. */
 export interface LocalStore {
   readonly agent: SingleWriterDocument<AgentSpec>;
+  readonly machine: SingleWriterDocument<MachineRecordSpec>;
+  readonly duplicate: SingleWriterDocument<DuplicateMarkerSpec>;
   readonly ledger: Ledger;
   readonly aside: SetAside;
   readonly mirror: LocalMirror;

@@ -4,6 +4,7 @@ import {
   createAgent,
   type CreateSocketServer,
   type HostTrust,
+  isDuplicateHost,
   openTrust,
   toscaLanguage,
 } from "../agent/mod.ts";
@@ -16,6 +17,7 @@ import { upgradeTlsRequest } from "../platform/tls/mod.ts";
 import { type HostPlatform, openHostPlatform } from "../platform/host/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import { agentOptions } from "./agent_options.ts";
+import { checkWithoutAddress, serveQuarantine } from "./quarantined_agent.ts";
 import { lockIfMember, seedIfNew, trustOwner } from "./seed.ts";
 import { defaultMode, resolvePaths, resolveRoot } from "./paths.ts";
 import { serveTlsApi, tlsPeers } from "./tls.ts";
@@ -37,12 +39,14 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
   const logger = lineLogger({ form: Deno.env.has("JOURNAL_STREAM") ? "journal" : "text" });
   const embedded = await readEmbedded(source);
   const world = await openHostPlatform({ mode, runtime: paths.runtime, logger });
-  let hasStateMoved: boolean;
+  const baseOptions = agentOptions(world, mode, paths, resolveRoot(asked.root) !== undefined);
+  let mustRestart: boolean;
   try {
-    const isRelocated = resolveRoot(asked.root) !== undefined;
-    const baseOptions = agentOptions(world, mode, paths, isRelocated);
     const lock = await lockIfMember(world, baseOptions); // the kernel releases the lock if start-up fails
-    const options = await seedIfNew(asked, world, baseOptions, embedded, stop.signal);
+    const options = await seedIfNew(asked, world, baseOptions, embedded, {
+      signal: stop.signal,
+      onWait: (options) => checkWithoutAddress(world, options),
+    });
     const owner = await trustOwner(world, options);
     const trust = await openTrust(world.ports, owner);
     const ports = { ...world.ports, peers: tlsPeers(trust, owner.cluster) };
@@ -62,11 +66,22 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
       await sockets.closeAll();
       await agent.close();
     }
-    hasStateMoved = agent.hasStateMoved() && !stop.signal.aborted;
+    mustRestart = agent.hasStateMoved();
+  } catch (error) {
+    if (!isDuplicateHost(error)) throw error;
+    await serveQuarantine(
+      world,
+      baseOptions,
+      { problem: error.problem, socket: paths.socket },
+      stop.signal,
+    );
+    mustRestart = true;
   } finally {
     await world.close();
   }
-  if (hasStateMoved) await (await import("./moved_state.ts")).restartProcess();
+  if (mustRestart && !stop.signal.aborted) {
+    await (await import("./moved_state.ts")).restartProcess();
+  }
   return 0;
 }
 

@@ -21,6 +21,12 @@ import { defaultAddress, type HostPlatform, localAddresses } from "../platform/h
 import { type LocalStore, openLocalStore } from "../store/mod.ts";
 import { resolveRoot } from "./paths.ts";
 
+/** Controls the wait for a host's IP address. `onWait` runs periodically, and may end the wait by throwing. */
+interface AddressWait {
+  readonly signal: AbortSignal;
+  onWait(options: AgentOptions): Promise<void>;
+}
+
 /**
  * Creates a single-host cluster if the host belongs to none, and returns the options with the host's state directory
  * and address.
@@ -33,7 +39,7 @@ export async function seedIfNew(
   { ports }: HostPlatform,
   options: AgentOptions,
   embedded: Embedded,
-  signal: AbortSignal,
+  wait: AddressWait,
 ): Promise<AgentOptions> {
   const { files, logger } = ports;
   const marker = seedMarkerPath(options);
@@ -41,10 +47,10 @@ export async function seedIfNew(
   const state = resolve(asked.state ?? known?.state ?? options.state);
   const wasInterrupted = await files.stat(marker);
   if (known && !wasInterrupted) {
-    return await withCurrentAddress(ports, { ...options, state }, signal);
+    return await withCurrentAddress(ports, { ...options, state }, wait);
   }
   if (!wasInterrupted && await rejoinIfKeysExist(asked, ports, { ...options, state })) {
-    return await withCurrentAddress(ports, { ...options, state }, signal);
+    return await withCurrentAddress(ports, { ...options, state }, wait);
   }
   const seed: SeedOptions = wasInterrupted ? JSON.parse(await files.readText(marker)) : {
     name: asked.name ?? options.hostName,
@@ -122,7 +128,7 @@ const pollsPerLogMessage = 15;
 async function withCurrentAddress(
   ports: HostPlatform["ports"],
   options: AgentOptions,
-  signal: AbortSignal,
+  { signal, onWait }: AddressWait,
 ): Promise<AgentOptions> {
   const { agent } = localStore(ports, options);
   for (let polls = 0;; polls++) {
@@ -135,7 +141,10 @@ async function withCurrentAddress(
     });
     if ("waits" in choice) {
       const { what, why, fix } = choice.waits;
-      if (polls % pollsPerLogMessage === 0) ports.logger.log("error", what, { why, fix });
+      if (polls % pollsPerLogMessage === 0) {
+        ports.logger.log("error", what, { why, fix });
+        await onWait(options);
+      }
       await ports.clock.sleep(addressPollMs, signal).catch(() => {});
       if (signal.aborted) throw new ProblemError(choice.waits);
       continue;
@@ -167,7 +176,7 @@ export async function trustOwner(
   return { own: options.own, cluster, host, address };
 }
 
-function listeningAt(host: string, options: AgentOptions): AgentOptions {
+export function listeningAt(host: string, options: AgentOptions): AgentOptions {
   const { gossip, api } = options.listen;
   const listen = { ...options.listen, gossip: { ...gossip, host }, api: { ...api, host } };
   return { ...options, listen };

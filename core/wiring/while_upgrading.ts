@@ -8,7 +8,7 @@ import {
   systemClock,
   systemRandom,
 } from "../platform/mod.ts";
-import { openHeartbeats, openLocalStore } from "../store/mod.ts";
+import { openHostRecords, openLocalStore } from "../store/mod.ts";
 import { defaultMode, resolvePaths } from "./paths.ts";
 
 /**
@@ -54,13 +54,15 @@ async function writeHeartbeats(
     bootIdPrefixLength,
   );
   const [clock, random, boot] = [systemClock, systemRandom, `${id}.upgrade`];
-  const agent = await openLocalStore({
+  const local = openLocalStore({
     ...{ clock, random, files: new LocalFiles(), locks: new LocalLocks() },
     ...{ configDirectory: config, directory: own, writer: { host: Deno.hostname(), boot } },
-  }).agent.read();
-  if (agent === undefined) return;
+  });
+  const agent = await local.agent.read();
+  // A copy of another host must not write that host's heartbeat.
+  if (agent === undefined || await local.duplicate.read()) return;
   const { cluster, host, state: root } = agent;
   const options = { clock, random, files, locks, root, writer: { host, boot } };
-  const store = openHeartbeats(options, cluster);
+  const store = openHostRecords(options, cluster);
   await heartbeatDuringUpgrade({ clock, store }, host, signal, onFailure);
 }

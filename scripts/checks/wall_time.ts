@@ -195,6 +195,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/features/security/trust/context_records.ts",
       "core/agent/features/security/trust/host_seals.ts",
       "core/agent/features/security/trust/host_trust.ts",
+      "core/agent/features/security/trust/outdated_keys.ts",
       "core/agent/features/security/trust/end_certificate.ts",
       "core/agent/features/security/trust/gossip_key_handler.ts",
       "core/agent/features/security/trust/target_authorities.ts",

@@ -38,6 +38,8 @@ Deno.test("the instances of a rebooted host are not ready until that host report
     fault: { fail: "EIO" },
   });
   rebooted.powerOn();
+  // After a power loss, the agent first checks that no other machine writes its heartbeat.
+  while (!rebooted.agentProcess?.agent) await clock.advance(100);
   await clock.advance(5_000);
   for (const host of cluster.hosts) {
     deepEqual(await phasesOn(host), ["starting", "working"], host.name);

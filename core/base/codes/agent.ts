@@ -26,6 +26,7 @@ export const agentCodes = {
   AGENT_ISOLATED: "Shared storage is unreachable, so no instance is started",
   AGENT_NOT_SEEDED: "The host does not belong to a cluster",
   AGENT_OTHER_MACHINE: "The agent's files belong to another machine",
+  AGENT_DUPLICATE_HOST: "The machine is a copy of another host",
   AGENT_ALREADY_SEEDED: "The state directory already contains a cluster",
   AGENT_ALREADY_JOINED: "The host belongs to another cluster",
   AGENT_ADDRESS_GONE: "The host's IP address is not on any network interface",

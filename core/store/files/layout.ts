@@ -21,7 +21,7 @@ import type { PackageRef } from "../schemas/packages.ts";
  *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>, relocation.<generation>,
  *         images/index.<generation>, images/image-<unique>/…, images/log-<node>
  *     hosts/<host>/host.yaml, heartbeat, listeners.yaml, data.yaml, events.jsonl, wanted.<generation>,
- *         kept-data.yaml, absence.<generation>, mirror/sequence.<generation>
+ *         kept-data.yaml, data-counter.yaml, absence.<generation>, machine.<generation>, mirror/sequence.<generation>
  *     hosts/<host>/claims/<kind>/<key>
  */
 export class Layout {

@@ -61,6 +61,8 @@ const cachedBytesMax = 1024 * 1024;
 
 class HostLocalStore implements LocalStore {
   readonly agent: SingleWriterDocument<AgentSpec>;
+  readonly machine: LocalStore["machine"];
+  readonly duplicate: LocalStore["duplicate"];
   readonly ledger: Ledger;
   readonly aside: SetAside;
   readonly mirror: LocalMirror;
@@ -90,6 +92,16 @@ class HostLocalStore implements LocalStore {
       `${configDirectory}/agent.yaml`,
       agentCodec,
       { isBare: true, damagedFix: agentFix },
+    );
+    this.machine = new ReplacedDocument(
+      this.#context,
+      `${directory}/machine.yaml`,
+      plainCodec("machine"),
+    );
+    this.duplicate = new ReplacedDocument(
+      this.#context,
+      `${directory}/duplicate.yaml`,
+      plainCodec("duplicate"),
     );
     this.ledger = new SlotLedger(new JournalLedger(this.#context));
     this.aside = new SetAsideRecordFiles(this.#context);

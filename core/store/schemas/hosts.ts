@@ -1,5 +1,6 @@
 /** The documents of the cluster and its hosts. */
 import type { CapabilityFields, JsonObject } from "../../base/mod.ts";
+import type { DuplicateSpec } from "./identity.ts";
 
 /** `cluster.yaml`: written once, by `seed`. */
 export interface ClusterSpec {
@@ -27,6 +28,8 @@ export interface HostSpec extends CapabilityFields {
   readonly formats: readonly number[];
   readonly boot: string;
   readonly facts: JsonObject;
+  /** Other machines that have this host's identity. */
+  readonly duplicates?: readonly DuplicateSpec[];
 }
 
 /** The desired state of a host, as set by an administrator. */

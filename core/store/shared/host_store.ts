@@ -32,7 +32,7 @@ export function hostStore(documents: SharedDocuments): HostStore {
     removeHost(host: string): Promise<void> {
       return guarded(context, `remove host "${host}"`, async () => {
         const path = layout.host(host);
-        for (const name of ["wanted", "absence", "mirror/sequence"]) {
+        for (const name of ["wanted", "absence", "machine", "mirror/sequence"]) {
           documents.seen.delete(`${path}/${name}`);
         }
         await hideAndRemove(context, path);
@@ -45,6 +45,10 @@ export function hostStore(documents: SharedDocuments): HostStore {
 
     absence(host: string): Generations<AbsenceSpec> {
       return documents.generations(layout.host(host), "absence", plainCodec("absence"));
+    },
+
+    machine(host: string): ReturnType<HostStore["machine"]> {
+      return documents.generations(layout.host(host), "machine", plainCodec("machine"));
     },
 
     beat(host: string, sequence: number, words?: string): Promise<void> {

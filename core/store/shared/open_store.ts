@@ -5,7 +5,7 @@ import { listNames, removeIfThere } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { whileMounted } from "../mount/mount_guard.ts";
 import { sharedStore } from "./shared_store.ts";
-import type { Store } from "../store.ts";
+import type { HostStore, Store } from "../store.ts";
 
 /**
  * Opens a cluster's state and verifies that it is writable. If `expected.cluster` is set, the cluster id must match.
@@ -46,13 +46,13 @@ async function tryWriting(context: StoreContext): Promise<void> {
 }
 
 /**
- * Opens only the heartbeats, for a process that runs beside the agent. Skips the cleanup, which could disturb the
- * agent's writes.
+ * Opens only the hosts' documents, for a process that runs beside a host's agent. Skips the write test and the cleanup,
+ * which could disturb the agent's writes.
  */
-export function openHeartbeats(
+export function openHostRecords(
   options: StoreOptions,
   cluster: string,
-): Pick<Store, "beat" | "heartbeat"> {
+): HostStore & Pick<Store, "cluster"> {
   return sharedStore(whileMounted(contextOf(options), cluster));
 }
 

@@ -33,17 +33,19 @@ function askedToStop({ instances }: ServiceState, host: string): readonly Instan
   return instances.filter((each) => each.host === host && each.want === "stopped");
 }
 
+type GateContext = Pick<EngineContext, "files" | "options">;
+
 /** The file in the runtime directory whose existence opens the boot gate. */
 export const gateFileName = "checked";
 
 /** Whether an earlier agent process opened the gate, which means that the host has not rebooted since. */
-export async function isBootGateOpen({ files, options }: EngineContext): Promise<boolean> {
+export async function isBootGateOpen({ files, options }: GateContext): Promise<boolean> {
   if (options.systemd === "none") return true;
   return await files.stat(`${options.paths.runtime}/${gateFileName}`) !== undefined;
 }
 
 /** Opens the gate until the next reboot. Without systemd there is no gate, because the agent starts all programs. */
-export async function openBootGate(context: EngineContext): Promise<void> {
+export async function openBootGate(context: GateContext): Promise<void> {
   if (await isBootGateOpen(context)) return;
   const { files, options: { paths } } = context;
   await files.makeDirectory(paths.runtime, { parents: true });

@@ -1,6 +1,6 @@
 /**
  * Host management: labels, cordon, drain, failover and removal (`admin/`), creating and joining a cluster
- * (`enrollment/`), predictions of host changes (`rehearsal/`), rolling reboots (`reboots/`), and the files with which
+ * (`enrollment/`), copied disks (`identity/`), predictions of host changes (`rehearsal/`), rolling reboots (`reboots/`), and the files with which
  * systemd starts instances without the agent (`boot/`).
  */
 
@@ -23,8 +23,11 @@ import { RebootHandler } from "./reboots/reboot_handler.ts";
 import { RebootController } from "./reboots/reboot_controller.ts";
 import { SystemdControl } from "./reboots/systemd_control.ts";
 import { failoverPreparation } from "./admin/failover_preparation.ts";
+import { examineDuplicates } from "./identity/duplicate_findings.ts";
+import { type AdmittedHost, IdentityController } from "./identity/identity_controller.ts";
 
 interface HostsParts {
+  readonly admitted: AdmittedHost;
   readonly data: DataFeature;
   readonly security: SecurityFeature;
   /** The last heartbeat of the previous agent process. */
@@ -33,7 +36,7 @@ interface HostsParts {
 
 export async function hostsFeature(
   kernel: Kernel,
-  { data, security, heartbeatBefore }: HostsParts,
+  { data, security, admitted, heartbeatBefore }: HostsParts,
 ) {
   const { hostControl: control = new SystemdControl(kernel) } = kernel.ports;
   const admin = new HostHandler(kernel, {
@@ -43,8 +46,12 @@ export async function hostsFeature(
   });
   const rebootController = new RebootController(kernel, { admin, control });
   const reboots = new RebootHandler(kernel, rebootController, control);
+  const identity = new IdentityController(kernel, admitted);
   return {
+    quarantineIfDuplicate: () => identity.quarantineIfDuplicate(),
+    status: { doctor: () => examineDuplicates(kernel.store) },
     controllers: [
+      identity.controller(),
       failoverController(kernel, kernel.deployer),
       failoverPreparation(kernel, kernel.deployer),
       absenceController(kernel, heartbeatBefore),
@@ -55,6 +62,7 @@ export async function hostsFeature(
     handlers: hostHandlers(kernel, admin, reboots),
     peerHandlers: { memoryUsed: () => localMemoryUse(kernel) },
     peerRequests: {
+      duplicate: (notice) => identity.onNotice(notice),
       look: () => rebootController.wake(),
       reboot: async () => ({ needsReboot: await control.needsReboot() }),
     },

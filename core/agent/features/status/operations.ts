@@ -39,6 +39,8 @@ import { readNamedServices } from "../../services/state/read_services.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { connectionView, instanceView } from "../../services/state/views.ts";
 import type { DataFeature } from "../data/mod.ts";
+import { examineDuplicates } from "../hosts/identity/duplicate_findings.ts";
+import { findOutdatedHosts, outdatedKeysFinding } from "../security/trust/outdated_keys.ts";
 import { listHosts } from "../hosts/admin/list_hosts.ts";
 import { buildClusterStatus } from "../hosts/admin/cluster_status.ts";
 import { clusterStatus } from "../hosts/admin/views.ts";
@@ -149,6 +151,10 @@ export function statusHandlers(
           services: (await withSitePhases(kernel, (await summaries.all()).map(({ view }) => view)))
             .filter(({ ref }) => coversNamespace({ namespaces }, ref.namespace)),
           causes: await overview.causes(namespaces),
+          identities: [
+            ...await examineDuplicates(kernel.store),
+            ...(await findOutdatedHosts(kernel, security.trust.host)).map(outdatedKeysFinding),
+          ],
         }),
       metricsTargets: (kind: TargetKind) => findTargets(kernel, kind),
       namespaces: () => listNamespaces(store),

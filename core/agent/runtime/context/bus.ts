@@ -6,6 +6,7 @@ import { Emitter } from "./emitter.ts";
 type ReconcileReason =
   | "certificate"
   | "firewall"
+  | "identity"
   | "image"
   | "move"
   | "confinement"

@@ -136,6 +136,8 @@ const texts: {
       state === "done" ? "is complete" : state === "stopped" ? "has stopped" : "was canceled"
     }${because(why)}`,
   "host-joined": ({ host }) => `Host "${host}" joined the cluster`,
+  "host-duplicate": ({ host, address, name }) =>
+    `${name ? `Machine "${name}"` : "A machine"} at ${address} has the identity of host "${host}"`,
   "host-lost": ({ host }) => `Host "${host}" is marked as lost: its instances move to other hosts`,
   "host-removed": ({ host, why }) =>
     `Host "${host}" is removed${

@@ -98,6 +98,12 @@ export interface EventValues extends Record<Phase, PhaseValues> {
   /** `since` is the start of the downtime (RFC 3339). */
   readonly "host-back": { readonly host: string; readonly since?: string };
   readonly "host-joined": { readonly host: string };
+  /** Another machine has the host's identity. `name` is that machine's own name, if known. */
+  readonly "host-duplicate": {
+    readonly host: string;
+    readonly address: string;
+    readonly name?: string;
+  };
   readonly "host-rebooting": { readonly host: string };
   /** A rolling reboot has ended. */
   readonly "reboots-ended": { readonly state: string; readonly why?: string };

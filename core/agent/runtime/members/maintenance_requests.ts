@@ -38,7 +38,10 @@ const challenges = z.strictObject({
   answers: z.record(shortText, shortText.nullable()),
 });
 
-/** `look`: reread the maintenance documents. `reboot`: fail if the host cannot reboot. `authority`: install a new CA (PEM). */
+/**
+ * `look`: reread the maintenance documents. `reboot`: fail if the host cannot reboot. `authority`: install a new CA (PEM).
+ * `duplicate`: the sender is a copy of `host`; with `relay`, the receiver forwards the request to that host.
+ */
 export const upkeepRequest = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("look") }),
   z.strictObject({ ask: z.literal("state") }),
@@ -53,6 +56,13 @@ export const upkeepRequest = z.discriminatedUnion("ask", [
     ask: z.literal("authority"),
     certificate: z.string().max(8_192),
     privateKey: z.string().max(8_192),
+  }),
+  z.strictObject({
+    ask: z.literal("duplicate"),
+    host: shortText,
+    name: shortText,
+    address: shortText,
+    relay: z.boolean(),
   }),
   z.strictObject({ ask: z.literal("backup"), task: backupTask }),
 ]).meta({ id: "UpkeepRequest" });

@@ -223,6 +223,16 @@ AGENT_OTHER_MACHINE:
     Run the agent as root, or as a user whose home directory is on a local disk. If this machine has
     replaced the other machine, delete the `machine` line from the file that the message names.
 
+AGENT_DUPLICATE_HOST:
+  cause: >-
+    This machine has a copy of another host's disk, as after cloning a virtual machine. The agent
+    has stopped that host's units here, and changes nothing in the cluster, even if the original
+    host goes down.
+  fix: >-
+    Give the machine a name of its own, and run `khutulun join TOKEN` to add it as a new host. To
+    replace the original instead, switch the original off, and delete the file that the message
+    names.
+
 AGENT_ALREADY_SEEDED:
   cause: >-
     `khutulun seed` found a cluster in the state directory, but this host is not a member or you

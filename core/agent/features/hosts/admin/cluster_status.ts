@@ -1,7 +1,7 @@
 import { formatServiceRef, livenessText } from "../../../../base/mod.ts";
 import { formatRequester } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import type { CauseView } from "../../../services/overview/views.ts";
+import type { CauseView, DoctorFinding } from "../../../services/overview/views.ts";
 import { describeOtherVersions } from "../../../services/packages/host_versions.ts";
 import type { ServiceView } from "../../../services/state/views.ts";
 import type { ClusterStatus, HostView } from "./views.ts";
@@ -11,10 +11,12 @@ const stoppedNamedMax = 5;
 
 export async function buildClusterStatus(
   context: EngineContext,
-  { hosts, services, causes }: {
+  { hosts, services, causes, identities }: {
     readonly hosts: readonly HostView[];
     readonly services: readonly ServiceView[];
     readonly causes: readonly CauseView[];
+    /** The findings about copied hosts and outdated keys. */
+    readonly identities: readonly DoctorFinding[];
   },
 ): Promise<ClusterStatus> {
   const { id, name, mode, created } = await context.store.cluster();
@@ -28,6 +30,7 @@ export async function buildClusterStatus(
     .map(({ name }) =>
       `Host "${name}" has an outdated copy of the state, and counts as down until it mounts this copy`
     );
+  const identityNotes = identities.map(({ message, fix }) => `${message}. ${fix}`);
   const stopped = services.flatMap(describeStopped);
   const held = services.filter(({ phase }) => phase === "held").map(({ ref }) =>
     `The update of service "${formatServiceRef(ref)}" is held`
@@ -37,6 +40,7 @@ export async function buildClusterStatus(
       ? [`Nothing can be changed: ${heartbeatProblem.why ?? heartbeatProblem.what}`]
       : []),
     ...unavailable.map(describeUnavailable),
+    ...identityNotes,
     ...outdated,
     ...closed,
     ...versions,
@@ -54,7 +58,8 @@ export async function buildClusterStatus(
   const isReady = heartbeatProblem === undefined &&
     hosts.every(({ liveness }) => liveness === "alive") &&
     services.every(isHealthy) &&
-    !causes.some(({ kind }) => ["disk", "heal", "site"].includes(kind));
+    identities.every(({ status }) => status !== "failed") &&
+    !causes.some(({ kind }) => ["data", "disk", "heal", "site"].includes(kind));
   return {
     ...{ id, name, mode, created },
     phase: isReady ? "ready" : "degraded",
@@ -62,7 +67,15 @@ export async function buildClusterStatus(
     services,
     notes,
     causes,
-    remarks: [...others, ...outdated, ...closed, ...versions, ...stopped, ...held],
+    remarks: [
+      ...others,
+      ...identityNotes,
+      ...outdated,
+      ...closed,
+      ...versions,
+      ...stopped,
+      ...held,
+    ],
   };
 }
 

@@ -62,7 +62,7 @@ export async function listHosts(
   return views.flat();
 }
 
-/** Removes the capability flags, which only other agents need. */
+/** Removes the fields that only other agents need. */
 function withoutCapabilities(host: HostSpec) {
   const {
     capabilities: _a,
@@ -74,6 +74,7 @@ function withoutCapabilities(host: HostSpec) {
     surges: _s,
     folders: _f,
     confines: _n,
+    duplicates: _d,
     ...spec
   } = host;
   return spec;

@@ -6,13 +6,16 @@ import {
   ProblemError,
 } from "../../../../base/mod.ts";
 import {
+  type AgentSpec,
   type ClusterSpec,
+  type DuplicateMarkerSpec,
   openStore,
   type Store,
   type StoreOptions,
 } from "../../../../store/mod.ts";
 import type { AgentOptions, AgentPorts } from "../../../runtime/context/agent_ports.ts";
 import { forgetClusterCommand } from "../../../runtime/context/forget.ts";
+import { duplicateProblem, readDuplicateMarker } from "../identity/quarantine.ts";
 import { checkMachine, checkMode, heartbeatChanges } from "./host_identity.ts";
 import { type JoinPorts, openHostStores, type Seeded, seedMarkerPath } from "./seed.ts";
 
@@ -31,6 +34,11 @@ export interface JoinOptions {
 interface JoinCheck extends Seeded {
   /** An interrupted seed has left files on this host. */
   readonly isHalfSeeded: boolean;
+  /** The configuration of a host that has joined before. */
+  readonly member?: AgentSpec;
+  /** Set if this machine is a copy of another host, and joins as a new host. */
+  readonly copyOf?: DuplicateMarkerSpec;
+  readonly store: Store;
   readonly commit: () => Promise<void>;
 }
 
@@ -61,7 +69,9 @@ export async function checkJoin(
   const { host, own, storeOptions } = openHostStores(ports, options);
   const markerPath = seedMarkerPath(options);
   const isHalfSeeded = await files.stat(markerPath) !== undefined;
-  const before = isHalfSeeded ? undefined : await own.agent.read();
+  const copyOf = await readDuplicateMarker(own);
+  if (copyOf?.host === host) throw new ProblemError(duplicateProblem(options, copyOf));
+  const before = isHalfSeeded || copyOf ? undefined : await own.agent.read();
   if (before !== undefined) await checkMachine(files, options, before);
   const { store, cluster } = await openJoined(
     storeOptions,
@@ -84,9 +94,11 @@ export async function checkJoin(
       await own.agent.remove();
       await files.remove(markerPath);
     }
+    // The claim of an earlier membership would make the disk look like an outdated copy.
+    if (before === undefined) await own.machine.remove();
     await own.agent.write({ host, cluster: cluster.id, state, ...place });
   };
-  return { cluster, host, isHalfSeeded, commit };
+  return { cluster, host, isHalfSeeded, member: before, copyOf, store, commit };
 }
 
 /** Opens the cluster's shared storage. If it is missing, the error explains how to mount it. */

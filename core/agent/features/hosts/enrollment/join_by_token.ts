@@ -7,14 +7,16 @@ import {
   parseRing,
   parseToken,
 } from "../../../../trust/mod.ts";
-import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
+import type { AgentOptions, AgentPorts } from "../../../runtime/context/agent_ports.ts";
 import { forgetClusterCommand } from "../../../runtime/context/forget.ts";
 import { HostTrust } from "../../security/trust/host_trust.ts";
+import { followsLastRotation } from "../../security/trust/outdated_keys.ts";
 import { proofPath, proofText } from "../../security/trust/proof.ts";
 import type { TrustOwner } from "../../security/trust/credential_files.ts";
 import type { JoinAnswer, JoinRequest } from "../../security/trust/views.ts";
+import { discardIdentity } from "../identity/discard_identity.ts";
 import { checkJoin, type JoinOptions } from "./join.ts";
-import type { JoinPorts, Seeded } from "./seed.ts";
+import { type JoinPorts, openHostStores, type Seeded } from "./seed.ts";
 
 /** The HTTPS client with which a joining host contacts a host of the cluster. */
 export interface JoinClient {
@@ -43,9 +45,12 @@ export interface TokenJoined extends Seeded {
 /**
  * Joins a cluster with a token: checks shared storage, authenticates a host of the cluster, and stores the keys that
  * the host returns. A rejected join leaves no files, and an interrupted join can be repeated.
+ *
+ * A member with outdated keys gets new keys, and keeps its name, instances and data. A quarantined copy of another host
+ * becomes a new host.
  */
 export async function joinByToken(
-  ports: JoinPorts,
+  ports: JoinPorts & Pick<AgentPorts, "processes">,
   options: AgentOptions,
   { token: tokenText, address, isAddressGiven, mayBeMember = false, report }: TokenJoin,
   client: JoinClient,
@@ -53,12 +58,21 @@ export async function joinByToken(
   const token = parseToken(tokenText, ports.clock.nowMs());
   const peer = parseEndpoint(token.endpoints[0] ?? "")?.host;
   const join = { address, isAddressGiven, cluster: token.cluster, peer, report };
-  const { commit, host, cluster, isHalfSeeded } = await checkJoin(ports, options, join);
-  const owner = { own: options.own, cluster: cluster.id, host, address };
-  const before = isHalfSeeded ? undefined : await openTrustIfIntact(ports, owner);
+  const checked = await checkJoin(ports, options, join);
+  const { commit, cluster, copyOf, isHalfSeeded, member, store } = checked;
+  const identity = { own: options.own, cluster: cluster.id, host: checked.host, address };
+  // A member keeps the name with which it joined, even if the machine was renamed.
+  const memberIdentity = { ...identity, host: member?.host ?? checked.host };
+  const before = isHalfSeeded || copyOf
+    ? undefined
+    : await openTrustIfIntact(ports, memberIdentity);
+  const owner = before ? memberIdentity : identity;
+  const { host } = owner;
   const isMember = before?.authority.facts.name === cluster.id;
-  if (isMember && mayBeMember) return { host, cluster };
-  if (before) refuseMember(before, options, owner);
+  const isOutdated = isMember && before.authority.facts.fingerprint !== token.authority &&
+    !await followsLastRotation(store, before);
+  if (isMember && !isOutdated && mayBeMember) return { host, cluster };
+  if (before && !isOutdated) refuseMember(before, options, owner);
   const answer = await withProof(
     ports,
     options.state,
@@ -73,13 +87,20 @@ export async function joinByToken(
       }),
   );
   if (isHalfSeeded) await HostTrust.remove(ports.files, options);
-  await commit();
+  const { own } = openHostStores(ports, options);
+  if (copyOf) {
+    const folders = await discardIdentity({ ports, options, own }, copyOf);
+    report?.(`moved the records and data of host "${copyOf.host}" to ${folders.join(" and ")}`);
+  }
+  if (isOutdated) report?.("replace the outdated keys");
+  if (!isOutdated || member === undefined) await commit();
   // The keys are written last, because their presence marks the host as a member.
   await HostTrust.accept(ports, owner, {
     authorityCertificate: answer.authorityCertificate,
     authorityKey: answer.authorityKey,
     ring: parseRing(answer.ring),
-  });
+  }, before?.sealKey);
+  if (copyOf) await own.duplicate.remove();
   return { host, cluster, by: answer.by };
 }
 

@@ -119,16 +119,22 @@ export class HostTrust {
     });
   }
 
-  /** Stores the CA and the gossip keys of a cluster, and issues this host's certificate. */
+  /**
+   * Stores the CA and the gossip keys of a cluster, and issues this host's certificate. With `keptSealKey`, the host can
+   * still decrypt its secrets.
+   */
   static async accept(
     ports: TrustPorts,
     owner: TrustOwner,
     shared: SharedTrust,
+    keptSealKey?: SealKey,
   ): Promise<HostTrust> {
     const nowMs = ports.clock.nowMs();
     const authority = await openAuthority(shared.authorityCertificate, shared.authorityKey);
     const hostCertificate = await issueHostCertificate(authority, owner, shared.ring, nowMs);
-    const sealKey = await createSealKey(authority, owner.host, nowMs);
+    const sealKey = keptSealKey
+      ? await certifySealKey(authority, keptSealKey, nowMs)
+      : await createSealKey(authority, owner.host, nowMs);
     await ports.files.makeDirectory(owner.own, { parents: true, mode: 0o700 });
     // Write to a temporary directory and rename it, so that the credentials appear atomically.
     const temporary = `${directoryOf(owner)}.new`;

@@ -35,6 +35,7 @@ import { HostSeals } from "./host_seals.ts";
 import { HostTrust } from "./host_trust.ts";
 import type { TrustTasks } from "./trust_controller.ts";
 import { GossipKeyHandler } from "./gossip_key_handler.ts";
+import { usesOtherAuthority } from "./outdated_keys.ts";
 import { contractsOf, proofPath } from "./proof.ts";
 import { type NewSecret, SecretHandler } from "./secret_handler.ts";
 import { TargetAuthorities } from "./target_authorities.ts";
@@ -132,6 +133,11 @@ export class TrustHandler {
     if (name !== host && !(await store.hosts()).includes(name)) return;
     const liveness = membership.liveness(name);
     if (name !== host && (liveness === "dead" || liveness === "left")) return;
+    // A host with outdated keys stays suspect until it has joined again.
+    const { authorities } = this.require().trust;
+    if (liveness === "suspect" && await usesOtherAuthority(this.#context, authorities, name)) {
+      return;
+    }
     const spec = await store.host(name).read();
     if (!spec) return;
     fail("TRUST_NAME_TAKEN", {

@@ -4,6 +4,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import { clocksOfOthers } from "../../../runtime/members/other_hosts.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
+import { findOutdatedHosts, outdatedKeysFinding } from "../../security/trust/outdated_keys.ts";
 import { failed, ok, warning } from "../../../services/overview/finding.ts";
 
 const dayMs = 86_400_000;
@@ -29,11 +30,16 @@ export async function examineTrust(
 ): Promise<DoctorFinding[]> {
   if (!trust) return [];
   const nowMs = context.clock.nowMs();
-  return [
+  const outdated = await findOutdatedHosts(context, trust);
+  const own = [
     trust.refusal ? examineRefusal(trust.refusal) : examineCertificate(trust.facts, nowMs),
     trust.authorities.length > 1
       ? unfinishedRotation
       : examineAuthority(trust.authority.facts, nowMs),
+  ];
+  return [
+    ...outdated.includes(context.host) ? [] : own,
+    ...outdated.map(outdatedKeysFinding),
     await examineClocks(context, nowMs),
     ...await examineRemoved(context, trust),
   ];
