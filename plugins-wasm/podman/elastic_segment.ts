@@ -63,7 +63,7 @@ export class ElasticSegment extends VxlanSegment {
       [
         `ExecStart=${this.addVxlan()}`,
         `ExecStart=${quoteAll(["sh", "-ec", attach, network, this.vxlan, gateway])}`,
-        `ExecStartPost=${quoteAll(this.names.command(this.names.lines("isWanted")))}`,
+        `ExecStartPost=${quoteAll(this.names.bootCommand(this.names.lines("isWanted")))}`,
       ],
       this.addressesOf("peers"),
       [
@@ -82,12 +82,13 @@ export class ElasticSegment extends VxlanSegment {
     return [key];
   }
 
-  override update(): void {
-    super.update();
-    if (this.currentPeers === null || this.newNames.length == 0) return;
+  override publishNames(after: string[]): string[] {
+    if (this.newNames.length == 0) return [];
     const id = this.item.id;
-    new Step(`publish names of ${id}`, id, `update the DNS names of other hosts on ${id}`)
+    const key = `publish names of ${id}`;
+    new Step(key, id, `update the DNS names of other hosts on ${id}`).needingAll(after)
       .exec(this.names.command(this.newNames));
+    return [key];
   }
 
   private get names(): RemoteNames {

@@ -18,6 +18,12 @@ const addresses = "network_addresses";
 /** The attribute of an elastic network with the unit that exists while the network spans hosts. */
 export const overlayUnit = "overlay_unit";
 
+/** The attribute of an elastic network that is true while this host is connected to others. */
+export const overlayAttribute = "has_overlay";
+
+/** Stands for the variable at the end of an alias until the unit's words are quoted. See `withAliasSuffix`. */
+export const aliasSuffixMark = "_KHUTULUN_ALIAS_SUFFIX_";
+
 /** Adds the options that connect an item to its networks, with its node name as a DNS alias. */
 export function addNetworks(options: Options, item: Item): void {
   const networks = networksOf(item.relations);
@@ -52,6 +58,7 @@ export function addNetworks(options: Options, item: Item): void {
     return;
   }
   const aliases = [nodeNameOf(item.id)].concat(given);
+  for (let i = 0; i < aliases.length; i++) aliases[i] += aliasSuffixMark;
   if (firstSlotName(item) != item.name) aliases.push(podmanName(firstSlotName(item)));
   // Quadlets have no key for network aliases before podman 5.2.
   for (let i = 0; i < aliases.length; i++) options.add("", "--network-alias", aliases[i]);

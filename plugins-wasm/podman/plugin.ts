@@ -26,10 +26,12 @@ import { imageVolumeLines } from "./image_volumes";
 import { isolationLines } from "./isolation";
 import { isJob, mayExit } from "./job";
 import { dropNeedlessLimit, reportIneffectiveLimits, showLimits } from "./limits";
+import { withAliasSuffix } from "./local_names";
 import { isLoopbackRule, LoopbackGuard, removeLoopbackRules } from "./loopback_guard";
 import { ArchiveNames, borrowedBy, restoreName } from "./archive_names";
 import { Mounts } from "./mounts";
 import { podmanName, runningMarker } from "./names";
+import { reportJoined } from "./joined";
 import { placeOnNetworks } from "./network";
 import { WithNetworks } from "./networks";
 import { addHostNames } from "./host_resolver";
@@ -239,6 +241,7 @@ class Podman extends Plugin {
       const answer = answerOf(item, files[i], found[i]);
       reportIneffectiveLimits(answer, item, files[i], request.host);
       migrations[i].report(answer, found[i]);
+      reportJoined(answer, item, files[i]);
       const hasExited = runs[i].hasExited;
       if (runs[i].isNew) reportImage(answer, item, files[i], request, images);
       const name = podmanName(item.name);
@@ -455,7 +458,8 @@ function adaptUnitText(unit: Json, item: Item, form: ContainerFile, lines: strin
   const keys = ["text", "inlineText"];
   for (let i = 0; i < keys.length; i++) {
     if (!unit.has(keys[i])) continue;
-    unit.setText(keys[i], withRunningPodman(unit.at(keys[i]).asText(), written) + lines);
+    const text = withRunningPodman(unit.at(keys[i]).asText(), written);
+    unit.setText(keys[i], withAliasSuffix(text, item) + lines);
   }
 }
 

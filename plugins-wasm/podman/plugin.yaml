@@ -224,6 +224,15 @@ commands:
       "/\\/run\\/containers\\/networks\\/aardvark-dns\\/[^\\/]+\\.remote%int/",
       "**",
     ]
+  - change: [
+      sh,
+      -ec,
+      'umask 077; folder=$1/containers/networks marks=$1/$2.withheld file=$1/containers/networks/aardvark-dns/$2 suffix=; shift 2; if [ $0 = withhold ]; then suffix=.withheld; mkdir -p "$marks"; fi; for each; do if [ $0 = withhold ]; then echo KHUTULUN_ALIAS_SUFFIX=$suffix > "$marks/${each%%,*}"; else rm -f "$marks/${each%%,*}"; fi; done; rmdir "$marks" 2> /dev/null || :; [ -d "$folder" ] || exit 0; exec 9>> "$folder/aardvark.lock"; flock 9; [ -e "$file" ] || file=$file%int; [ -e "$file" ] || exit 0; exec 8< "$file"; seen=; while text=$(cat /proc/self/fd/8); [ "$text" != "$seen" ]; do seen=$text; printf "%s\n" "$text" | GIVEN="$*" awk -F "[ ]" -v "suffix=$suffix" ''BEGIN { split(ENVIRON["GIVEN"], given); for (i in given) { split(given[i], names, ","); of[names[1]] = given[i] } } NF > 3 && split($4, has, ",") && has[1] in of { list = "," $4 ","; if (!suffix) gsub(/[.]withheld,/, ",", list); count = split(of[has[1]], names, ","); for (i = 2; i <= count; i++) { while (suffix && (at = index(list, "," names[i] ","))) list = substr(list, 1, at + length(names[i])) suffix substr(list, at + length(names[i]) + 1); if (!suffix && !index(list, "," names[i] ",")) list = list names[i] "," } $4 = substr(list, 2, length(list) - 2) } { print }'' > "$folder/aardvark.new"; if grep -q " .* " "$folder/aardvark.new"; then mv "$folder/aardvark.new" "$file"; else rm -f "$folder/aardvark.new" "$file"; fi; sleep 0.1; done; pid=$(grep -s . "$folder/aardvark-dns/aardvark.pid") || exit 0; if grep -qs aardvark "/proc/$pid/comm"; then kill -HUP "$pid"; fi',
+      "/publish|withhold/",
+      '/\/run|\/run\/user\/\d+/',
+      '/khutulun\.[^\/]+/',
+      "**",
+    ]
   - change: [systemctl, stop, "/khutulun\\..+\\.service/"]
   - observe: [bridge, fdb, show, dev, "/vxlan-\\d+/"]
   - change: [ip, address, flush, dev, "/podman-\\d+/"]
@@ -284,6 +293,9 @@ reads:
   - /etc/systemd/system/khutulun-names.service
   - "{data}/khutulun.images"
   - /run/containers/networks/aardvark-dns/*
+  - /run/user/*/containers/networks/aardvark-dns/*
+  - /run/*.withheld
+  - /run/user/*/*.withheld
   - /usr/local/lib/systemd/system-generators
   - /usr/local/bin
   - /usr/local/sbin

@@ -2,8 +2,9 @@ import { Answer, Host, Item, Json, readFile, Step } from "../../plugin-pdk/assem
 import { probe, probeExists } from "../_shared/probe";
 import { ElasticSegment, elasticSuffix, subnetClaim } from "./elastic_segment";
 import { Isolation } from "./isolation";
+import { LocalNames } from "./local_names";
 import { podmanName, runningMarker } from "./names";
-import { overlayUnit } from "./network";
+import { overlayAttribute, overlayUnit } from "./network";
 import { isSpanning, VxlanSegment } from "./vxlan";
 
 /** Resource prefix for a podman network that an item owns. */
@@ -15,6 +16,9 @@ const optionsPrefix = "other:network made:";
 /** The podman network of a Network instance. */
 export class Network {
   readonly isolation: Isolation;
+  private readonly localNames: LocalNames;
+  /** The steps that must precede the start of the network's unit. */
+  private unitNeeds: string[] = [];
   private readonly name: string;
   private readonly unit: string;
   private readonly isElastic: bool;
@@ -34,6 +38,7 @@ export class Network {
     this.isElastic = isElastic;
     this.name = name;
     this.isolation = new Isolation(item, host, name);
+    this.localNames = new LocalNames(item, host, name);
     this.unit = `${item.name}.service`;
     let span: VxlanSegment | null = null;
     if (item.want != "absent" && isElastic) span = new ElasticSegment(item, host);
@@ -81,6 +86,7 @@ export class Network {
       const users = probe(["podman", "container", "ls", "--all", "--quiet", filter]);
       this.isFormerUnused = users.isOk && users.stdout.trim() == "";
     }
+    this.localNames.observe(this.hasOverlay);
     const span = this.span;
     if (span === null) return;
     if (this.isMissing && recordedMtu(this.item) == 0) span.observeMtu();
@@ -105,6 +111,14 @@ export class Network {
     } else if (span !== null && !this.hasOtherOptions) span.update();
     this.isolation.change(this.isMissing ? [this.key] : []);
     if (this.isFormerUnused) this.removeNetwork(this.formerName);
+    if (this.isMissing) this.unitNeeds = [this.key];
+    let published = this.localNames.publish();
+    if (span !== null && !this.hasOtherOptions) {
+      const remote = span.publishNames(published.concat(this.unitNeeds));
+      if (!span.isAttached) this.unitNeeds = this.unitNeeds.concat(remote);
+      published = published.concat(remote);
+    }
+    this.localNames.withhold(published);
   }
 
   /** Returns the network's unit definition for the systemd plugin, or `null` if the network has no unit. */
@@ -116,12 +130,15 @@ export class Network {
     const unit = Json.object().setText("path", `${this.host.units}/${this.unit}`)
       .setText("enabling", "link").setText("text", text);
     const properties = Json.object().set("unit", unit);
-    return this.isMissing ? properties.set("needs", Json.texts([this.key])) : properties;
+    return this.unitNeeds.length > 0
+      ? properties.set("needs", Json.texts(this.unitNeeds))
+      : properties;
   }
 
   /** @param unit The systemd plugin's answer for the network's unit. */
   report(unit: Json | null): Answer {
     const answer = this.named();
+    if (this.isElastic) answer.attribute(overlayAttribute, Json.boolean(this.hasOverlay));
     if (this.isMissing) {
       return answer.phase("pending", "podman does not have the network yet").owned(this.item.owned);
     }
@@ -148,6 +165,7 @@ export class Network {
 
   /** Checks whether an interrupted `releaseScript` has left its container on the network. */
   observeRemoval(): void {
+    this.localNames.observe(false);
     this.hasReleaseContainer = this.item.owns(networkPrefix + this.name) &&
       probeExists(["podman", "container", "exists", `${this.name}.release`]);
   }
@@ -176,6 +194,7 @@ export class Network {
     this.removeNetwork(this.formerName);
     this.removeNetwork(this.name, before);
     this.isolation.remove();
+    this.localNames.publish();
     return new Answer(this.item.id).phase("absent").owned([]);
   }
 
@@ -187,6 +206,11 @@ export class Network {
         `Remove the containers on the network; podman ps --all --filter network=${name} lists them. ` +
           "The agent then removes the network automatically",
       ).exec(["podman", "network", "rm", name], [1]);
+  }
+
+  private get hasOverlay(): bool {
+    const span = this.span;
+    return this.isElastic && span !== null && span.needsUnit();
   }
 
   /** The name that the network had in podman if the property `elastic` has changed. */

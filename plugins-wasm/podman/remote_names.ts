@@ -1,15 +1,13 @@
 /**
  * DNS records for the members of an elastic network on other hosts.
  *
- * Podman's DNS server, aardvark-dns, reads one file per network, and answers a container from all files that list the
- * container's address. The remote members get a file of their own, so that podman's files have a single writer. The
- * first line is an address to listen on, and each other line is `ID IPV4,… IPV6,… NAME,…`.
+ * Podman's DNS server answers a container from all files that list the container's address. The remote members get a
+ * file of their own, because podman's file exists only while a local container runs.
  */
-import { Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
+import { aardvarkFolder, linesOf, podmanLines, validNames } from "./aardvark";
 import { podmanName } from "./names";
 import { Subnet } from "./subnet";
-
-const folder = "/run/containers/networks/aardvark-dns";
 
 /** Replaces the file `$0` with the other arguments as lines, or removes it if there are none. Then reloads the server. */
 const script = 'umask 077; mkdir -p "${0%/*}"; new=${0%/*}.${0##*/}; ' +
@@ -23,7 +21,7 @@ export class RemoteNames {
   /** @param id The network's VXLAN id. */
   constructor(private readonly item: Item, private readonly host: Host, private readonly id: u32) {
     // The suffix marks the file as an internal network, so that the file gives no container access to external DNS.
-    this.path = `${folder}/${podmanName(item.name)}.remote%int`;
+    this.path = `${aardvarkFolder(host)}/${podmanName(item.name)}.remote%int`;
   }
 
   /** Returns the file's lines for the members whose flag is set: `isWanted` or `isListed`. */
@@ -58,7 +56,7 @@ export class RemoteNames {
    * requests until it is drained, and without its line it would resolve no remote name.
    */
   withLeavingMembers(lines: string[], network: string): string[] {
-    const running = linesOf(`${folder}/${network}`).concat(linesOf(`${folder}/${network}%int`));
+    const running = podmanLines(this.host, network);
     const found = linesOf(this.path);
     const leaving: string[] = [];
     for (let i = 0; i < found.length; i++) {
@@ -81,6 +79,11 @@ export class RemoteNames {
     return ["sh", "-ec", script, this.path].concat(lines);
   }
 
+  /** Like `command`, but keeps an existing file, which the agent has written from the reported phases. */
+  bootCommand(lines: string[]): string[] {
+    return ["sh", "-ec", `[ ! -e "$0" ] || exit 0; ${script}`, this.path].concat(lines);
+  }
+
   /** Lists each local member with its addresses on all networks, because a query can come from any of them. */
   private localLines(): string[] {
     const lines: string[] = [];
@@ -95,22 +98,10 @@ export class RemoteNames {
     return lines.sort();
   }
 
-  /**
-   * Formats a line. Its id is unique to this file, because an id that two files share would duplicate the answers.
-   * Names that contain the file's separators are not valid in DNS either.
-   */
+  /** Formats a line. Its id is unique to this file, because an id that two files share would duplicate the answers. */
   private record(addresses: string, names: string[]): string {
-    const valid = names.filter((name: string) =>
-      !name.includes(" ") && !name.includes(",") && !name.includes("\n")
-    );
-    return `${this.id}/${addresses} ${addresses}  ${valid.join(",")}`;
+    return `${this.id}/${addresses} ${addresses}  ${validNames(names).join(",")}`;
   }
-}
-
-function linesOf(path: string): string[] {
-  const file = readFile(path);
-  if (file === null) return [];
-  return file.text.trimEnd().split("\n");
 }
 
 function addressesOf(line: string): string[] {

@@ -198,6 +198,16 @@ export class VxlanSegment {
     }
   }
 
+  /** Appends the step that updates the DNS names of other hosts, and returns its key. */
+  publishNames(_after: string[]): string[] {
+    return [];
+  }
+
+  /** Whether the VXLAN device exists. */
+  get isAttached(): bool {
+    return this.currentPeers !== null;
+  }
+
   private change(how: string, peer: string, verb: string): void {
     const why = how == "append"
       ? `add host ${peer} as a peer of ${this.item.id}`

@@ -1,4 +1,5 @@
 import { withoutVolumeOptions } from "../_shared/image_volumes";
+import { withoutAliasSuffix } from "../_shared/withheld_names";
 import { replacedMark } from "./replaced_unit";
 import { nextStartLinesIn } from "./next_start";
 
@@ -38,7 +39,10 @@ const throughEnv = "ExecStart=/usr/bin/env ";
  * without a restart.
  */
 export function programText(text: string): string {
-  const lines = withoutVolumeOptions(text).replace(nextStartLinesIn(text).join("\n"), "").split(
+  const lines = withoutAliasSuffix(withoutVolumeOptions(text)).replace(
+    nextStartLinesIn(text).join("\n"),
+    "",
+  ).split(
     "\n",
   );
   const kept: string[] = [];

@@ -129,6 +129,62 @@ Deno.test("a container that is leaving the host resolves remote names until it h
   });
 });
 
+Deno.test("the names of a local replica are withheld after another replica is published, also for its next start", async () => {
+  await withPodman({ commands: { sh: fakeNamesScript } }, async (host) => {
+    const { disk } = host.machine;
+    const apply = async (listed: Record<string, boolean>) => {
+      const replicas = Object.entries(listed).map(([name, isListed]) => ({
+        name,
+        isListed,
+        aliases: ["web", "www"],
+      }));
+      const network = { ...back(), properties: { ...back().properties, replicas } };
+      const { steps } = await host.apply("podman", "reconcile", [network]);
+      return steps.map(({ key, needs }) =>
+        [key, ...needs].map((each) => each.split(" ")[0]).join()
+      );
+    };
+    const marks = () => Object.keys(disk.texts()).filter((path) => path.includes(".withheld/"));
+    await apply({});
+    // Without podman's file, nothing proves that the names could be published later.
+    assert.deepEqual(await apply({ old: true, new: false }), []);
+
+    const file = namesFile.replace(".remote%int", ".elastic");
+    disk.makeDirectory(file.slice(0, file.lastIndexOf("/")), 0o700, true);
+    const text = "10.48.32.1\na 10.48.32.2  old,web\nb 10.48.32.3  new,web,www\n";
+    disk.writeNew(file, new TextEncoder().encode(text), 0o600);
+    const names = () => disk.texts()[file].match(/\S+,\S+/g);
+    assert.deepEqual(await apply({ old: true, new: false }), ["publish", "withhold,publish"]);
+    assert.deepEqual(names(), ["old,web,www", "new,web.withheld,www.withheld"]);
+    assert.deepEqual(marks(), [`/run/${name}.elastic.withheld/new`]);
+    assert.deepEqual(await apply({ old: true, new: false }), []);
+    assert.deepEqual(await apply({}), ["publish"]);
+    assert.deepEqual([names(), marks()], [["old,web,www", "new,web,www"], []]);
+  });
+});
+
+for (const version of ["4.3.1", "5.4.2"]) {
+  Deno.test(`with podman ${version}, the unit of an earlier version gets the alias suffix without a restart`, async () => {
+    await withPodman({ version }, async (host) => {
+      const { disk } = host.machine;
+      const container = await db(host, back());
+      await host.apply("podman", "reconcile", [back(), container]);
+      const [path, text] = Object.entries(disk.texts()).find(([, each]) =>
+        each.includes("db-0 of")
+      );
+      const earlier = text.replaceAll("${KHUTULUN_ALIAS_SUFFIX}", "")
+        .replace(/^Environment.*(SUFFIX=|withheld\/.*)\n/gm, "");
+      assert.notEqual(earlier, text);
+      disk.remove(path);
+      disk.writeNew(path, new TextEncoder().encode(earlier), 0o644);
+      const { steps } = await host.apply("podman", "reconcile", [back(), container]);
+      assert.deepEqual([steps.filter(({ gate }) => gate), disk.texts()[path]], [[], text]);
+      const [{ attributes }] = (await host.apply("podman", "observe", [container])).items;
+      assert.deepEqual(attributes.joined, [`${name}.elastic`]);
+    });
+  });
+}
+
 Deno.test("an existing network is isolated in place, again after a flush, and no longer once the property is gone", async () => {
   const tables = new Set();
   const commands = {

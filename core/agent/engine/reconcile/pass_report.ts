@@ -46,7 +46,7 @@ export async function reportPass(
   const { requeueAfterMs, ...draining } = pass.drainer.settle({
     isUpToDate: (id) => hasLoadedConfiguration(pass, id, pending),
     isOutdated: (id) => records.has(id, "outdated"),
-  });
+  }, (id) => records.of(id).held?.code === "WAIT_USED");
   pass.requeueAfter(requeueAfterMs);
   recordLoadedSites(pass, pending);
   const hostFacts = { boot: pass.boot, ...pass.slots.field, ...pass.builds() };
@@ -55,6 +55,10 @@ export async function reportPass(
   // Rendered files still list the replicas as they were at the start of this pass.
   if (status.phases.length > 0 && hasRendered(state.graph!.spec.clout)) {
     pass.requeueAfter(rerenderDelayMs);
+  }
+  // So do the DNS names on container networks.
+  if (status.isNews && items.some(({ item }) => item.properties.replicas !== undefined)) {
+    pass.requeueAfter(0);
   }
   const involvesHost = items.length > 0 || previousStatus !== undefined || removed.length > 0;
   const after = { ...state, observed: new Map([...state.observed, [host, status.spec]]) };

@@ -1,5 +1,5 @@
 import type { Files } from "../../../ports/mod.ts";
-import { ignoreFileError } from "./listeners.ts";
+import { ignoreFileError, parseSockets } from "./listeners.ts";
 
 const tables = ["net/tcp", "net/tcp6"];
 
@@ -20,7 +20,12 @@ export interface ReplicaPorts {
    * For a container with its own network: the main process of its unit, and its ports inside. The kernel forwards the
    * published ports, so the host has no socket for their connections.
    */
-  readonly container?: { readonly pid: number; readonly ports: ReadonlySet<number> };
+  readonly container?: {
+    readonly pid: number;
+    readonly ports: ReadonlySet<number>;
+    /** Other containers can connect to every port on which the container listens. */
+    readonly isOnNetwork?: boolean;
+  };
 }
 
 /** Returns the TCP connections to a replica's ports. The result is empty on a host without `/proc/net/tcp`. */
@@ -29,15 +34,21 @@ export async function connectionsTo(
   files: Pick<Files, "readText">,
 ): Promise<Connections> {
   const read = (path: string) => files.readText(path).catch(ignoreFileError);
-  const readTables = async (folder: string, ports: ReadonlySet<number>) =>
-    (await Promise.all(tables.map((table) => read(`${folder}/${table}`))))
-      .flatMap((text) => parseConnections(text ?? "", ports));
-  const found = await readTables("/proc", onHost);
+  const readTables = (folder: string) =>
+    Promise.all(tables.map(async (table) => await read(`${folder}/${table}`) ?? ""));
+  const ofHost = await readTables("/proc");
+  const found = ofHost.flatMap((text) => parseConnections(text, onHost));
   if (container !== undefined) {
     // The unit's main process is the container's monitor, and its child is in the container's network namespace.
-    const { pid, ports } = container;
+    const { pid, isOnNetwork } = container;
     const child = (await read(`/proc/${pid}/task/${pid}/children`))?.match(/\d+/)?.[0];
-    const inside = child === undefined ? [] : await readTables(`/proc/${child}`, ports);
+    const texts = child === undefined ? [] : await readTables(`/proc/${child}`);
+    // With an older rootless podman, the child is in the host's namespace, and has the host's sockets.
+    const hostSockets = new Set(ofHost.flatMap(listenersIn).map(({ inode }) => inode));
+    const own = texts.flatMap(listenersIn).filter(({ inode }) => !hostSockets.has(inode))
+      .map(({ key }) => Number(key.slice("tcp/".length)));
+    const ports = new Set([...container.ports, ...isOnNetwork ? own : []]);
+    const inside = texts.flatMap((text) => parseConnections(text, ports));
     // A container's own health check never stops connecting.
     found.push(...inside.filter(({ ends }) => !isFromItself(ends)));
   }
@@ -45,6 +56,10 @@ export async function connectionsTo(
     all: new Set(found.map(({ ends }) => ends)),
     isAnyOpen: found.some(({ isOpen }) => isOpen),
   };
+}
+
+function listenersIn(text: string): ReturnType<typeof parseSockets> {
+  return parseSockets(text, { protocol: "tcp", listening });
 }
 
 function isFromItself(ends: string): boolean {

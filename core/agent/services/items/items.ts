@@ -43,7 +43,7 @@ import {
   withSocket,
 } from "./mesh_socket.ts";
 import { previewOf } from "./module_files.ts";
-import { overlayProperties } from "./overlay_members.ts";
+import { networkProperties } from "./overlay_members.ts";
 import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
 import { sliceOf } from "../confinement/slices.ts";
 
@@ -110,7 +110,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
       ...(callers && { callers }),
       ...(trusted && tlsMountProperties(known, instance)),
       ...(snapshot.unwell?.has(instance.id) && { unwell: true }),
-      ...overlayProperties(known, instance),
+      ...networkProperties(known, instance),
       ...jobOf(known, instance),
       ...(instance.imageRevision && imageTraitOf(of) && { image_revision: instance.imageRevision }),
       ...previewOf({ types: of.types, artifacts }, snapshot.unstored),

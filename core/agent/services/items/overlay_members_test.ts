@@ -1,7 +1,11 @@
 import { deepEqual } from "node:assert/strict";
 import type { ItemValues } from "./item_values.ts";
 import type { Instance } from "../../../plan/mod.ts";
-import { overlayProperties } from "./overlay_members.ts";
+import { networkProperties } from "./overlay_members.ts";
+
+function vertex(id, edges, metadata = []) {
+  return [id, { id, edges, metadata: new Map(metadata), properties: new Map(), types: [] }];
+}
 
 /** Returns whether host `a` lists each replica of `web` on host `b`. All replicas are ready. */
 function listed(exited: readonly boolean[]): boolean[] {
@@ -17,7 +21,13 @@ function listed(exited: readonly boolean[]): boolean[] {
   }));
   const values = {
     snapshot: {
-      clout: { vertexes: new Map([["web", { edges: [{ target: "net" }] }]]) },
+      clout: {
+        vertexes: new Map([
+          vertex("net", [], [["khutulun.hosts", "one"]]),
+          vertex("web", [{ target: "net", metadata: new Map() }]),
+        ]),
+      },
+      owned: new Map(),
       instances: [...parts, ...replicas],
       addresses: new Map(),
       nameOf: (id: string) => id,
@@ -25,7 +35,7 @@ function listed(exited: readonly boolean[]): boolean[] {
     },
     properties: () => ({ json: {} }),
   } as unknown as ItemValues;
-  const { overlay } = overlayProperties(values, parts[0] as unknown as Instance);
+  const { overlay } = networkProperties(values, parts[0] as unknown as Instance);
   return (overlay as { members: { isListed: boolean }[] }).members.map(({ isListed }) => isListed);
 }
 

@@ -11,7 +11,7 @@ import {
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import type { ServiceState } from "../state/service_state.ts";
+import { isDraining, type ServiceState, servingPhaseOf } from "../state/service_state.ts";
 import { isOrdering } from "../state/wiring.ts";
 import { isRendered } from "./artifact_names.ts";
 
@@ -55,7 +55,6 @@ export function clientsOfReplica(
   consumer: PlacedService,
   { systemd }: Pick<HostFacts, "systemd">,
 ): Instance[] {
-  const nodeOf = ({ id }: Instance) => partsOfInstanceId(id).node;
   const node = nodeOf(replica);
   const hasOthers = owner.instances.some((each) =>
     each !== replica && each.want === "running" && nodeOf(each) === node
@@ -87,6 +86,19 @@ export function clientsOfReplica(
   return consumer.instances.filter((each) =>
     each.want === "running" && users.has(each.vertex) && !(isSameService && each.id === replica.id)
   );
+}
+
+/** Whether another ready replica can take over the traffic. A replica whose status was not read counts as ready. */
+export function hasOthersServing(state: ServiceState, replica: Instance): boolean {
+  return state.instances.some((each) =>
+    each !== replica && each.want === "running" && nodeOf(each) === nodeOf(replica) &&
+    (state.onlyHost !== undefined && !state.observed.has(each.host) ||
+      servingPhaseOf(state, each) === "ready" && !isDraining(state, each))
+  );
+}
+
+function nodeOf({ id }: Instance): string {
+  return partsOfInstanceId(id).node;
 }
 
 /** Returns the name by which `viewer` refers to a part of `owner`: `web-0` in the same service, else `shop/web-0`. */

@@ -2,7 +2,8 @@
  * Connection draining: delays stopping a replica until its clients, in this service and in others, have switched to other replicas.
  *
  * 1. The replica's host lists the replica as draining in its status file (`ObservedSpec.ending`).
- * 2. Each client's host removes the replica from the client's configuration and acknowledges (`ObservedSpec.letGo`).
+ * 2. Each client's host removes the replica from the client's configuration and acknowledges (`ObservedSpec.letGo`). A container
+ *    network counts as a client, whose configuration is its DNS names.
  * 3. After the last acknowledgement, the replica's host waits for open connections to close, then stops the replica.
  *
  * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway.
@@ -18,13 +19,15 @@ import {
   type ServiceRef,
   type WaitReason,
 } from "../../../../base/mod.ts";
-import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
+import { durationMs, type Instance, type Step } from "../../../../plan/mod.ts";
 import type { Clock, Files } from "../../../../ports/mod.ts";
 import type { ObservedSpec } from "../../../../store/mod.ts";
 import { connectionsTo, type ReplicaPorts } from "../../../services/claims/connections.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
+import { networksListing, resolvesNames } from "../../../services/items/network_members.ts";
 import {
   clientsOfReplica,
+  hasOthersServing,
   hasReplicaClients,
   placedServiceOf,
   qualifiedName,
@@ -37,11 +40,7 @@ import {
   frontName,
   frontsOfReplica,
 } from "../../../services/sites/fronts.ts";
-import {
-  isDraining,
-  type ServiceState,
-  servingPhaseOf,
-} from "../../../services/state/service_state.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execute.ts";
 import {
@@ -82,6 +81,8 @@ interface Client {
   readonly service: ServiceState;
   /** The client is a front, and knows the replica from a site. */
   readonly isFront?: boolean;
+  /** The client is a container network, on which a DNS name leads to the replica. */
+  readonly isNetwork?: boolean;
 }
 
 type Related = Pick<ServiceSnapshot, "consumers" | "remote" | "drainingFronts" | "front">;
@@ -147,7 +148,9 @@ export class ConnectionDrainer {
     this.#consumers = await this.#related.consumers?.() ?? [];
     this.#fronts = await this.#related.drainingFronts?.() ?? this.#fronts;
     const hasOtherClients = this.#consumers.length > 0 || this.#fronts.fronts.length > 0;
-    if (!hasOtherClients && !hasReplicaClients(this.#state.graph!.spec.clout)) return found;
+    const { clout } = this.#state.graph!.spec;
+    const hasOwnClients = hasReplicaClients(clout) || clout.vertexes.values().some(resolvesNames);
+    if (!hasOtherClients && !hasOwnClients) return found;
     for (const id of stopping) {
       const replica = this.#localInstance(id);
       if (replica === undefined || replica.want === "running" && !isReady(id)) continue;
@@ -203,9 +206,14 @@ export class ConnectionDrainer {
   /** Returns the draining part of this host's status, and how soon a replica that no client uses any more may be stopped. */
   settle(
     clients: LocalClients,
+    isHeld: (replica: string) => boolean = () => false,
   ): Pick<ObservedSpec, "ending" | "letGo"> & { readonly requeueAfterMs?: number } {
     const memory = this.#memory;
-    for (const id of memory.draining.keys()) if (!this.#waiting.has(id)) memory.draining.delete(id);
+    for (const id of memory.draining.keys()) {
+      // A drained replica that waits for another draining replica must get no new traffic.
+      const isKept = this.#acknowledged.has(id) && isHeld(id);
+      if (!this.#waiting.has(id) && !isKept) memory.draining.delete(id);
+    }
     const { currentState } = this;
     const remote = this.#related.remote?.services.map(({ state }) => state) ?? [];
     const { host } = this.#context.planner;
@@ -215,7 +223,8 @@ export class ConnectionDrainer {
     ];
     const { entries } = this;
     const acknowledged = [...memory.draining.keys()].map((id) => this.#localInstance(id)!)
-      .filter((replica) => this.#unacknowledgedClients(replica).length === 0);
+      .filter((replica) => this.#unacknowledgedClients(replica).length === 0)
+      .filter(({ id }) => this.#waiting.has(id));
     return {
       ...(entries.length > 0 && { ending: entries }),
       ...(memory.acknowledgements.length > 0 && { letGo: memory.acknowledgements }),
@@ -229,7 +238,8 @@ export class ConnectionDrainer {
     const { draining } = this.#memory;
     const users = this.#clientsOf(replica);
     const drainMs = this.#drainMs(replica);
-    const isReplaceable = this.#hasOthersServing(replica) || users.some(({ isFront }) => isFront);
+    const isReplaceable = hasOthersServing(this.currentState, replica) ||
+      users.some(({ isFront }) => isFront);
     if (users.length === 0 || drainMs === 0 || !isReplaceable) return undefined;
     if (!draining.has(replica.id)) {
       const sinceMs = clock.monotonicMs();
@@ -243,7 +253,11 @@ export class ConnectionDrainer {
     }
     const { ref } = this.#state;
     const ids = using.map((each) =>
-      each.isFront ? frontName(each, ref) : qualifiedName(each.instance.id, each.service.ref, ref)
+      each.isFront
+        ? frontName(each, ref)
+        : each.isNetwork
+        ? `the DNS of ${each.instance.id}`
+        : qualifiedName(each.instance.id, each.service.ref, ref)
     );
     const names = awaitedNames(ids).join(", ");
     if (this.#leftMs(replica) <= 0) {
@@ -291,23 +305,19 @@ export class ConnectionDrainer {
 
   #clientsOf(replica: Instance): Client[] {
     const owner = placedServiceOf(this.#state);
-    const fronts = frontsOfReplica(replica, owner, this.#fronts, this.#hasOthersServing(replica));
+    const hasOthers = hasOthersServing(this.currentState, replica);
+    const fronts = frontsOfReplica(replica, owner, this.#fronts, hasOthers);
+    const networks = hasOthers ? networksListing(this.#state, replica) : [];
     const connected = [this.#state, ...this.#consumers].flatMap((service) =>
       clientsOfReplica(replica, owner, placedServiceOf(service), this.#context.planner.host)
         .filter(({ host }) => !service.away.has(host))
         .map((instance) => ({ instance, service }))
     );
-    return [...connected, ...fronts.map((front) => ({ ...front, isFront: true }))];
-  }
-
-  /** Whether another ready replica can take over the traffic. A replica whose status was not read counts as ready. */
-  #hasOthersServing(replica: Instance): boolean {
-    const { currentState } = this;
-    return currentState.instances.some((each) =>
-      each !== replica && each.want === "running" && nodeOf(each) === nodeOf(replica) &&
-      (currentState.onlyHost !== undefined && !currentState.observed.has(each.host) ||
-        servingPhaseOf(currentState, each) === "ready" && !isDraining(currentState, each))
-    );
+    return [
+      ...connected,
+      ...fronts.map((front) => ({ ...front, isFront: true })),
+      ...networks.map((instance) => ({ instance, service: this.#state, isNetwork: true })),
+    ];
   }
 
   #leftMs(replica: Instance): number {
@@ -328,10 +338,6 @@ export class ConnectionDrainer {
 
 export function statusKey(ref: ServiceRef, host: string): string {
   return `${formatServiceRef(ref)} ${host}`;
-}
-
-function nodeOf({ id }: Pick<Instance, "id">): string {
-  return partsOfInstanceId(id).node;
 }
 
 /**

@@ -1,8 +1,10 @@
-import { partsOfInstanceId, servesSites } from "../../../../plan/mod.ts";
+import { type Instance, partsOfInstanceId, servesSites } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
 import type { ClusterSites } from "../../../services/items/built_item.ts";
+import { networksListing } from "../../../services/items/network_members.ts";
 import {
   clientsOfReplica,
+  hasOthersServing,
   placedServiceOf,
   qualifiedName,
 } from "../../../services/items/replica_clients.ts";
@@ -30,12 +32,15 @@ export function drainAcknowledgements(
   const isReleased = (owner: ServiceState, id: string, replicaHost: string): boolean => {
     const replica = owner.instances.find((each) => each.id === id && each.host === replicaHost);
     if (replica === undefined) return false;
-    const clients = clientsOfReplica(
-      replica,
-      placedServiceOf(owner),
-      placedServiceOf(consumer),
-      host,
-    ).filter((each) => each.host === host.id);
+    const isLocal = (each: Instance) => each.host === host.id;
+    const networks = owner === consumer ? networksListing(owner, replica).filter(isLocal) : [];
+    // The names still lead to the replica if this host has not read that another replica is ready.
+    if (networks.length > 0 && !hasOthersServing(owner, replica)) return false;
+    const clients = [
+      ...clientsOfReplica(replica, placedServiceOf(owner), placedServiceOf(consumer), host)
+        .filter(isLocal),
+      ...networks,
+    ];
     // A peer whose turn comes after the replica's would wait for the replica, and the replica for the peer.
     const isLaterPeer = (client: string) =>
       owner === consumer && isOutdated(client) &&

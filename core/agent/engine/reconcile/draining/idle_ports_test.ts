@@ -45,3 +45,21 @@ Deno.test("waitForConnectionsToClose() sees the connections in the network names
   };
   assert.deepEqual([await isIdle(80), await isIdle(81)], [false, true]);
 });
+
+Deno.test("waitForConnectionsToClose() covers the unpublished ports of a container on a network, but not the host's ports", async () => {
+  const table = (inode: number) =>
+    `\n0: 0:1F90 0:0000 0A 0 0 0 0 0 ${inode}\n1: 2:1F90 3:0001 01 0 0`;
+  const isIdle = (inode: number) => {
+    const clock = new VirtualClock();
+    const texts: Record<string, string> = {
+      "/proc/7/task/7/children": "9 ",
+      "/proc/net/tcp": table(1),
+      "/proc/9/net/tcp": table(inode),
+    };
+    const files = { readText: (path: string) => Promise.resolve(texts[path] ?? "") };
+    const container = { pid: 7, ports: new Set<number>(), isOnNetwork: true };
+    const ports = { onHost: new Set<number>(), container };
+    return clock.run(waitForConnectionsToClose(ports, { clock, files }, 5_000, never));
+  };
+  assert.deepEqual([await isIdle(2), await isIdle(1)], [false, true]);
+});

@@ -1,6 +1,7 @@
 import type { Instance } from "../../../../plan/mod.ts";
 import { hasTrait } from "../../../../plugin/mod.ts";
 import type { ReplicaPorts } from "../../../services/claims/connections.ts";
+import { networksListing } from "../../../services/items/network_members.ts";
 import { observedHere, type ServiceState } from "../../../services/state/service_state.ts";
 
 /** Returns the TCP ports that are claimed for a replica, and the ports to which they lead inside its container. */
@@ -17,9 +18,10 @@ export function replicaPorts(state: ServiceState, replica: Instance): ReplicaPor
   const pid = observedHere(state, replica)?.attributes.pid;
   const hasOwnNetwork = node !== undefined && hasTrait(node, "isolated") &&
     node.properties.get("host_network") !== true;
+  const onNetwork = networksListing(state, replica).length > 0 && { isOnNetwork: true };
   return {
     onHost: new Set(ports.map(({ outside }) => outside)),
     ...(hasOwnNetwork && typeof pid === "number" &&
-      { container: { pid, ports: new Set(ports.map(({ inside }) => inside)) } }),
+      { container: { pid, ports: new Set(ports.map(({ inside }) => inside)), ...onNetwork } }),
   };
 }
