@@ -31,12 +31,13 @@ import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
 import { enterInstances } from "./enter_instances.ts";
 import type { PluginResponseCache, PluginResponses } from "./response_cache.ts";
 import {
+  hasUnknownUsers,
   inUse,
+  leavingPrograms,
   notReplaceable,
   releasedOf,
   replacedOf,
-  runsProgram,
-  withoutNode,
+  waitingForOldPrograms,
 } from "./released.ts";
 import { type RenderedFiles, withTexts } from "./rendered_files.ts";
 import { describeDrainWaits } from "./drain_descriptions.ts";
@@ -183,10 +184,12 @@ export class HostPlanner {
         !all.problems.has(id) && all.responses.get(id)?.again !== true
       ),
     );
-    const used = inUse(released, (id) => planned.has(id) || use.isDown?.(id) === true);
+    const isPlannedOrDown = (id: string) => planned.has(id) || use.isDown?.(id) === true;
+    const used = inUse(released, isPlannedOrDown);
     const replaced = replacedOf(items, use.isUnstarted);
     const kept = replaced.programs.size > 0 ? notReplaceable(items, all.problems, held) : undefined;
     const waiting = new Map([
+      ...waitingForOldPrograms(items, isPlannedOrDown),
       ...[...used ? released.items : []].map((id) => [id, used!] as const),
       ...[...kept ? replaced.going : []].map((id) => [id, kept!] as const),
     ]);
@@ -395,8 +398,8 @@ export function waitsOf(items: readonly BuiltItem[]): Wait[] {
       if (stopping.has(item.id)) dependents.set(need, [...dependents.get(need) ?? [], item.id]);
     }
   }
-  const runners = withoutNode(items).filter(runsProgram).map(({ item }) => item.id);
-  for (const each of withoutNode(items).filter((each) => !runsProgram(each))) {
+  const runners = leavingPrograms(items).map(({ item }) => item.id);
+  for (const each of items.filter(hasUnknownUsers)) {
     const { id } = each.item;
     const needed = allNeeds(each, items);
     const users = runners.filter((runner) => !needed.has(runner));

@@ -1,5 +1,6 @@
 import type { WaitReason } from "../../../base/mod.ts";
 import type { Released, Replaced } from "../../../plan/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 
 /** Whether an item owns a program. Mounts and networks have units too, but are not programs. */
@@ -82,4 +83,52 @@ export function inUse(
   return user === undefined
     ? undefined
     : { code: "WAIT_USED", why: `${user} may use it, and has not been updated yet` };
+}
+
+/**
+ * Whether the graph cannot name the users of a resource that is being removed. An old replica may be on a network that
+ * its node has left.
+ */
+export function hasUnknownUsers(built: BuiltItem): boolean {
+  const { kind, owned, types, want } = built.item;
+  return kind === "instance" && want === "absent" && !runsProgram(built) &&
+    (types.length === 0 || owned.some((each) => each.startsWith("network:")));
+}
+
+/** Returns the programs that are being removed, such as an old replica that a surge replica has replaced. */
+export function leavingPrograms(items: readonly BuiltItem[]): readonly BuiltItem[] {
+  return items.filter((each) =>
+    each.item.kind === "instance" && each.item.want === "absent" && runsProgram(each)
+  );
+}
+
+/**
+ * Returns the items that wait for a program that keeps running, such as a draining replica or a replica that waits for
+ * its turn: the program's old pod, the pod that replaces it, and the resources whose users are unknown.
+ */
+export function waitingForOldPrograms(
+  items: readonly BuiltItem[],
+  isPlannedOrDown: (item: string) => boolean,
+): Map<string, WaitReason> {
+  const waiting = new Map<string, WaitReason>();
+  const leaving = leavingPrograms(items);
+  for (const { item: { attributes: { joined }, id }, needs } of items) {
+    if (!Array.isArray(joined) || isPlannedOrDown(id)) continue;
+    const pod = leaving.find(({ item }) => joined.includes(`${item.name}.service`))?.item;
+    if (pod === undefined) continue;
+    waiting.set(pod.id, { code: "WAIT_USED", why: `${id} still runs in it` });
+    // The new pod may publish the same ports.
+    const next = items.find((each) =>
+      needs.includes(each.item.id) && each.item.want === "running" &&
+      hasTrait(each.item, "groupsWorkloads") && !runsProgram(each)
+    );
+    if (next) {
+      waiting.set(next.item.id, { code: "WAIT_TURN", why: `${id} still runs in ${pod.id}` });
+    }
+  }
+  const user = leaving.find(({ item: { id } }) => waiting.has(id) || !isPlannedOrDown(id))?.item;
+  for (const { item } of user ? items.filter(hasUnknownUsers) : []) {
+    waiting.set(item.id, { code: "WAIT_USED", why: `${user!.id} may use it, and still runs` });
+  }
+  return waiting;
 }

@@ -232,7 +232,8 @@ export function serviceProgress(state: ServiceState): ServiceProgress {
   if (phases.includes("failed")) return { phase: "failed", done, total };
   if (wanted.some(({ onHold }) => onHold)) {
     const waiting = wanted.filter((each, at) =>
-      each.onHold && phases[at] === "ready" && whyOutdated(state, each)
+      each.onHold && phases[at] === "ready" && whyOutdated(state, each) ||
+      phases[at] === "pending" && observedHere(state, each)?.code === "WAIT_TURN"
     );
     if (acted && done + waiting.length === total) return { phase: "held", done, total };
   } else if (

@@ -1,0 +1,4 @@
+services:
+  web: { networks: [default, back] }
+networks:
+  back: { internal: true }

@@ -1,0 +1,4 @@
+services:
+  web: { networks: [other] }
+networks:
+  other: {}
