@@ -14,6 +14,7 @@ import {
   type UpdateRule,
 } from "../../../../plan/mod.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
+import { resolvesNames } from "../../../services/items/network_members.ts";
 import {
   awayAmong,
   isOnTrial,
@@ -262,7 +263,9 @@ export class RollingUpdate {
       const why = `it keeps running until ${predecessor.id} is ready on host "${next.host}"`;
       for (const { id } of used) needed.set(id, { code: "WAIT_SUCCESSOR", why });
     }
-    return needed;
+    const canStay = (each: Instance) =>
+      !ending.some((other) => this.#withUsed(each, [...serving, ...ending]).has(other));
+    return this.#withNeighbours(needed, serving.filter(canStay));
   }
 
   /** Extends `kept` with those local dependencies of its instances that are about to be stopped or removed. */
@@ -271,12 +274,32 @@ export class RollingUpdate {
       host === this.#context.host && want !== "running"
     );
     const users = here.filter(({ id }) => kept.has(id));
-    return new Map([
+    const used = new Map([
       ...users.flatMap((user) =>
         [...this.#withUsed(user, here)].map(({ id }) => [id, kept.get(user.id)!] as const)
       ),
       ...kept,
     ]);
+    return this.#withNeighbours(used, here.filter(({ handsOver }) => handsOver));
+  }
+
+  /** A network that is leaving a host no longer updates its names there, so its serving members stay until the last can stop. */
+  #withNeighbours(
+    kept: ReadonlyMap<string, WaitReason>,
+    moved: readonly Instance[],
+  ): ReadonlyMap<string, WaitReason> {
+    const leaving = this.#state.instances.filter((each) =>
+      each.host === this.#context.host && each.want === "absent" && !isRemoved(this.#state, each)
+    );
+    const networks = leaving.filter(({ id, vertex }) =>
+      kept.has(id) && resolvesNames(this.#state.graph!.spec.clout.vertexes.get(vertex))
+    );
+    const neighbours = networks.flatMap((network) =>
+      moved.filter((each) => leaving.includes(each) && this.#hasServed(each))
+        .map((each) => this.#withUsed(each, leaving)).filter((used) => used.has(network))
+        .flatMap((used) => [...used].map(({ id }) => [id, kept.get(network.id)!] as const))
+    );
+    return new Map([...neighbours, ...kept]);
   }
 
   /** Returns the successor of a moved instance on another host, if the successor is not ready yet. */
