@@ -1,7 +1,7 @@
 /** Describes the members of a container network, and the other hosts of an elastic network, to the network's plugin. */
 import type { JsonObject } from "../../../base/mod.ts";
 import { type Instance, partsOfInstanceId, scheduleOf, slotOf } from "../../../plan/mod.ts";
-import { observedHere } from "../state/service_state.ts";
+import { observedHere, phaseOf } from "../state/service_state.ts";
 import type { ItemValues } from "./item_values.ts";
 import { hasSubnet, type Member, membersOf, partsOf, resolvesNames } from "./network_members.ts";
 
@@ -28,9 +28,13 @@ export function networkProperties(values: ItemValues, network: Instance): JsonOb
   const replicasOf = Map.groupBy(members, ({ instance }) => instance.vertex);
   const isServed = ({ instance }: Member) =>
     replicasOf.get(instance.vertex)!.some(({ serves }) => serves);
-  const replicas = members.filter(({ instance: { vertex }, part }) =>
-    part === network && replicasOf.get(vertex)!.length > 1 &&
-    scheduleOf(snapshot.clout.vertexes.get(vertex)) === undefined
+  // A stopped replica is left out, so that it has its names if someone starts its unit without the agent.
+  const isStopped = (instance: Instance) =>
+    instance.want === "stopped" && snapshot.state &&
+    phaseOf(snapshot.state, instance) === "stopped";
+  const replicas = members.filter(({ instance, part }) =>
+    part === network && replicasOf.get(instance.vertex)!.length > 1 && !isStopped(instance) &&
+    scheduleOf(snapshot.clout.vertexes.get(instance.vertex)) === undefined
   ).map((member) => ({
     name: snapshot.nameOf(slotOf(member.instance)),
     aliases: aliasesOf(values, member.instance),
