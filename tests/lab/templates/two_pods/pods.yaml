@@ -1,6 +1,7 @@
 tosca_definitions_version: tosca_2_0
 imports:
   - profile: org.khutulun:1.1
+description: A container in each of two pods.
 service_template:
   node_templates:
     first: { type: Pod }
