@@ -3,6 +3,7 @@ import { formatCycle, topologicalOrder } from "../graph/dependency_order.ts";
 import { type Released, releaseLast, type Replaced, replaceLast } from "./removal_order.ts";
 import type { HostPlan, Wait } from "../service/service_plan.ts";
 import { isLongRunning, type Step } from "./step.ts";
+import { inRounds, type OrderedSteps } from "./step_rounds.ts";
 
 /**
  * Builds a host plan from the steps that plugins returned: merges steps with equal keys and sorts the steps
@@ -15,34 +16,59 @@ import { isLongRunning, type Step } from "./step.ts";
  * - `released` resources are removed after their former users have restarted.
  * - `replaced` programs are stopped after all long downloads have finished.
  *
- * Steps in a cycle, and their dependents, are omitted and reported as a problem.
+ * A shared step is repeated if merging it would create a cycle. The steps of any other cycle, and their dependents, are
+ * omitted and reported as a problem, and their items are listed in `later`.
  */
 export function arrangeHostPlan(
   parts: Omit<HostPlan, "steps"> & { readonly steps: readonly Step[] },
   released: Released = { items: new Set(), users: new Set() },
   replaced: Replaced = { going: new Set(), programs: new Set(), coming: new Set() },
 ): HostPlan {
-  const { merged: requested, shared, problems } = mergeSteps(parts.host, parts.steps);
-  const before = gateNeeds(requested, parts.waits, shared);
+  const sort = (steps: readonly Step[]): SortedSteps =>
+    sortSteps({ ...parts, steps }, released, replaced);
+  const first = sort(parts.steps);
+  const { cycle, omitted, order, problems } = first.cycle
+    ? sort(inRounds(parts.steps, sort))
+    : first;
+  const unordered = cycle ? [cycleProblem(parts.host, cycle)] : [];
+  return {
+    ...parts,
+    steps: order,
+    waits: presentWaits(parts.waits, order),
+    later: [
+      ...parts.later,
+      ...unordered.flatMap(({ code, what: why }) => omitted.map((item) => ({ item, code, why }))),
+    ],
+    problems: [...parts.problems, ...problems, ...unordered],
+  };
+}
+
+interface SortedSteps extends OrderedSteps {
+  /** The items that have steps outside `order`. */
+  readonly omitted: readonly string[];
+  readonly problems: readonly Problem[];
+}
+
+function sortSteps(
+  { host, steps, waits }: Pick<HostPlan, "host" | "steps" | "waits">,
+  released: Released,
+  replaced: Replaced,
+): SortedSteps {
+  const { merged: requested, shared, problems } = mergeSteps(host, steps);
+  const before = gateNeeds(requested, waits, shared);
   const needsOf = ({ key, needs }: Step) => [...needs, ...before.get(key) ?? []];
   const releasing = withExtraNeeds(requested, releaseLast(requested, needsOf, released));
   const merged = withExtraNeeds(releasing, replaceLast(releasing, needsOf, shared, replaced));
   const byKey = new Map(merged.map((step) => [step.key, step]));
-  const missing = merged.flatMap((step) => missingNeeds(parts.host, step, byKey));
-  const { order, cycle } = topologicalOrder(
-    [...byKey.keys()],
-    (key) => needsOf(byKey.get(key)!),
-  );
+  const stepOf = (key: string): Step => byKey.get(key)!;
+  const { order, cycle } = topologicalOrder([...byKey.keys()], (key) => needsOf(stepOf(key)));
+  const sorted = new Set(order);
   return {
-    ...parts,
-    steps: order.map((key) => byKey.get(key)!),
-    waits: presentWaits(parts.waits, merged),
-    problems: [
-      ...parts.problems,
-      ...problems,
-      ...missing,
-      ...(cycle ? [cycleProblem(parts.host, cycle, byKey)] : []),
-    ],
+    order: order.map(stepOf),
+    needsOf,
+    cycle: cycle?.map(stepOf),
+    omitted: [...new Set(steps.filter(({ key }) => !sorted.has(key)).map(({ item }) => item))],
+    problems: [...problems, ...merged.flatMap((step) => missingNeeds(host, step, byKey))],
   };
 }
 
@@ -160,16 +186,12 @@ function conflictProblem(host: string, one: Step, other: Step): Problem {
   });
 }
 
-function cycleProblem(
-  host: string,
-  cycle: readonly string[],
-  byKey: ReadonlyMap<string, Step>,
-): Problem {
-  const items = [...new Set(cycle.map((key) => byKey.get(key)!.item))];
+function cycleProblem(host: string, cycle: readonly Step[]): Problem {
+  const items = [...new Set(cycle.map(({ item }) => item))];
   return problem("PLAN_STEP_CYCLE", {
     what: `Cannot order the steps of ${items.map((item) => `"${item}"`).join(", ")}`,
     where: { host, ...(items.length === 1 && { subject: items[0] }) },
-    why: `The steps have a dependency cycle: ${formatCycle(cycle)}`,
+    why: `The steps have a dependency cycle: ${formatCycle(cycle.map(({ key }) => key))}`,
     fix: "Remove one of the requirements between these nodes",
   });
 }

@@ -99,6 +99,22 @@ Deno.test("arrangeHostPlan() does not delay a stop for the cleanup steps of anot
   );
 });
 
+Deno.test("arrangeHostPlan() repeats a shared step that would otherwise create a cycle", () => {
+  const removal = (item: string) => [
+    `${item}: stop ${item} [stop]`,
+    `${item}: reload < stop ${item}`,
+    `${item}: script ${item} [stop] < reload`,
+  ];
+  check(
+    ["db", "a", "b"].flatMap(removal),
+    [{ item: "db", gate: "stop", for: ["a", "b"] }],
+    [
+      ...["stop a", "stop b", "reload, round 1", "script a", "script b"],
+      ...["stop db", "reload, round 2", "script db"],
+    ],
+  );
+});
+
 Deno.test("arrangeHostPlan() removes a resource only after its former users have restarted", () => {
   const lines = [
     "data-0: set aside data [stop]",

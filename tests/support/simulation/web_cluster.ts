@@ -6,7 +6,7 @@ import type { View } from "../../../core/mesh/mod.ts";
 import type { FakeProcess, PluginModel, Program } from "../../../core/sim/mod.ts";
 import { readTree } from "../../tosca/files.ts";
 import { TestCluster } from "./test_cluster.ts";
-import { uploadOf } from "./simulated_host.ts";
+import { type HostDependencies, uploadOf } from "./simulated_host.ts";
 
 const profilePath = new URL("../../../profiles/org.khutulun", import.meta.url).pathname;
 
@@ -91,17 +91,20 @@ export class WebCluster {
   checkMs = 0;
   /** The message of a failed health check. */
   checkFailure = "500";
-  readonly cluster = new TestCluster();
   /** The time at which each web server becomes healthy, by host and pid. */
   readonly #readyAtMs = new Map<string, number>();
+
+  constructor(readonly cluster: TestCluster) {}
 
   static async started(
     hosts: number,
     program?: Program,
     plugins: Readonly<Record<string, PluginModel>> = {},
+    { cluster = new TestCluster(), commands }: Pick<HostDependencies, "commands"> & {
+      readonly cluster?: TestCluster;
+    } = {},
   ): Promise<WebCluster> {
-    const web = new WebCluster();
-    const { cluster } = web;
+    const web = new WebCluster(cluster);
     cluster.language = toscaLanguage();
     cluster.profiles = new Map([
       ["org.khutulun:1.0", await readTree(`${profilePath}/1.0`)],
@@ -114,6 +117,7 @@ export class WebCluster {
       return { ok, detail: ok ? "200" : web.checkFailure };
     };
     cluster.surroundingsOf = () => ({
+      commands,
       probes: {
         tcp: (address, port, _timeoutMs, signal) => probe(`${address}:${port}`, signal),
         http: (url, _timeoutMs, signal) => {
