@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { models } from "../support/plugins/model_plugins.ts";
 import { SimulatedHost } from "../support/simulation/simulated_host.ts";
-import { deleteHello, deployHello } from "../support/simulation/simulated_service.ts";
+import {
+  deleteHello,
+  deployHello,
+  follow,
+  helloRef,
+} from "../support/simulation/simulated_service.ts";
 import type { ItemResponse } from "../../core/plugin/mod.ts";
 import type { PluginModel } from "../../core/sim/mod.ts";
 
@@ -26,5 +31,35 @@ Deno.test("a stuck service deletion reports which plugin fails to remove its ite
   answer = { phase: "absent" };
   await host.clock.advance(15 * 60_000);
   assert.deepEqual(await host.clock.run(life.agent.handlers.services.list()), []);
+  await life.stop();
+});
+
+Deno.test("a deletion that a host cannot plan yet is accepted with a warning, and completes later", async () => {
+  let isBroken = true;
+  const directory: PluginModel = async (request, host) => {
+    if (request.verb !== "remove" || !isBroken) return await models.directory(request, host);
+    const [{ id: item }] = request.items;
+    for (const [key, need] of ["ab", "ba"]) {
+      await host("remove_file", {
+        step: { key, item, why: key, needs: [need] },
+        path: `/own/data/${key}`,
+      });
+    }
+    return { items: [{ id: item, phase: "absent", owned: [] }] };
+  };
+  const host = await SimulatedHost.seeded({}, { directory });
+  const life = await host.start();
+  const { handlers } = life.agent;
+  await deployHello(host, life);
+  const { generation, problems } = await host.clock.run(handlers.services.delete(helloRef, {}));
+  assert.deepEqual(problems.map(({ code, severity }) => [code, severity]), [[
+    "PLAN_STEP_CYCLE",
+    "warning",
+  ]]);
+  const end = await host.clock.run(follow(handlers, generation));
+  assert.deepEqual([end?.kind, end?.problem?.code], ["failed", "PLAN_STEP_CYCLE"]);
+  isBroken = false;
+  await host.clock.advance(15 * 60_000);
+  assert.deepEqual(await host.clock.run(handlers.services.list()), []);
   await life.stop();
 });

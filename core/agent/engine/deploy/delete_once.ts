@@ -3,6 +3,7 @@ import {
   formatServiceRef,
   type JsonObject,
   mapConcurrently,
+  type Problem,
   requireCapability,
   sameJson,
   type ServiceRef,
@@ -88,7 +89,9 @@ export async function deleteOnce(
   }
   const hosts = isEjected ? [] : await drafter.removalPlans(state, instances);
   const redactor = await inputRedactor(store, state);
-  const problems = redactor.view([...service.problems, ...hosts.flatMap((each) => each.problems)]);
+  // An error would mean a refusal. A host that cannot plan its removal must not block the deletion, and retries.
+  const problems = redactor.view([...service.problems, ...hosts.flatMap((each) => each.problems)])
+    .map((each): Problem => ({ ...each, severity: "warning" }));
   const { clout } = state.graph.spec;
   const plan = toPlanView({ ref }, { service, hosts, problems, clout, redactor });
   if (saved) checkSavedPlan(saved, plan);

@@ -204,7 +204,8 @@ export class OrphanCleanup {
         const steps = plan.steps.filter((step) => step.item === id);
         const isDone = steps.every(({ key }) => outcomes.get(key)?.kind === "done");
         const after = answers.responses.get(id)?.owned;
-        if (!isDone || answers.problems.has(id)) continue;
+        const isOmitted = plan.later.some(({ item }) => item === id);
+        if (!isDone || isOmitted || answers.problems.has(id)) continue;
         if (steps.length > 0 && after === undefined) continue;
         const resources = after ?? [];
         if (resources.length === 0) {

@@ -236,6 +236,10 @@ function recordAnswers(pass: PassState, plan: HostPlan, answers: PluginResponses
   records.clear("waiting");
   for (const { item, why, code = "WAIT_PLUGIN" } of plan.later) {
     if (!records.has(item, "held")) records.of(item).waiting = { code, why };
+    // Without the problem, an item whose steps were omitted would count as up to date, or as removed.
+    if (code === "PLAN_STEP_CYCLE") {
+      records.of(item).problem = plan.problems.find((each) => each.code === code);
+    }
   }
   for (const [id, response] of answers.responses) {
     records.of(id).answer = response;

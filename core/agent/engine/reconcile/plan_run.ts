@@ -207,7 +207,10 @@ export async function releaseRemoved(pass: PassState, plan: HostPlan, result: Ex
   const removed = pass.items.flatMap(({ item: { id: item, want } }) => {
     const isDone = byItem.get(item)?.every(({ key }) => result.outcomes.get(key)?.kind === "done");
     const resources = pass.records.of(item).answer?.owned;
-    return want === "absent" && isDone && resources ? [{ item, resources }] : [];
+    const isComplete = !plan.later.some((each) =>
+      each.item === item && each.code === "PLAN_STEP_CYCLE"
+    );
+    return want === "absent" && isDone && resources && isComplete ? [{ item, resources }] : [];
   });
   const released = removed.filter(({ resources }) => resources.length === 0);
   await hooks.run("beforeRelease", ref, released.map(({ item }) => item));
