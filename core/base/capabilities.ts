@@ -42,6 +42,9 @@ const published = {
     legacy: (host) => host.ejects,
   },
   "folders": { without: "does not support Folder artifacts", legacy: (host) => host.folders },
+  "handovers": {
+    without: "stops the programs of a removed node before their successors are ready",
+  },
   "host-checks": {
     without: 'cannot read "host_checks" in the manifest of a plugin',
     // Both capabilities came with the same release.

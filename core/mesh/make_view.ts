@@ -17,6 +17,7 @@ import {
 } from "./endpoints.ts";
 import type { FlapDamper } from "./flap_damper.ts";
 import type { Replica, ServiceView, View } from "./view.ts";
+import { removedReplica } from "./predecessors.ts";
 import { offeredSites } from "./offered_sites.ts";
 
 /** A placed service together with the status that its hosts report. */
@@ -28,7 +29,7 @@ export interface ObservedService extends PlacedService {
    * The phase that the instance's host reports. It is `pending` until the host has seen the instance's current epoch.
    */
   readonly phaseOf: (instance: Instance) => Replica["phase"];
-  /** Whether the instance must get no new traffic: it is draining, or is a surge replica below its minimum uptime. */
+  /** Whether the instance must get no new traffic: it is draining, or is a surge replica or a successor below its minimum uptime. */
   readonly isEnding?: (instance: Instance) => boolean;
   /** Flap damping. If absent, the reported phases take effect immediately. */
   readonly steadiness?: Pick<FlapDamper, "isServing">;
@@ -141,6 +142,11 @@ function groupReplicas(
     const serving = copies.flatMap(({ copy, ...end }) =>
       acceptsTraffic(service, end.target) ? copy : predecessorAt(service, end, moving) ?? []
     );
+    // A site finds the replicas of removed nodes by its name.
+    const waiting = copies.find(({ edge, target }) =>
+      edge && target.want === "running" && !acceptsTraffic(service, target)
+    );
+    if (waiting) serving.push(...removedBefore(service, node, waiting));
     const running = copies.filter(({ target }) =>
       target.want === "running" && !(target.surge && service.isEnding?.(target))
     );
@@ -165,6 +171,30 @@ function predecessorAt(
   // Relationships target the ports on the new host, which have the same ids as the ports on the previous host.
   const attributes = service.attributesOn(previous.host);
   return replicaAt({ ...service, attributes }, { target: previous, edge });
+}
+
+/** Returns the programs of removed nodes that still serve. */
+export function servingTombstones(service: ObservedService): Instance[] {
+  return service.instances.filter((each) =>
+    each.handover && service.phaseOf(each) === "ready" && !service.isEnding?.(each)
+  );
+}
+
+/** Returns the serving replicas of the removed nodes that `node` succeeds. A renamed port is matched by its position. */
+function removedBefore(service: ObservedService, node: string, { edge, target }: End): Replica[] {
+  const removed = servingTombstones(service).filter(({ handover }) =>
+    handover!.successors.includes(node)
+  );
+  return removed.flatMap((program) => {
+    const old = program.handover!.ports;
+    const ports = portsOf(service, target).flatMap(({ name }, at) => {
+      const port = old.find(({ id }) => partsOfInstanceId(id).node === name) ?? old.at(at);
+      return port ? { name, old: port } : [];
+    });
+    const port = portOfRelationship(edge!, ports)?.old;
+    const numbers = Object.fromEntries(ports.map(({ name, old }) => [name, old.number]));
+    return port ? { ...removedReplica(service, program, port), ports: numbers } : [];
+  });
 }
 
 function nodeOf({ id }: Instance): string {

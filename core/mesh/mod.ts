@@ -36,8 +36,10 @@ export {
   type KnownService,
   type ObservedService,
   replicasOfService,
+  servingTombstones,
   viewFrom,
 } from "./make_view.ts";
+export { removedReplica } from "./predecessors.ts";
 export { FlapDamper } from "./flap_damper.ts";
 export { abbreviateValue, competingWriters, type PastChange } from "./input_rate_limit.ts";
 export {

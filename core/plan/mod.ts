@@ -27,7 +27,8 @@ export { type ControlRule, readControls } from "./policies/control.ts";
 export { arrangeHostPlan } from "./steps/arrange_host_plan.ts";
 export { planDigest, type WholePlan } from "./service/plan_digest.ts";
 export type { Claim, ClaimWanted, Instance, Move, Stopped, Want } from "./instances/instance.ts";
-export { isVisibleTo } from "./instances/instance.ts";
+export type { Handover, HandoverPort } from "./instances/handover.ts";
+export { isVisibleTo, nodesServedBy } from "./instances/instance.ts";
 export { promoteSurges, replicaOfSlot, slotOf, slotsFor, slotsOn } from "./instances/slots.ts";
 export { hasLocalData, stopFirstWarning, surgeNodesOf, withNested } from "./instances/surges.ts";
 export { durationMs } from "./graph/values.ts";
@@ -125,7 +126,7 @@ export {
 } from "./policies/restart_and_isolation.ts";
 export { planService } from "./service/plan_service.ts";
 export { type ServiceHostUsage, sumUsage, usageByHost } from "./placement/host_usage.ts";
-export type { Released, Replaced } from "./steps/removal_order.ts";
+export type { Handovers, Released, Replaced } from "./steps/removal_order.ts";
 export type {
   HostPlan,
   InstanceChange,

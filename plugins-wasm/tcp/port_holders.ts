@@ -5,7 +5,7 @@ import { isOfContainer } from "./replaced";
 
 const unitType = "org.khutulun:1.0::Unit";
 
-/** Whether the socket belongs to a workload that reserved the port, or to a proxy that listens on its behalf. */
+/** Whether the socket belongs to a workload that reserves the port or hands it over, or to a proxy that listens on its behalf. */
 export function isHeldByWorkload(item: Item, listener: Listener, host: Host): bool {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
@@ -17,15 +17,23 @@ export function isHeldByWorkload(item: Item, listener: Listener, host: Host): bo
       ? relation.other.at("properties").textOr("container", "")
       : "";
     if (container.length > 0 && isOfContainer(listener, container)) return true;
-    const isOwn = unit.endsWith(".service")
-      ? isInUnit(listener, unit)
-      : isSupervised(listener, unit, host);
-    if (isOwn) return true;
-    // Without `ss` the socket's holder is unknown, so assume that it is the workload if the workload is running.
-    const isUnknown = listener.pids.length == 0 && listener.uid >= 0;
-    if ((isUnknown || isProxy(listener, relation.other)) && isUp(unit, host)) return true;
+    if (isHeldBy(relation.other, listener, host)) return true;
   }
+  // The agent stops the programs of a removed node before it starts the port's new workload.
+  const former = item.properties.find("former_holders");
+  const holders: Json[] = former === null ? [] : former.asList();
+  for (let i = 0; i < holders.length; i++) if (isHeldBy(holders[i], listener, host)) return true;
   return false;
+}
+
+function isHeldBy(workload: Json, listener: Listener, host: Host): bool {
+  const unit = workload.at("attributes").at("unit").asText();
+  const isOwn = unit.endsWith(".service")
+    ? isInUnit(listener, unit)
+    : isSupervised(listener, unit, host);
+  // Without `ss` the socket's holder is unknown, so assume that it is the workload if the workload is running.
+  const isUnknown = listener.pids.length == 0 && listener.uid >= 0;
+  return isOwn || (isUnknown || isProxy(listener, workload)) && isUp(unit, host);
 }
 
 /** Returns the id of a running instance that reserved the port, or an empty string if there is none. */

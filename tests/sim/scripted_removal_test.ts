@@ -1,5 +1,5 @@
 /** The removal of programs that have lifecycle scripts. */
-import { deepEqual } from "node:assert/strict";
+import { deepEqual, ok } from "node:assert/strict";
 import { ScriptedCluster, scriptsFor, templateOf } from "../support/simulation/scripted_cluster.ts";
 import { refOf } from "../support/simulation/web_cluster.ts";
 
@@ -32,3 +32,74 @@ Deno.test("a process with scripts leaves a host together with its dependency", a
     deepEqual([cluster.running(), cluster.scripts.at(-1)], [[], "end delete web-0"]);
   });
 });
+
+const process = "type: Process, properties: { command: [client] }";
+const lifecycle = scriptsFor("standard", "configure", "delete");
+
+/** Deploys two templates, and returns the scripts that the second deploy has run. */
+async function scriptsOfEdit(before: string, after: string): Promise<string[]> {
+  let scripts: string[] = [];
+  await ScriptedCluster.with(3, async (cluster) => {
+    const { clock } = cluster.web.cluster;
+    await cluster.deploy(before);
+    const [count, startMs] = [cluster.scripts.length, clock.monotonicMs()];
+    await cluster.deploy(after);
+    ok(clock.monotonicMs() - startMs < 30_000, "no wait has timed out");
+    scripts = cluster.scripts.slice(count);
+  });
+  return scripts;
+}
+
+function inOrder(...scripts: string[]): string[] {
+  return scripts.flatMap((each) => [`begin ${each}`, `end ${each}`]);
+}
+
+for (const host of ["alpha", "bravo"]) {
+  for (const [kind, type] of [["software", "type: Software"], ["a process", process]]) {
+    Deno.test(`renamed ${kind} on alpha is torn down before its setup on ${host}`, async () => {
+      // The user restarts, which otherwise precedes the removal of software.
+      const template = (name: string, host: string): string =>
+        templateOf([
+          `${name}: { ${type}, ${lifecycle} }`,
+          `user: { type: Process, properties: { command: [client, ${name}] }, requirements: [{ dependency: ${name} }] }`,
+        ], { [name]: host, user: "alpha" });
+      deepEqual(
+        await scriptsOfEdit(template("old", "alpha"), template("new", host)),
+        inOrder("delete old-0", "configure new-0"),
+      );
+    });
+  }
+}
+
+/** A client whose relationship grants and revokes access on the host of its target. */
+function granted(client: string, clientHost: string, db = "db", dbHost = "alpha"): string {
+  const scripts = scriptsFor("configure", "add_source", "remove_source");
+  return templateOf([
+    "sql: { type: Port }",
+    `${db}: { ${process}, requirements: [{ port: sql }] }`,
+    `${client}: { ${process}, requirements: [{ connection: { node: ${db}, relationship: { type: Connection, ${scripts} } } }] }`,
+  ], { [client]: clientHost, [db]: dbHost });
+}
+
+for (
+  const [from, to] of [["alpha", "alpha"], ["bravo", "bravo"], ["bravo", "charlie"], [
+    "alpha",
+    "bravo",
+  ]]
+) {
+  Deno.test(`the grant of a renamed source on ${from} is revoked before the grant for ${to}`, async () => {
+    deepEqual(
+      await scriptsOfEdit(granted("old", from), granted("new", to)),
+      inOrder("remove_source old-0", "add_source new-0"),
+    );
+  });
+}
+
+for (const client of ["old", "new"]) {
+  Deno.test(`a grant is revoked before a renamed target on another host grants access to the ${client} source`, async () => {
+    deepEqual(
+      await scriptsOfEdit(granted("old", "bravo"), granted(client, "bravo", "store", "charlie")),
+      inOrder("remove_source old-0", `add_source ${client}-0`),
+    );
+  });
+}

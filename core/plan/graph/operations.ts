@@ -55,6 +55,25 @@ export function hasOperations({ service, vertexes }: Clout): boolean {
     [...vertexes.values()].some((each) => isScripted(each) || each.edges.some(isScripted));
 }
 
+const teardownOperations = new Set(["stop", "delete", "remove_source", "remove_target"]);
+
+/** Whether a node or relationship has a script that runs at its removal. */
+export function hasTeardown(owner: Pick<Vertex, "interfaces">): boolean {
+  return automaticScriptsOf(owner).some((name) => teardownOperations.has(name));
+}
+
+/** Whether a node or one of its relationships has a script that runs before its start. */
+export function hasSetup(vertex: Vertex): boolean {
+  return [vertex, ...vertex.edges].flatMap(automaticScriptsOf)
+    .some((name) => !teardownOperations.has(name));
+}
+
+function automaticScriptsOf({ interfaces }: Pick<Vertex, "interfaces">): string[] {
+  return [...interfaces.values()].flatMap(({ operations }) => [...operations])
+    .filter(([name, { implementation }]) => isAutomatic(name) && implementation?.primary)
+    .map(([name]) => name);
+}
+
 /** Whether a node or relationship has an operation with an implementation. */
 export function isScripted({ interfaces }: Pick<Vertex, "interfaces">): boolean {
   return [...interfaces.values()].some(({ operations }) =>

@@ -1,3 +1,6 @@
+import type { Handover } from "./handover.ts";
+import { partsOfInstanceId } from "./names.ts";
+
 /**
  * The desired state of an instance. An `absent` instance is a tombstone, which is kept until its host has removed the
  * instance.
@@ -28,8 +31,10 @@ export interface Instance {
    * an existing connection, so that a client is not restarted when a closer replica appears.
    */
   readonly links?: Readonly<Record<string, string>>;
-  /** On the tombstone of a moved instance: the old instance keeps running until its replacement is ready. */
+  /** On a tombstone: the instance keeps running until its replacement is ready, on another host or under another node. */
   readonly handsOver?: true;
+  /** On the tombstone of a program whose node was removed from the template. */
+  readonly handover?: Handover;
   /** On a tombstone: the instance's data is deleted instead of set aside. */
   readonly purges?: true;
   /** With `purges`: a directory with `keep: true` is deleted too. */
@@ -71,6 +76,11 @@ export function isVisibleTo(
   target: Pick<Instance, "surge">,
 ): boolean {
   return target.surge === undefined || target.surge === source?.surge;
+}
+
+/** Returns the nodes whose clients may send requests to a replica: its own node, or the successors of a removed node. */
+export function nodesServedBy({ handover, id }: Instance): readonly string[] {
+  return handover?.successors ?? [partsOfInstanceId(id).node];
 }
 
 /** The author and time (RFC 3339) of a stop request. */

@@ -16,6 +16,10 @@ import { isSingleCopy } from "./single_copy.ts";
 /** Container arguments that reserve a name, an address or a port without a claim. */
 const uniqueArguments = /^(--name|--ip6?|--mac-address|--publish|-p)(=|$)/;
 
+export function hasUniqueArguments(vertex: Vertex): boolean {
+  return hasArgument(vertex, uniqueArguments);
+}
+
 /** Returns the nodes that have a surge replica. */
 export function surgeNodesOf(instances: Iterable<Instance>): ReadonlySet<string> {
   return new Set([...instances].flatMap(({ surge, want }) => want === "absent" ? [] : surge ?? []));
@@ -69,7 +73,7 @@ function obstacleOf(clout: Clout, vertex: Vertex): string | undefined {
   );
   if (own) return `uses a directory with data that a second replica would not share: "${own.name}"`;
   if (count > 1) return 'has a fixed "count" instead of a Redundancy policy';
-  if (hasArgument(vertex, uniqueArguments)) {
+  if (hasUniqueArguments(vertex)) {
     return "has a fixed name, address or port in its arguments";
   }
 }

@@ -36,6 +36,8 @@ export interface HostInventory {
   readonly unknownPlugin?: string;
   /** The host's agent is too old to use Folder artifacts. */
   readonly lacksFolders?: boolean;
+  /** The host's agent is too old to follow a `Handover`. */
+  readonly lacksHandovers?: boolean;
   /** Set if the host cannot join the overlay of an elastic network. */
   readonly noOverlay?: keyof typeof overlayObstacles;
   /** The destinations of the host's IPv4 routes, such as `10.0.0.0/24`. */

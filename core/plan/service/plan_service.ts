@@ -9,6 +9,7 @@ import { ElasticNetworks } from "../policies/elastic_networks.ts";
 import { withOneHost } from "../policies/single_host.ts";
 import { placeInstances } from "./place_instances.ts";
 import { planFollowers } from "./plan_followers.ts";
+import { withHandovers } from "./plan_handovers.ts";
 import { InstancePlanner } from "./plan_instances.ts";
 import { planLinks } from "./plan_links.ts";
 import { graphProblems, placementProblems, stoppedProblems } from "./plan_problems.ts";
@@ -29,6 +30,10 @@ type Planned = Pick<ServicePlan, "instances" | "changes" | "problems">;
  * the rest of the service still changes.
  */
 export function planService(input: ServicePlanInput): ServicePlan {
+  return withHandovers(input, planInstances);
+}
+
+function planInstances(input: ServicePlanInput): ServicePlan {
   const current = new CurrentService(input);
   const wanted = input.clout
     ? planWanted(input.clout, input, current)

@@ -1,6 +1,14 @@
 import { type Problem, problem, sameJson } from "../../base/mod.ts";
 import { formatCycle, topologicalOrder } from "../graph/dependency_order.ts";
-import { type Released, releaseLast, type Replaced, replaceLast } from "./removal_order.ts";
+import {
+  handOverLast,
+  type Handovers,
+  type Released,
+  releaseLast,
+  type Replaced,
+  replaceLast,
+  tearDownFirst,
+} from "./removal_order.ts";
 import type { HostPlan, Wait } from "../service/service_plan.ts";
 import { isLongRunning, type Step } from "./step.ts";
 import { inRounds, type OrderedSteps } from "./step_rounds.ts";
@@ -13,8 +21,10 @@ import { inRounds, type OrderedSteps } from "./step_rounds.ts";
  * - A step with the gate `start` runs after the steps of the items that it waits for, except shared steps such as
  *   `daemon-reload`.
  * - A step with the gate `stop` runs after the stop steps of the items that it waits for, but not after their cleanup.
+ * - Teardown scripts end before setup scripts begin.
  * - `released` resources are removed after their former users have restarted.
  * - `replaced` programs are stopped after all long downloads have finished.
+ * - The serving programs of `handovers` are stopped after their successors have started.
  *
  * A shared step is repeated if merging it would create a cycle. The steps of any other cycle, and their dependents, are
  * omitted and reported as a problem, and their items are listed in `later`.
@@ -23,9 +33,13 @@ export function arrangeHostPlan(
   parts: Omit<HostPlan, "steps"> & { readonly steps: readonly Step[] },
   released: Released = { items: new Set(), users: new Set() },
   replaced: Replaced = { going: new Set(), programs: new Set(), coming: new Set() },
+  handovers: Pick<Handovers, "serving" | "successors"> = {
+    serving: new Set(),
+    successors: new Set(),
+  },
 ): HostPlan {
   const sort = (steps: readonly Step[]): SortedSteps =>
-    sortSteps({ ...parts, steps }, released, replaced);
+    sortSteps({ ...parts, steps }, released, replaced, handovers);
   const first = sort(parts.steps);
   const { cycle, omitted, order, problems } = first.cycle
     ? sort(inRounds(parts.steps, sort))
@@ -53,12 +67,16 @@ function sortSteps(
   { host, steps, waits }: Pick<HostPlan, "host" | "steps" | "waits">,
   released: Released,
   replaced: Replaced,
+  handovers: Pick<Handovers, "serving" | "successors">,
 ): SortedSteps {
   const { merged: requested, shared, problems } = mergeSteps(host, steps);
   const before = gateNeeds(requested, waits, shared);
   const needsOf = ({ key, needs }: Step) => [...needs, ...before.get(key) ?? []];
-  const releasing = withExtraNeeds(requested, releaseLast(requested, needsOf, released));
-  const merged = withExtraNeeds(releasing, replaceLast(releasing, needsOf, shared, replaced));
+  // Each rule yields to the rules before it, so that no rule creates a cycle.
+  let merged = withExtraNeeds(requested, tearDownFirst(requested, needsOf));
+  merged = withExtraNeeds(merged, releaseLast(merged, needsOf, released));
+  merged = withExtraNeeds(merged, replaceLast(merged, needsOf, shared, replaced));
+  merged = withExtraNeeds(merged, handOverLast(merged, needsOf, shared, handovers));
   const byKey = new Map(merged.map((step) => [step.key, step]));
   const stepOf = (key: string): Step => byKey.get(key)!;
   const { order, cycle } = topologicalOrder([...byKey.keys()], (key) => needsOf(stepOf(key)));

@@ -1,4 +1,4 @@
-import { isLongDownload, type Step } from "./step.ts";
+import { isLongDownload, isLongRunning, type Step } from "./step.ts";
 
 /** The resources being removed from a host, and the programs that may have used them. */
 export interface Released {
@@ -67,6 +67,55 @@ export function replaceLast(
     const first = isGoing ? downloads : isComing ? stops : [];
     return first.length > 0 ? [[step.key, first.map(({ key }) => key)] as const] : [];
   }));
+}
+
+/** The roles of a host's instances in the handovers from removed nodes. */
+export interface Handovers {
+  /** The removed programs that serve until their successors are ready, with their ports, directories and networks. */
+  readonly serving: ReadonlySet<string>;
+  readonly successors: ReadonlySet<string>;
+  /** The removed programs that must be gone before the instances in `waiting` start. */
+  readonly first: ReadonlySet<string>;
+  readonly waiting: ReadonlySet<string>;
+}
+
+/** Returns extra dependencies, by step key, so that the steps that match `isLater` follow `first`, unless `first` depends on them. */
+function runAfter(
+  steps: readonly Step[],
+  needsOf: (step: Step) => readonly string[],
+  first: readonly Step[],
+  isLater: (step: Step) => boolean,
+): ReadonlyMap<string, readonly string[]> {
+  if (first.length === 0) return new Map();
+  const needed = withNeeds(first, new Map(steps.map((step) => [step.key, step])), needsOf);
+  const keys = first.map(({ key }) => key);
+  const later = steps.filter((step) => isLater(step) && !needed.has(step));
+  return new Map(later.map(({ key }) => [key, keys]));
+}
+
+/** Returns extra dependencies, by step key, so that no teardown script can undo the work of a setup script. */
+export function tearDownFirst(
+  steps: readonly Step[],
+  needsOf: (step: Step) => readonly string[],
+): ReadonlyMap<string, readonly string[]> {
+  const teardowns = steps.filter((step) => isLongRunning(step) && step.gate === "stop");
+  return runAfter(
+    steps,
+    needsOf,
+    teardowns,
+    (step) => isLongRunning(step) && step.gate === "start",
+  );
+}
+
+/** Returns extra dependencies, by step key, so that serving programs are removed after their successors have started. */
+export function handOverLast(
+  steps: readonly Step[],
+  needsOf: (step: Step) => readonly string[],
+  shared: ReadonlySet<string>,
+  { serving, successors }: Pick<Handovers, "serving" | "successors">,
+): ReadonlyMap<string, readonly string[]> {
+  const starts = steps.filter(({ gate, item }) => gate === "start" && successors.has(item));
+  return runAfter(steps, needsOf, starts, ({ item, key }) => serving.has(item) && !shared.has(key));
 }
 
 /** Returns the given steps together with their transitive dependencies. */

@@ -93,6 +93,7 @@ async function readHost(
     ...(isLost && membership.liveness(id) !== "alive" && { isLost }),
     ...(unknown && { unknownPlugin: unknown.manifest.name }),
     ...(!hasCapability(spec, "folders") && { lacksFolders: true }),
+    ...(!hasCapability(spec, "handovers") && { lacksHandovers: true }),
     machine: machineOf(spec),
     capacity: capacityOf(spec),
     ...networkOf(spec),

@@ -29,6 +29,7 @@ import type { PinnedPlugin, PluginResolver } from "../../services/packages/plugi
 import { HookChain } from "../hook_chain.ts";
 import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
 import { enterInstances } from "./enter_instances.ts";
+import { handoversOn } from "./handover_items.ts";
 import type { PluginResponseCache, PluginResponses } from "./response_cache.ts";
 import {
   inUse,
@@ -171,7 +172,10 @@ export class HostPlanner {
     const moved = movedAway(removals.map(({ item }) => item.id), snapshot.instances);
     const here = snapshot.instances.filter(({ host }) => host === this.host.id);
     const resting = new Set(here.filter(({ rests }) => rests).map(({ id }) => id));
-    const released = releasedOf(items, new Set([...moved, ...resting]));
+    const handovers = handoversOn(here);
+    // A program that serves until its successor is ready delays no other item.
+    const unserving = items.filter(({ item }) => !handovers.serving.has(item.id));
+    const released = releasedOf(unserving, new Set([...moved, ...resting, ...handovers.first]));
     const all = mergeResponses(
       ...await Promise.all([
         this.#askCached("remove", snapshot, removals, use),
@@ -184,7 +188,10 @@ export class HostPlanner {
       ),
     );
     const used = inUse(released, (id) => planned.has(id) || use.isDown?.(id) === true);
-    const replaced = replacedOf(items, use.isUnstarted);
+    const replaced = replacedOf(
+      unserving,
+      (id) => handovers.waiting.has(id) || !!use.isUnstarted?.(id),
+    );
     const kept = replaced.programs.size > 0 ? notReplaceable(items, all.problems, held) : undefined;
     const waiting = new Map([
       ...[...used ? released.items : []].map((id) => [id, used!] as const),
@@ -225,11 +232,13 @@ export class HostPlanner {
       ref: snapshot.ref,
       steps: wrapped,
       ...(stays.length > 0 && { stays }),
-      waits: waitsOf(items),
+      waits: waitsOf(
+        items.filter(({ item: { id } }) => !handovers.serving.has(id) || !held.has(id)),
+      ),
       later,
       problems,
     };
-    const plan = arrangeHostPlan(unordered, released, replaced);
+    const plan = arrangeHostPlan(unordered, released, replaced, handovers);
     return { plan, items, answers: { ...answers, responses: asGone(answers.responses, resting) } };
   }
 

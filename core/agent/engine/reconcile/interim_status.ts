@@ -118,8 +118,9 @@ export class InterimStatus {
     const phase = gate === "start" ? "ready" : "stopped";
     const attributes = { ...this.#pass.attributes.get(id), ...observation?.attributes };
     const since = formatRfc3339(clock.nowMs());
-    // A surge replica gets no traffic before it has passed its minimum-uptime check.
-    const trial = rollingUpdate.isSurge(id) && { trial: rollingUpdate.request };
+    // A surge replica or a successor gets no traffic before it has passed its minimum-uptime check.
+    const trial = (rollingUpdate.isSurge(id) || rollingUpdate.isSuccessor(id)) &&
+      { trial: rollingUpdate.request };
     this.#updates.set(id, { id, phase, since, attributes, epoch, revision, ...trial });
     await this.#write();
     this.#pass.notifyStatus();

@@ -6,6 +6,7 @@ import { runningPhases } from "../../services/state/current_status.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
+import { holdForPredecessors } from "./predecessors.ts";
 import { delayRestart, recordFailure } from "./restarts/restarts.ts";
 
 /**
@@ -19,7 +20,8 @@ const heldReason = { code: "WAIT_TURN", why: "the update is held" } as const;
 
 /** Plans, holding items that a feature blocks, such as instances whose data is missing. */
 export async function planRound(pass: PassState, snapshot: ServiceSnapshot) {
-  const planned = await planWithoutExited(pass, snapshot);
+  let planned = await planWithoutExited(pass, snapshot);
+  if (holdForPredecessors(pass, planned)) planned = await planWithoutDraining(pass, snapshot);
   const changing = new Set(planned.plan.steps.map(({ item }) => item));
   const results = await pass.hooks.run("holdReasons", changing, pass.pathOf);
   const blocked = new Map(results.flatMap((each) => [...each]));

@@ -109,4 +109,6 @@ export interface PassSubject {
    * Adds items to the last-applied record before their first step. Returns a problem for each item that was not added.
    */
   readonly recordNew?: (items: readonly BuiltItem[]) => Promise<ReadonlyMap<string, Problem>>;
+  /** The teardown of a relationship that has moved to another host is still running, or has failed. */
+  readonly hasLeavingScripts?: boolean;
 }

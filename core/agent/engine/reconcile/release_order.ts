@@ -5,6 +5,7 @@
  */
 import { lowerFirst, problem } from "../../../base/mod.ts";
 import { durationMs, type Instance, isProgram, targetsAllReplicas } from "../../../plan/mod.ts";
+import { pendingHandovers } from "../../services/state/handovers.ts";
 import {
   hasPendingChange,
   isOnceJob,
@@ -41,10 +42,15 @@ export function holdForDependencies(pass: PassState): void {
       }
     }
   }
+  // With the code of a background command, the hold would delay a teardown for which the dependency may be waiting.
+  const awaitsTeardown = pendingHandovers(state).some(({ handover }) =>
+    handover!.hasTeardown && handover!.precedes.length > 0
+  );
   for (const [id, what] of waits) {
     if (records.has(id, "held")) continue;
     const cause = problem("AGENT_STEP_LASTS", { what });
-    pass.hold(new Map([[id, reasonOf(cause)]]), pass.items);
+    const reason = awaitsTeardown ? { code: "WAIT_READY", why: what } as const : reasonOf(cause);
+    pass.hold(new Map([[id, reason]]), pass.items);
     records.of(id).awaitsDependency = true;
     markBusy(pass, id, cause);
   }

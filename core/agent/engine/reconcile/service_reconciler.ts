@@ -11,6 +11,7 @@ import { idleDirectories } from "../../services/data/held_data.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { isOpenToOthers } from "../../services/items/find_callers.ts";
+import { isOfScripts } from "../../services/state/edge_scripts.ts";
 import {
   readLocalState,
   reconcilerPresence,
@@ -248,7 +249,16 @@ export class ServiceReconciler {
     const recordNew = (built: readonly BuiltItem[]) =>
       this.#lastApplied.add(acted, { ...applied, built });
     const lastApplied = () => this.#lastApplied.items();
-    const subject = { state, previousStatus, snapshot, waiting, lastApplied, recordNew };
+    const hasLeavingScripts = applied.leaving.some(({ item }) => isOfScripts(item.id));
+    const subject = {
+      state,
+      previousStatus,
+      snapshot,
+      waiting,
+      lastApplied,
+      recordNew,
+      hasLeavingScripts,
+    };
     const pass = new PassState(this.#context, this.#memory, subject, signal);
     const result = await runPass(pass);
     if (result.isGone) this.#context.redactors.retain(this.#ref, () => false);

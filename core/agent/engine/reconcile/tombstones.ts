@@ -4,6 +4,7 @@ import type { ObservedSpec } from "../../../store/mod.ts";
 import { freeRemovedClaims } from "../../services/claims/free_claims.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
+import { isOfScripts } from "../../services/state/edge_scripts.ts";
 import { instancesOf, isRemoved } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { isPartOf } from "./item_records.ts";
@@ -29,6 +30,12 @@ export async function finishTombstones(
   const { host, own } = context;
   const local = state.instances.filter((each) => each.host === host && each.want === "absent");
   const busy = new Set(pending.map((step) => step.item));
+  // The scripts of a relationship to a removed target are items of the source.
+  const isTearingDown = pass.subject.hasLeavingScripts ||
+    items.some(({ item: { id, want } }) =>
+      want === "absent" && isOfScripts(id) &&
+      (busy.has(id) || records.has(id, "busy") || records.has(id, "problem"))
+    );
   const gone: Instance[] = [];
   const cleared: string[] = [];
   for (const instance of local) {
@@ -38,7 +45,9 @@ export async function finishTombstones(
       return answer !== undefined && !busy.has(id) && problem === undefined && held === undefined &&
         (answer.owned ?? []).length === 0 && (answer.phase ?? "absent") === "absent";
     });
-    if (!isDone) continue;
+    if (!isDone || isTearingDown && instance.handover?.hasTeardown && !isRemoved(state, instance)) {
+      continue;
+    }
     if (!instance.rests) cleared.push(...ids);
     gone.push(instance);
   }

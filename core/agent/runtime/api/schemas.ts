@@ -10,7 +10,7 @@ import {
   type WaitCode,
   waitCodes,
 } from "../../../base/mod.ts";
-import type { Instance } from "../../../plan/mod.ts";
+import type { Handover, HandoverPort, Instance } from "../../../plan/mod.ts";
 
 /** Like `z.infer`, but deeply readonly. */
 export type Infer<Schema> = DeepReadonly<z.output<Schema>>;
@@ -95,6 +95,26 @@ export const packageRef = z.strictObject(packageFields);
 /** Requires a schema for every property, including optional ones, because a strict object rejects unknown properties. */
 type ShapeOf<T> = { readonly [Key in keyof Required<T>]: z.ZodType<T[Key]> };
 
+const handoverSchema = z.strictObject(
+  {
+    successors: z.array(z.string()),
+    clients: z.array(z.string()),
+    ports: z.array(z.strictObject(
+      {
+        id: z.string(),
+        formerId: z.string().optional(),
+        kind: z.string(),
+        number: z.number(),
+        inside: z.number().optional(),
+        sites: z.array(z.string()),
+      } satisfies ShapeOf<HandoverPort>,
+    )),
+    uses: z.array(z.string()),
+    hasTeardown: z.literal(true).optional(),
+    precedes: z.array(z.string()),
+  } satisfies ShapeOf<Handover>,
+);
+
 export const instanceSchema = z.strictObject(
   {
     id: z.string(),
@@ -110,6 +130,7 @@ export const instanceSchema = z.strictObject(
     claims: z.array(z.strictObject({ kind: z.string(), key: z.string(), name: z.string() })),
     links: z.record(z.string(), z.string()).optional(),
     handsOver: z.literal(true).optional(),
+    handover: handoverSchema.optional(),
     purges: z.literal(true).optional(),
     purgesKept: z.literal(true).optional(),
     ejected: z.literal(true).optional(),

@@ -108,6 +108,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
       ...(snapshot.confinement && snapshot.serviceUser && isWorkload(of) &&
         { namespace_slice: sliceOf(snapshot.ref.namespace) }),
       ...(callers && { callers }),
+      ...formerHolders(known, instance),
       ...(trusted && tlsMountProperties(known, instance)),
       ...(snapshot.unwell?.has(instance.id) && { unwell: true }),
       ...overlayProperties(known, instance),
@@ -204,6 +205,21 @@ function withSecrets(
     ...(literalNames.length > 0 &&
       { literal_values: { file: pathOf(literalValuesFile), names: literalNames } }),
   };
+}
+
+/** Names the removed programs that may still listen on a port, and that stop before the port's new workload starts. */
+function formerHolders({ snapshot }: ItemValues, port: Instance): JsonObject {
+  const holders = port.claims.length === 0
+    ? []
+    : snapshot.instances.flatMap(({ handover, host, id }) => {
+      const hasHeld = host === port.host &&
+        handover?.ports.some(({ kind, number }) =>
+          port.claims.some((claim) => claim.kind === kind && claim.key === String(number))
+        );
+      const { fronts = [], unit } = hasHeld && snapshot.attributes.get(id) || {};
+      return unit === undefined ? [] : { attributes: { fronts, unit }, properties: {} };
+    });
+  return holders.length > 0 ? { former_holders: holders } : {};
 }
 
 function jobOf({ snapshot, host }: ItemValues, instance: Instance): JsonObject {

@@ -1,7 +1,9 @@
 import type { KnownService, ObservedService } from "../../../mesh/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
+import { isSuccessor } from "../state/handovers.ts";
 import {
   isDraining,
+  isOnTrial,
   isUnprovenSurge,
   type ServiceState,
   servingPhaseOf,
@@ -22,7 +24,9 @@ export function observedService(
     relatedTo: (instance) => outgoing.get(instanceKey(instance)) ?? [],
     phaseOf: (instance) =>
       servingPhaseOf(state, instance) as ReturnType<ObservedService["phaseOf"]>,
-    isEnding: (instance) => isDraining(state, instance) || isUnprovenSurge(state, instance),
+    isEnding: (instance) =>
+      isDraining(state, instance) || isUnprovenSurge(state, instance) ||
+      isOnTrial(state, instance) && isSuccessor(state, instance),
     attributesOn: (host) =>
       new Map(state.observed.get(host)?.items.map(({ id, attributes }) => [id, attributes])),
   };

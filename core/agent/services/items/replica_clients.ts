@@ -4,6 +4,7 @@ import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   externalNodeOf,
   type Instance,
+  nodesServedBy,
   partsOfInstanceId,
   relativeName,
   servesSites,
@@ -56,9 +57,9 @@ export function clientsOfReplica(
   { systemd }: Pick<HostFacts, "systemd">,
 ): Instance[] {
   const nodeOf = ({ id }: Instance) => partsOfInstanceId(id).node;
-  const node = nodeOf(replica);
+  const nodes = nodesServedBy(replica);
   const hasOthers = owner.instances.some((each) =>
-    each !== replica && each.want === "running" && nodeOf(each) === node
+    each !== replica && each.want === "running" && nodes.includes(nodeOf(each))
   );
   if (!hasOthers) return [];
   const { vertexes } = consumer.clout;
@@ -67,8 +68,11 @@ export function clientsOfReplica(
   const targetsReplica = (edge: Edge) => {
     const target = vertexes.get(edge.target);
     const remote = target && externalNodeOf(target);
-    if (remote) return remote.service === ownerName && remote.node === node;
-    return isSameService && (edge.isExact ? edge.target === replica.vertex : target?.name === node);
+    if (remote) return remote.service === ownerName && nodes.includes(remote.node);
+    return isSameService &&
+      (edge.isExact && !replica.handover
+        ? edge.target === replica.vertex
+        : nodes.includes(target?.name ?? ""));
   };
   const learnsOfChange = (vertex: Vertex, edge: Edge) => {
     if (![...vertex.artifacts.values()].some(isRendered)) {

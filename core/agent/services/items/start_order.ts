@@ -70,6 +70,8 @@ export function remoteUsersOf(values: ItemValues, instance: Instance): string[] 
 
 /** Whether instances on other hosts wait for this instance to start or stop. */
 export function isAwaitedElsewhere(values: ItemValues, instance: Instance): boolean {
+  // The graph lacks the relationships of a removed node.
+  if (instance.handover?.hasTeardown) return true;
   const isRemoteDependent = (other: Instance) =>
     other.host !== instance.host && (other.want === "running") === (instance.want === "running");
   return instance.want === "running"

@@ -124,7 +124,9 @@ export function frontsOfReplica(
   hasOthers: boolean,
 ): readonly Front[] {
   const vertex = clout.vertexes.get(replica.vertex);
-  const isUsed = former.has(replica.vertex) || hasOthers && vertex && hasSites(clout, vertex);
+  const isUsed = replica.handover?.ports.some(({ sites }) => sites.length > 0)
+    ? hasOthers
+    : former.has(replica.vertex) || hasOthers && vertex && hasSites(clout, vertex);
   // The replicas of a front that has sites itself would wait for each other.
   return isUsed
     ? fronts.filter(({ instance, service }) =>

@@ -1,13 +1,17 @@
 /** Computes the `sites` entries of one service for the views of fronts. */
-import type { ServiceRef } from "../../../base/mod.ts";
+import { formatSite, type ServiceRef } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
 import {
+  acceptsTraffic,
   type ObservedService,
+  removedReplica,
   type Replica,
   replicasOfService,
   type ServedSite,
+  servingTombstones,
 } from "../../../mesh/mod.ts";
 import { type ServiceSite, sitesIn } from "../../../plan/mod.ts";
+import { succeeds } from "../state/handovers.ts";
 import { isOpenToConnections, reservesType } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";
 
@@ -18,6 +22,8 @@ import type { ServiceState } from "../state/service_state.ts";
  * 2. the replicas that are ready, because damping must not prolong an outage
  * 3. the replicas that have served but now fail their health check, because the check may be wrong
  * 4. the replicas that were ready when their host became unreachable or rebooted, because they run without the host's agent
+ *
+ * During a handover, `to` has the ready replicas and the replicas of the removed node.
  */
 export function servedSitesOf(
   state: ServiceState,
@@ -50,8 +56,30 @@ export function servedSitesOf(
     const key = site.ports.join();
     if (!routes.has(key)) routes.set(key, routeOf(site));
     const { ports: _, ...configured } = site;
-    return { ...configured, ...state.ref, ...routes.get(key)! };
+    const { backend, to } = routes.get(key)!;
+    const removed = removedReplicasOf(state, service, site);
+    if (removed.length === 0) return { ...configured, ...state.ref, backend, to };
+    const ready = to.filter(({ doubtful }) => !doubtful);
+    return { ...configured, ...state.ref, backend, to: [...ready, ...removed] };
   });
+}
+
+/** Returns the replicas of removed nodes that have served a site, until all replicas of their successors accept requests. */
+function removedReplicasOf(
+  state: ServiceState,
+  service: ObservedService,
+  site: ServiceSite,
+): Replica[] {
+  const replicas = servingTombstones(service).flatMap((program) => {
+    const port = program.handover!.ports.find(({ sites }) => sites.includes(formatSite(site)));
+    const isNeeded = state.instances.some((each) =>
+      succeeds(each, program) && !acceptsTraffic(service, each)
+    );
+    return port && isNeeded ? removedReplica(service, program, port) : [];
+  });
+  // The programs in a pod share its ports.
+  return [...new Map(replicas.map((each) => [`${each.address} ${each.port}`, each])).values()]
+    .map((each) => ({ ...each, service: state.ref.service, attributes: {} }));
 }
 
 /** Returns the first of a front's sites that has no replica only because no firewall admits the front yet. */

@@ -21,6 +21,7 @@ import type {
 import type { Membership } from "../../runtime/members/membership.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 import { instanceOfDrainEntry, withCurrentIds, withoutEarlierBoot } from "./current_status.ts";
+import { isOfScripts } from "./edge_scripts.ts";
 
 /** The stored state of one service: request, graph and host statuses. The views in this folder derive from it. */
 export interface ServiceState {
@@ -236,10 +237,19 @@ export function serviceProgress(state: ServiceState): ServiceProgress {
     );
     if (acted && done + waiting.length === total) return { phase: "held", done, total };
   } else if (
-    done === total && acted && removing.length === 0 && wanted.every(({ surge }) => !surge)
+    done === total && acted && removing.length === 0 && wanted.every(({ surge }) => !surge) &&
+    !hasBusyScripts(state)
   ) return { phase: "ready", done, total };
   const isDegraded = phases.includes("degraded") || phases.includes("lost");
   return { phase: isDegraded ? "degraded" : "working", done, total };
+}
+
+/** Whether a relationship's script runs or waits to run. Its source does not wait for it unless the source restarts. */
+function hasBusyScripts({ away, instances, observed }: ServiceState): boolean {
+  return [...observed].some(([host, { items }]) =>
+    items.some(({ busy, id }) => busy !== undefined && isOfScripts(id)) && !away.has(host) &&
+    instances.some((each) => each.host === host)
+  );
 }
 
 /** Whether every live host has applied the given graph generation or a newer one. */

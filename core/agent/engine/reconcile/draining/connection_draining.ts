@@ -18,7 +18,13 @@ import {
   type ServiceRef,
   type WaitReason,
 } from "../../../../base/mod.ts";
-import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
+import {
+  durationMs,
+  type Instance,
+  nodesServedBy,
+  partsOfInstanceId,
+  type Step,
+} from "../../../../plan/mod.ts";
 import type { Clock, Files } from "../../../../ports/mod.ts";
 import type { ObservedSpec } from "../../../../store/mod.ts";
 import { connectionsTo, type ReplicaPorts } from "../../../services/claims/connections.ts";
@@ -304,7 +310,8 @@ export class ConnectionDrainer {
   #hasOthersServing(replica: Instance): boolean {
     const { currentState } = this;
     return currentState.instances.some((each) =>
-      each !== replica && each.want === "running" && nodeOf(each) === nodeOf(replica) &&
+      each !== replica && each.want === "running" &&
+      nodesServedBy(replica).includes(nodeOf(each)) &&
       (currentState.onlyHost !== undefined && !currentState.observed.has(each.host) ||
         servingPhaseOf(currentState, each) === "ready" && !isDraining(currentState, each))
     );

@@ -9,14 +9,23 @@ export function replicaPorts(state: ServiceState, replica: Instance): ReplicaPor
   const parts = state.instances.filter(({ host, index }) =>
     host === replica.host && index === replica.index
   );
-  const ports = (node?.edges ?? []).flatMap(({ properties, target }) =>
-    parts.filter(({ vertex }) => vertex === target).flatMap(({ claims }) => claims)
-      .filter(({ kind }) => kind === "tcp")
-      .map(({ key }) => ({ outside: Number(key), inside: Number(properties.get("inside") ?? key) }))
-  );
+  const ports =
+    replica.handover?.ports.filter(({ kind }) => kind === "tcp").map(({ inside, number }) => ({
+      outside: number,
+      inside: inside ?? number,
+    })) ?? (node?.edges ?? []).flatMap(({ properties, target }) =>
+      parts.filter(({ vertex }) =>
+        vertex === target
+      ).flatMap(({ claims }) => claims)
+        .filter(({ kind }) => kind === "tcp")
+        .map(({ key }) => ({
+          outside: Number(key),
+          inside: Number(properties.get("inside") ?? key),
+        }))
+    );
   const pid = observedHere(state, replica)?.attributes.pid;
-  const hasOwnNetwork = node !== undefined && hasTrait(node, "isolated") &&
-    node.properties.get("host_network") !== true;
+  const hasOwnNetwork = node === undefined || hasTrait(node, "isolated") &&
+      node.properties.get("host_network") !== true;
   return {
     onHost: new Set(ports.map(({ outside }) => outside)),
     ...(hasOwnNetwork && typeof pid === "number" &&

@@ -14,6 +14,7 @@ import {
   type UpdateRule,
 } from "../../../../plan/mod.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
+import { isSuccessor, keptForHandover } from "../../../services/state/handovers.ts";
 import {
   awayAmong,
   isOnTrial,
@@ -113,6 +114,12 @@ export class RollingUpdate {
   isSurge(id: string): boolean {
     const { surge, vertex = "" } = this.#localInstance(id) ?? {};
     return surge !== undefined && isProgram(this.#state.graph!.spec.clout.vertexes.get(vertex));
+  }
+
+  /** Whether a removed node's program serves until a local instance has passed its minimum-uptime check. */
+  isSuccessor(id: string): boolean {
+    const instance = this.#localInstance(id);
+    return instance !== undefined && isSuccessor(this.#state, instance);
   }
 
   /**
@@ -232,13 +239,13 @@ export class RollingUpdate {
     const rule = this.ruleOf(id);
     if (rule === undefined) return 0;
     const isWatched = rule.isUptimeAsked || this.hasOthersWaiting(id, outdatedHere, true) ||
-      this.#isReplacement(id) || this.isSurge(id) ||
+      this.#isReplacement(id) || this.isSurge(id) || this.isSuccessor(id) ||
       rule.rollback && this.#state.graph!.spec.previous !== undefined;
     return isWatched ? this.#uptimeLeftMs(id, rule) : 0;
   }
 
   /**
-   * Returns the moved instances that keep running until their successors are ready, including their local dependencies.
+   * Returns the moved and removed instances that keep running until their successors are ready, including their local dependencies.
    * An instance is not kept if it was not serving, or if one of its dependencies cannot be kept.
    */
   stillNeeded(): ReadonlyMap<string, WaitReason> {
@@ -254,6 +261,9 @@ export class RollingUpdate {
       return node && followsOf(node) === "host";
     });
     const needed = new Map<string, WaitReason>();
+    for (const [id, why] of keptForHandover(this.#state, this.#context.host)) {
+      needed.set(id, { code: "WAIT_SUCCESSOR", why });
+    }
     for (const predecessor of serving) {
       const next = this.#awaitedSuccessor(predecessor);
       if (next === undefined || !this.#hasServed(predecessor)) continue;

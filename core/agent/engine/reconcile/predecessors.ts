@@ -1,0 +1,68 @@
+/**
+ * Delays the start of instances until the removed programs that precede them (`Handover.precedes`) are gone. A plan orders its own steps,
+ * so an instance is held only if the removal happens on another host, or is held itself. The pass does not wait, because the other host may
+ * be waiting for this host's status.
+ */
+import { problem } from "../../../base/mod.ts";
+import type { HostPlan, Instance } from "../../../plan/mod.ts";
+import { isAway } from "../../runtime/members/liveness.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
+import { isRemoved } from "../../services/state/service_state.ts";
+import { isPartOf } from "./item_records.ts";
+import type { PassState } from "./pass_state.ts";
+import { markBusy } from "./plan_run.ts";
+
+/** The poll interval for the removal, in case its notification is lost. */
+const removalPollMs = 1_000;
+
+interface Planned {
+  readonly plan: HostPlan;
+  readonly items: readonly BuiltItem[];
+}
+
+/** Returns whether any item was held, so that the plan is outdated. */
+export function holdForPredecessors(pass: PassState, planned: Planned): boolean {
+  const started = new Set(
+    planned.plan.steps.flatMap(({ gate, item }) => gate === "start" ? item : []),
+  );
+  const starting = planned.items.filter(({ item }) => started.has(item.id));
+  const waits = new Map<string, string>();
+  for (const program of pass.subject.state.instances) {
+    if (!program.handover?.precedes.length || !isRemovedLater(pass, program, planned)) continue;
+    for (const { item } of starting) {
+      if (program.handover.precedes.some((id) => isPartOf(item.id, id))) {
+        waits.set(item.id, program.id);
+      }
+    }
+  }
+  // The start gate of a local dependent would block the pass.
+  for (const [id, program] of waits) {
+    for (const { item, needs } of starting) {
+      if (needs.includes(id)) waits.getOrInsert(item.id, program);
+    }
+  }
+  for (const [id, program] of waits) {
+    const what = `It waits for the removal of ${program}`;
+    Object.assign(pass.records.of(id), {
+      held: { code: "WAIT_USED", why: what },
+      awaitsDependency: true,
+    });
+    markBusy(pass, id, problem("AGENT_STEP_LASTS", { what }));
+    pass.requeueAfter(removalPollMs);
+  }
+  return waits.size > 0;
+}
+
+/** Whether the removal of a program, or the teardown of one of its relationships, is pending and is not part of the plan. */
+function isRemovedLater(pass: PassState, program: Instance, { items, plan }: Planned): boolean {
+  const { context: { host, membership }, records, subject: { state } } = pass;
+  const isLiveRemote = (each: string): boolean =>
+    each !== host && !isAway(membership.liveness(each));
+  const isPart = ({ id }: { readonly id: string }): boolean => isPartOf(id, program.id);
+  return isLiveRemote(program.host) && !isRemoved(state, program) ||
+    [...state.observed].some(([each, status]) => isLiveRemote(each) && status.items.some(isPart)) ||
+    items.some(({ item }) =>
+      isPart(item) && item.owned.length > 0 &&
+      (records.has(item.id, "held") || !plan.steps.some((step) => step.item === item.id))
+    );
+}

@@ -1,0 +1,169 @@
+/** A renamed node hands its sites, ports and clients over to its successor. */
+import { deepEqual, equal, match } from "node:assert/strict";
+import { ScriptedCluster, scriptsFor, templateOf } from "../support/simulation/scripted_cluster.ts";
+import { routesOn, siteFrontTemplate } from "../support/simulation/site_cluster.ts";
+import { refOf } from "../support/simulation/web_cluster.ts";
+
+const site = "shop.example.org";
+
+interface Options {
+  readonly hosts?: string;
+  readonly replicas?: number;
+  readonly portNode?: string;
+  readonly port?: string;
+  /** The version "crash" is healthy, but exits soon. The version "bad" is never healthy. */
+  readonly version?: string;
+  readonly more?: string;
+  readonly requirement?: string;
+  readonly nodes?: readonly string[];
+}
+
+/** A web server with a site, behind a proxy on host "alpha". */
+function shopTemplate(name: string, options: Options = {}): string {
+  const { hosts = "bravo", replicas = 1, portNode = "http", port = "", version = "old" } = options;
+  const environment =
+    `PASSWORD: ${version}, PORT: { $text: [{ $get_attribute: [${portNode}, port] }] }`;
+  return templateOf(
+    [
+      `${portNode}: { type: Port, properties: { sites: [${site}], ${port} } }`,
+      `${name}: { type: Process, properties: { command: [web], environment: { ${environment} } },
+      requirements: [{ port: ${portNode} }, ${options.requirement ?? ""}], ${options.more ?? ""} }`,
+      `proxy: { type: Process, properties: { command: [client], reload_signal: HUP },
+      artifacts: { backends: { type: RenderedFile, file: backends.j2 } },
+      requirements: [{ connection: { node: ${name}, relationship: Connections } }] }`,
+      ...options.nodes ?? [],
+    ],
+    { [name]: hosts, proxy: "alpha" },
+    [
+      `copies: { type: Redundancy, targets: [${name}], properties: { min: 1, max: ${replicas} } }`,
+      `well: { type: HealthCheck, targets: [${name}], properties: { path: /, interval: 1 s, start: 20 s } }`,
+    ],
+  ).replace("khutulun:1.0", "khutulun:1.1");
+}
+
+/** Deploys a front and the template. `lost` returns the moments at which the front or the proxy had a wrong backend. */
+function withShop(
+  template: string,
+  work: (cluster: ScriptedCluster, lost: () => string[]) => Promise<void>,
+): Promise<void> {
+  return ScriptedCluster.with(3, async (cluster) => {
+    const { web } = cluster;
+    web.passwords = ["old", "crash"];
+    await cluster.deploy(siteFrontTemplate("alpha"), "front");
+    await cluster.deploy(template);
+    await web.cluster.clock.advance(10_000);
+    const proxied = (): string[] => {
+      const files = Object.entries(web.cluster.of("alpha").host.files());
+      const [, text = "{}"] = files.find(([path]) => path.endsWith("shop.proxy-0/backends")) ?? [];
+      return Object.values<string[]>(JSON.parse(text)).flat();
+    };
+    const lists = [() => routesOn(web)?.[site] ?? [], proxied].map((it) => web.watchRequests(it));
+    web.startMs = 1_000;
+    await work(cluster, () => lists.flat());
+  });
+}
+
+function pidsOf({ web }: ScriptedCluster): string[] {
+  return [...web.servers()].map(([endpoint, { pid }]) => `${endpoint} ${pid}`).sort();
+}
+
+const renames: Record<string, readonly [Options, Options, string[]]> = {
+  "keeps its port node": [{}, {}, ["app-0 on bravo"]],
+  "renames its port too": [{}, { portNode: "www" }, ["app-0 on bravo"]],
+  "moves to another host": [{}, { hosts: "charlie" }, ["app-0 on charlie"]],
+  "moves with a fixed port": [{ port: "port: 8080" }, { port: "port: 8080", hosts: "charlie" }, [
+    "app-0 on charlie",
+  ]],
+  "gains replicas": [
+    { hosts: "alpha", replicas: 2 },
+    { hosts: "alpha", replicas: 3 },
+    [0, 1, 2].map((at) => `app-${at} on alpha`),
+  ],
+};
+
+for (const [how, [before, after, expected]] of Object.entries(renames)) {
+  Deno.test(`a renamed process that ${how} loses no request`, async () => {
+    await withShop(shopTemplate("web", before), async (cluster, lost) => {
+      const { problems, progress } = await cluster.deploy(shopTemplate("app", after));
+      deepEqual(cluster.running(), [...expected, "proxy-0 on alpha"]);
+      deepEqual([problems, progress.filter(({ phase }) => phase === "failed")], [[], []]);
+      await cluster.deploy(shopTemplate("web", before));
+      deepEqual(lost(), []);
+    });
+  });
+
+  for (const version of ["bad", "crash"]) {
+    Deno.test(`if a renamed process that ${how} fails (${version}), the old process serves through the rollback`, async () => {
+      await withShop(shopTemplate("web", before), async (cluster, lost) => {
+        const { web } = cluster;
+        const pids = pidsOf(cluster);
+        const { generation } = await cluster.request(shopTemplate("app", { ...after, version }));
+        equal((await web.follow("shop", generation)).at(-1)?.problem?.code, "AGENT_ROLLED_BACK");
+        await web.cluster.clock.advance(30_000);
+        const [, { phase }] = await web.run(web.handlers.services.list());
+        deepEqual([phase, pidsOf(cluster), lost()], ["ready", pids, []]);
+      });
+    });
+  }
+}
+
+Deno.test("the plan starts a successor before it stops the removed node", async () => {
+  await withShop(shopTemplate("web"), async (cluster) => {
+    const { plan } = await cluster.request(shopTemplate("app"));
+    const steps = plan!.hosts.find(({ host }) => host === "bravo")!.steps;
+    deepEqual(steps.filter(({ gate }) => gate).map(({ item }) => item), ["app-0", "web-0"]);
+    match(plan!.service.changes.find(({ id }) => id === "web-0")!.reasons.join(), /until "app"/);
+  });
+});
+
+Deno.test("a renamed dependency runs until its renamed client has stopped", async () => {
+  const withBackend = (name: string): Options => ({
+    requirement: `{ dependency: ${name} }`,
+    nodes: [`${name}: { type: Process, properties: { command: [client] } }`],
+  });
+  await withShop(shopTemplate("web", withBackend("cache")), async (cluster, lost) => {
+    const { clock } = cluster.web.cluster;
+    await cluster.request(shopTemplate("app", withBackend("store")));
+    for (let ms = 0; ms < 30_000; ms += 100) {
+      const running = cluster.running().join();
+      equal(running.includes("web-0") && !running.includes("cache-0"), false);
+      await clock.advance(100);
+    }
+    deepEqual([cluster.running().map((each) => each.split(" ")[0]), lost()], [[
+      "app-0",
+      "proxy-0",
+      "store-0",
+    ], []]);
+  });
+});
+
+Deno.test("a deletion does not wait for a successor", async () => {
+  await withShop(shopTemplate("web"), async (cluster) => {
+    const { web } = cluster;
+    await cluster.request(shopTemplate("app", { version: "bad" }));
+    await web.cluster.clock.advance(5_000);
+    const { generation } = await web.run(web.handlers.services.delete(refOf("shop"), {}));
+    equal((await web.follow("shop", generation)).at(-1)?.kind, "settled");
+    deepEqual(cluster.running(), []);
+  });
+});
+
+const obstacles: Record<string, readonly [Options, RegExp]> = {
+  "a fixed port": [{ port: "port: 8080" }, /"app-0" takes over its port 8080/],
+  "teardown scripts": [
+    { more: scriptsFor("standard", "configure", "delete") },
+    /teardown scripts/,
+  ],
+};
+
+for (const [what, [options, reason]] of Object.entries(obstacles)) {
+  Deno.test(`a renamed process with ${what} stops first, with a warning and without a failure`, async () => {
+    await withShop(shopTemplate("web", options), async (cluster) => {
+      const { problems, progress } = await cluster.deploy(shopTemplate("app", options));
+      deepEqual(problems.map(({ code }) => code), ["PLAN_STOP_FIRST"]);
+      match(problems[0].why!, reason);
+      deepEqual(progress.filter(({ phase }) => phase === "failed"), []);
+      deepEqual(cluster.running(), ["app-0 on bravo", "proxy-0 on alpha"]);
+    });
+  });
+}
