@@ -4,6 +4,7 @@ import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   externalNodeOf,
   type Instance,
+  nodesServedBy,
   partsOfInstanceId,
   relativeName,
   servesSites,
@@ -55,9 +56,9 @@ export function clientsOfReplica(
   consumer: PlacedService,
   { systemd }: Pick<HostFacts, "systemd">,
 ): Instance[] {
-  const node = nodeOf(replica);
+  const nodes = nodesServedBy(replica);
   const hasOthers = owner.instances.some((each) =>
-    each !== replica && each.want === "running" && nodeOf(each) === node
+    each !== replica && each.want === "running" && nodes.includes(nodeOf(each))
   );
   if (!hasOthers) return [];
   const { vertexes } = consumer.clout;
@@ -66,8 +67,11 @@ export function clientsOfReplica(
   const targetsReplica = (edge: Edge) => {
     const target = vertexes.get(edge.target);
     const remote = target && externalNodeOf(target);
-    if (remote) return remote.service === ownerName && remote.node === node;
-    return isSameService && (edge.isExact ? edge.target === replica.vertex : target?.name === node);
+    if (remote) return remote.service === ownerName && nodes.includes(remote.node);
+    return isSameService &&
+      (edge.isExact && !replica.handover
+        ? edge.target === replica.vertex
+        : nodes.includes(target?.name ?? ""));
   };
   const learnsOfChange = (vertex: Vertex, edge: Edge) => {
     if (![...vertex.artifacts.values()].some(isRendered)) {
@@ -91,7 +95,7 @@ export function clientsOfReplica(
 /** Whether another ready replica can take over the traffic. A replica whose status was not read counts as ready. */
 export function hasOthersServing(state: ServiceState, replica: Instance): boolean {
   return state.instances.some((each) =>
-    each !== replica && each.want === "running" && nodeOf(each) === nodeOf(replica) &&
+    each !== replica && each.want === "running" && nodesServedBy(replica).includes(nodeOf(each)) &&
     (state.onlyHost !== undefined && !state.observed.has(each.host) ||
       servingPhaseOf(state, each) === "ready" && !isDraining(state, each))
   );
