@@ -41,7 +41,8 @@ export function runPlan(
   );
   for (const id of pass.portsToOpen()) if (!stepsLeft.has(id)) interimStatus.follow(id, "start");
   const recordLeaving = leavingRecorder(context.own, state.ref);
-  return executePlan(context, state.ref, plan, {
+  const steps = pass.drainer.withSeparateStops(plan.steps);
+  return executePlan(context, state.ref, { ...plan, steps }, {
     items: pass.items.map(({ item }) => item),
     before: async (step) => {
       if (pass.retriesUpdate(step.item)) await requireDrain(pass, step);

@@ -19,7 +19,7 @@ import {
   type ServiceRef,
   type WaitReason,
 } from "../../../../base/mod.ts";
-import { durationMs, type Instance, type Step } from "../../../../plan/mod.ts";
+import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
 import type { Clock, Files } from "../../../../ports/mod.ts";
 import type { ObservedSpec } from "../../../../store/mod.ts";
 import { connectionsTo, type ReplicaPorts } from "../../../services/claims/connections.ts";
@@ -195,6 +195,20 @@ export class ConnectionDrainer {
       what: `It keeps running until its open connections are closed, for at most ${limit}`,
       where: { host: this.#context.options.hostName, subject: replica.id },
     }));
+  }
+
+  /**
+   * Excludes the stops of drained replicas from batching if they belong to several nodes. A batch waits for the
+   * connections of all its replicas, and one of them may be the client that keeps another busy.
+   */
+  withSeparateStops(steps: readonly Step[]): readonly Step[] {
+    const nodes = new Set([...this.#acknowledged].map((id) => partsOfInstanceId(id).node));
+    if (nodes.size < 2) return steps;
+    return steps.map((step) =>
+      this.#acknowledged.has(step.item) && stopsProgram(step) && "exec" in step.do
+        ? { ...step, do: { exec: { ...step.do.exec, joinable: undefined } } }
+        : step
+    );
   }
 
   /** Tracks whether an item's program has loaded its rendered files, after a step that writes or reloads them. */
