@@ -3,6 +3,7 @@ import { volumeOptionsWord } from "../_shared/image_volumes";
 import { podmanPath } from "../_shared/podman_path";
 import { slotOf } from "../_shared/slot";
 import { quadletWords, quoteAll } from "../_shared/unit_syntax";
+import { bridgeAddressLines } from "./bridge_address";
 import { Container, Volume } from "./container";
 import { checkCommand, checkPrefix, isConfined } from "./image_check";
 import { isJob, mayExit, withRetries } from "./job";
@@ -95,7 +96,8 @@ export function serviceText(item: Item, container: Container, image: string, hos
     lines.push(`ExecStart=${withRetries(item, words.join(" "))}`);
     return lines.concat([`ExecStopPost=-${removal}`, ""]).join("\n");
   }
-  return lines.concat([
+  // Only an old podman, with an old netavark, runs such a container without a quadlet.
+  return lines.concat(bridgeAddressLines(item)).concat([
     `ExecStart=${words.join(" ")}`,
     `ExecStop=${removal}`,
     `ExecStopPost=-${removal}`,
