@@ -16,6 +16,15 @@ const aptShielded = "trap exit TERM; " +
   'setsid --wait "$@"';
 
 /**
+ * Like `shielded`, for package files. `dnf install` upgrades and downgrades, but skips a file whose version is installed, and
+ * `dnf reinstall` accepts only such a file.
+ */
+const dnfFiles = "trap exit TERM; for file; do " +
+  'if rpm --query --quiet "$(rpm --query --package "$file")"; then ' +
+  'setsid --wait dnf reinstall --assumeyes "$file" || exit; fi; done; ' +
+  'setsid --wait dnf install --assumeyes --setopt=install_weak_deps=False "$@"';
+
+/**
  * Runs a package manager so that it starts and enables no unit. The script runs in a private mount namespace, so unlike
  * a policy-rc.d file, it affects no other installation and leaves no file after a crash.
  *
@@ -138,18 +147,19 @@ export class PackageManager {
   }
 
   /**
-   * Returns the command that installs packages by name or from files. Existing configuration files are kept. The
+   * Returns the command that installs packages by name or from files. A file replaces any installed version. Existing configuration files are kept. The
    * command fails instead of removing a conflicting package, and apt does not treat an unknown name as a regular
    * expression. Unless `mayStart` is set, the units of the new packages stay stopped and disabled.
    */
-  install(what: string[], mayStart: bool): string[] {
-    if (mayStart) return this.installCommand(what);
+  install(what: string[], areFiles: bool, mayStart: bool): string[] {
+    if (mayStart) return this.installCommand(what, areFiles);
     const options: string[] = this.isApt ? ["--option", wrappersPath] : [];
     return ["unshare", "--mount", "--propagation", "slave", "sh", "-c", withoutUnits, "sh"]
-      .concat(this.installCommand(options.concat(what)));
+      .concat(this.installCommand(options.concat(what), areFiles));
   }
 
-  private installCommand(what: string[]): string[] {
+  private installCommand(what: string[], areFiles: bool): string[] {
+    if (!this.isApt && areFiles) return ["sh", "-c", dnfFiles, "sh"].concat(what);
     if (!this.isApt) {
       return ["sh", "-c", shielded, "sh"]
         .concat(["dnf", "install", "--assumeyes", "--setopt=install_weak_deps=False"]).concat(what);
@@ -169,6 +179,10 @@ export class PackageManager {
       .concat(["--option", "APT::Cmd::Pattern-Only=true"])
       .concat(["--option", "DPkg::Lock::Timeout=300"])
       .concat(["--option", "Dpkg::Options::=--force-confold"]);
+    if (areFiles) {
+      options.push("--allow-downgrades");
+      options.push("--reinstall");
+    }
     return argv.concat(options).concat(what);
   }
 

@@ -16,6 +16,7 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { PackageFiles } from "./files";
+import { PackageFolder } from "./folder";
 import { PackageManager } from "./manager";
 
 /** Resource prefix for a package that was installed for services on this host. */
@@ -28,44 +29,42 @@ class Package extends Plugin {
 
   override reconcile(request: Request): Answer[] {
     const host = new HostPackages(request);
+    const folders = foldersOf(request);
     const files: PackageFiles[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      files.push(new PackageFiles(request.items[i], request.host, host.manager.extension));
+      const item = request.items[i];
+      const record = host.recordPath(host.nameOf(item));
+      files.push(new PackageFiles(item, request.host, host.manager.extension, record));
     }
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       if (request.host.mode == "system") install(item, host, files[i]);
       host.release(item, host.nameOf(item));
-      answers.push(report(item, request.host, host));
+      folders[i].removeExcept(files[i].allPaths);
+      answers.push(report(item, request.host, host, folders[i]));
     }
     return answers;
   }
 
   override observe(request: Request): Answer[] {
     const host = new HostPackages(request);
+    const folders = foldersOf(request);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      answers.push(report(request.items[i], request.host, host));
+      answers.push(report(request.items[i], request.host, host, folders[i]));
     }
     return answers;
   }
 
   override remove(request: Request): Answer[] {
     const host = new HostPackages(request);
-    const hasFiles: bool[] = [];
-    for (let i = 0; i < request.items.length; i++) {
-      hasFiles.push(listDirectory(directoryOf(request.items[i], request.host)) !== null);
-    }
+    const folders = foldersOf(request);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       host.release(item, "");
-      if (hasFiles[i]) {
-        const path = directoryOf(item, request.host);
-        new Step(`remove ${path}`, item.id, `remove the files of ${item.id}`).gated("stop")
-          .remove(path, true);
-      }
+      folders[i].removeExcept([]);
       answers.push(new Answer(item.id).phase("absent").owned([]));
     }
     return answers;
@@ -139,11 +138,15 @@ class HostPackages {
     return this.recorded.includes(name);
   }
 
+  recordPath(name: string): string {
+    return `${this.recordsFolder}/${name}`;
+  }
+
   /** Appends the step that records a package as installed for services, and returns its key. */
-  record(item: Item, name: string, after: string[] = []): string {
-    const path = `${this.recordsFolder}/${name}`;
+  record(item: Item, name: string, text: string, after: string[]): string {
+    const path = this.recordPath(name);
     new Step(`write ${path}`, item.id, `record that Khutulun manages the package "${name}"`)
-      .needingAll(after).owning(packagePrefix + name).write(path, "0644", "");
+      .needingAll(after).owning(packagePrefix + name).write(path, "0644", text);
     return `write ${path}`;
   }
 
@@ -157,7 +160,7 @@ class HostPackages {
     for (let i = 0; i < owned.length; i++) {
       const name = owned[i];
       if (name == kept) continue;
-      const path = `${this.recordsFolder}/${name}`;
+      const path = this.recordPath(name);
       new Step(`remove ${path}`, item.id, `stop managing the package "${name}"`)
         .gated("stop").sole(packagePrefix + name).remove(path);
       if (!this.releases.has(name)) continue;
@@ -173,19 +176,21 @@ function install(item: Item, host: HostPackages, files: PackageFiles): void {
   const manager = host.manager;
   const name = host.nameOf(item);
   const isThere = manager.versionOf(name).length > 0;
-  if (host.isAutomatic(name)) {
-    const key = `keep package ${name}`;
-    new Step(key, item.id, `protect the package "${name}" from autoremove`)
-      .exec(["apt-mark", "manual", name]);
-    host.record(item, name, [key]);
-    return;
-  }
-  if (isThere && (!host.isManaged(name) || files.areInstalled)) return;
   const hasFiles = files.paths.length > 0;
+  const kept: string[] = [];
+  if (host.isAutomatic(name)) {
+    kept.push(`keep package ${name}`);
+    new Step(kept[0], item.id, `protect the package "${name}" from autoremove`)
+      .exec(["apt-mark", "manual", name]);
+  } else if (isThere && !host.isManaged(name)) return;
+  const isInstalling = !isThere || !files.areInstalled;
   const needs = files.copy();
-  if (!host.isManaged(name) || !item.owns(packagePrefix + name)) {
-    needs.push(host.record(item, name));
+  // The item must own the package before the removal of a renamed node can release the package.
+  const isOwned = host.isManaged(name) && item.owns(packagePrefix + name);
+  if (!isOwned || (isInstalling && hasFiles)) {
+    needs.push(host.record(item, name, files.recordText(isInstalling), kept));
   }
+  if (!isInstalling) return files.mark(needs);
   if (manager.isApt && !hasFiles) {
     // Accept exit code 100: if a repository is unreachable, the cached package lists may be sufficient.
     new Step("update the lists of packages", item.id, "update the package lists")
@@ -195,19 +200,24 @@ function install(item: Item, host: HostPackages, files: PackageFiles): void {
   const key = `install package ${name}`;
   new Step(key, item.id, `install the package "${name}"`).needingAll(needs).lasting()
     .exec(
-      manager.install(hasFiles ? files.paths : [name], item.properties.booleanOr("start", true)),
+      manager.install(
+        hasFiles ? files.paths : [name],
+        hasFiles,
+        item.properties.booleanOr("start", true),
+      ),
     );
   files.recordInstalled(key);
 }
 
-function report(item: Item, host: Host, packages: HostPackages): Answer {
+function report(item: Item, host: Host, packages: HostPackages, folder: PackageFolder): Answer {
   const answer = new Answer(item.id);
   if (item.want == "absent") return answer.phase("absent").owned([]);
   const name = packages.nameOf(item);
   const version = packages.manager.versionOf(name);
   const owned: string[] = packages.isManaged(name) ? [packagePrefix + name] : [];
   for (let i = 0; i < item.owned.length; i++) {
-    if (!item.owned[i].startsWith(packagePrefix)) owned.push(item.owned[i]);
+    const each = item.owned[i];
+    if (!each.startsWith(packagePrefix) && !folder.lacks(each)) owned.push(each);
   }
   if (version.length > 0) {
     return answer.phase("ready").attribute("version", Json.text(version)).owned(owned);
@@ -261,8 +271,12 @@ function packagesOf(item: Item): string[] {
   return names;
 }
 
-function directoryOf(item: Item, host: Host): string {
-  return `${host.data}/${item.name}`;
+function foldersOf(request: Request): PackageFolder[] {
+  const folders: PackageFolder[] = [];
+  for (let i = 0; i < request.items.length; i++) {
+    folders.push(new PackageFolder(request.items[i], request.host));
+  }
+  return folders;
 }
 
 export function call(): i32 {

@@ -1,5 +1,5 @@
 name: package
-version: 0.1.0
+version: 0.2.0
 contract: 2
 description: Installs distribution packages, and marks them for autoremove when no service needs them
 realises:
@@ -33,6 +33,13 @@ commands:
       install,
       --assumeyes,
       --setopt=install_weak_deps=False,
+      "**",
+    ]
+  - change: [
+      sh,
+      -c,
+      &dnfFiles 'trap exit TERM; for file; do if rpm --query --quiet "$(rpm --query --package "$file")"; then setsid --wait dnf reinstall --assumeyes "$file" || exit; fi; done; setsid --wait dnf install --assumeyes --setopt=install_weak_deps=False "$@"',
+      sh,
       "**",
     ]
   - change: [dnf, --assumeyes, mark, "/remove|dependency/", "/[A-Za-z0-9][\\w.+:-]*/"]
@@ -75,6 +82,21 @@ commands:
       install,
       --assumeyes,
       --setopt=install_weak_deps=False,
+      "**",
+    ]
+  - change: [
+      unshare,
+      --mount,
+      --propagation,
+      slave,
+      sh,
+      -c,
+      *withoutUnits,
+      sh,
+      sh,
+      -c,
+      *dnfFiles,
+      sh,
       "**",
     ]
 reads:

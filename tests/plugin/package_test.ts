@@ -194,7 +194,8 @@ Deno.test("services share ownership of an installed package, and a package that 
     await host.apply("package", "reconcile", [java()]);
     const other = java({ id: "jre-0", name: "khutulun.other.jre-0" });
     const { items, steps } = await host.apply("package", "reconcile", [other]);
-    assert.deepEqual([steps, items[0].owned], [[], ["other:package:default-jre"]]);
+    assert.deepEqual(steps.map(({ owns }) => owns), [["other:package:default-jre"]]);
+    assert.deepEqual(items[0].owned, ["other:package:default-jre"]);
     const changed = java({ properties: { names: { debian: "openjdk" } } });
     const { steps: next } = await host.apply("package", "reconcile", [changed]);
     assert.deepEqual(formatSteps(next).filter((each) => !/update|write/.test(each)), [
@@ -244,9 +245,11 @@ Deno.test("package files from the template are installed without a repository, a
       const { steps } = await host.apply("package", "reconcile", [withFile(version)]);
       assert.deepEqual(formatSteps(steps), [
         `write ${path}`,
-        ...version === "1" ? [`write ${notes}/default-jre`] : [],
-        `${aptInstall} ${path}`,
+        `write ${notes}/default-jre`,
+        `${aptInstall} --allow-downgrades --reinstall ${path}`,
+        `write ${notes}/default-jre`,
         `write ${files}/installed`,
+        ...version === "2" ? [`remove ${files}/default-jre_1.deb`] : [],
       ]);
     }
     await host.apply("package", "remove", [java()]);
