@@ -23,6 +23,7 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { packageFilesOf } from "../_shared/package_files";
 import { slotOf } from "../_shared/slot";
 import { isArchive, ObsoleteFolder, obsoleteFolders, unpackerOf } from "./archive";
 import { Artifacts } from "./artifacts";
@@ -87,7 +88,9 @@ class Process extends Plugin {
       const definition = describeProgram(item, program, request.host, unit);
       const needs = unit === null ? [] as string[] : unit.textsOr("needs", []);
       const image = unit === null ? [] as string[] : unit.textsOr("image", []);
-      definition.set("content", scripts.addContent(item, artifacts[i].content()))
+      const content = scripts.addContent(item, artifacts[i].content());
+      if (packageFilesOf(item).length > 0) content.setText("packages", packageFilesOf(item));
+      definition.set("content", content)
         .set(
           "needs",
           Json.texts(artifacts[i].write(image).concat(scripts.stepsOf(item)).concat(needs)),

@@ -1,4 +1,5 @@
 import { Item, Json, Request } from "../../plugin-pdk/assemblyscript/mod";
+import { packageFilesOf } from "../_shared/package_files";
 import { OperationsFolder, recordFiles } from "./folder";
 import { Operation, operationsOf } from "./operation";
 import { creating, Roles, rolesOf, starting } from "./roles";
@@ -171,7 +172,13 @@ export class Lifecycle {
     if (!this.folder.isDone(name)) return true;
     if (name == creating) return false;
     if (!this.has(this.roles.changing)) return !this.isCurrent(name);
-    return name == starting && !this.folder.markOf(name).startsWith(`${this.item.revision}.`);
+    return name == starting && !this.folder.markOf(name).startsWith(this.startPrefix());
+  }
+
+  /** Returns the part of the marker of `start` whose change requires a restart, even if the item has an operation for changes. */
+  private startPrefix(): string {
+    const packageFiles = packageFilesOf(this.item);
+    return `${this.item.revision}${packageFiles.length > 0 ? "+" : ""}${packageFiles}.`;
   }
 
   private isCurrent(name: string): bool {
@@ -200,7 +207,7 @@ export class Lifecycle {
       return unmarked;
     }
     const own = this.has(name) ? this.operations.get(name).mark : unmarked;
-    if (name == starting) return `${this.item.revision}.${own}`;
+    if (name == starting) return this.startPrefix() + own;
     if (name != this.roles.changing) return own;
     const marks: string[] = [own];
     const names = this.roles.settingUp;

@@ -1,4 +1,5 @@
 import { Item, Json, JsonKind, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { packageFilesOf } from "../_shared/package_files";
 
 const interfaces = [
   "org.khutulun:1.0::Lifecycle.Standard",
@@ -12,13 +13,13 @@ const digitsShown: i32 = 8;
 export class Operation {
   /** The script, followed by the files that it depends on. */
   readonly files: Json[];
-  /** A short digest of the operation's files and inputs. */
+  /** A short digest of the operation's files and inputs, and of the node's package files. */
   readonly mark: string;
 
-  constructor(readonly name: string, private readonly json: Json) {
+  constructor(readonly name: string, private readonly json: Json, packageFiles: string) {
     this.files = json.at("files").asList();
     const digest = json.at("digest").asText();
-    this.mark = digest.substr(digest.indexOf(":") + 1, digitsShown);
+    this.mark = digest.substr(digest.indexOf(":") + 1, digitsShown) + packageFiles;
   }
 
   /** Returns the script path and variables in a form that can be stored on the host. */
@@ -58,7 +59,7 @@ export function operationsOf(item: Item): Map<string, Operation> {
         `${item.id}: two of its interfaces have a script for "${name}", but only one script can run`,
       );
     }
-    operations.set(name, new Operation(name, each));
+    operations.set(name, new Operation(name, each, packageFilesOf(item)));
   }
   return operations;
 }

@@ -28,7 +28,7 @@ import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { childServiceWarnings } from "./child_services.ts";
-import { type Compiled, compileRequest } from "./compile_request.ts";
+import { type Compiled, compileRequest, type TemplateRequest } from "./compile_request.ts";
 import {
   findTemplate,
   inlineUploadedFiles,
@@ -38,6 +38,7 @@ import {
 import { planOnSuitableHosts } from "./host_requirements.ts";
 import { takeInventory } from "./inventory.ts";
 import { withLocalClients } from "./local_clients.ts";
+import { withPackageFiles } from "./package_files.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import {
   type PlacementChange,
@@ -158,13 +159,9 @@ export class Drafter {
       ? (state.asked?.generation ?? 0) + 1
       : state.asked?.spec.rebuilt;
     const update = request.turns ?? request.update;
+    const isDeploy = request.template !== undefined;
     const compile = (inputs: JsonObject) =>
-      compileRequest(
-        this.#context,
-        request.ref,
-        { files, entry, inputs, rebuilt, isDeploy: request.template !== undefined },
-        state.graph?.spec,
-      );
+      this.#compile({ state, template, resolver }, { files, entry, inputs, rebuilt, isDeploy });
     const { inputs, ...compiled } = await compileWithProposedInputs(
       state.asked?.spec,
       { given },
@@ -226,7 +223,7 @@ export class Drafter {
     const compile = async (inputs: JsonObject): Promise<Compiled> => {
       const { files } = await this.#stored(template);
       const request = { files, entry: template.entry, inputs, rebuilt };
-      return await compileRequest(this.#context, state.ref, request, deployed);
+      return await this.#compile({ state, template, resolver }, request);
     };
     const keptFrom = keepsProposedInputs ? state.asked!.spec : undefined;
     const { clout, comparable, profiles, problems, inputs } = hasSameSources(state, spec)
@@ -244,6 +241,15 @@ export class Drafter {
     });
     const supposed = { ...graph, updateAction, ...(suppose && { suppose }) };
     return await this.#unlessRefused({ parts, problems, graph: supposed });
+  }
+
+  async #compile(
+    { state, template, resolver }: Pick<DraftParts, "state" | "template" | "resolver">,
+    request: TemplateRequest,
+  ): Promise<Compiled> {
+    const compiled = await compileRequest(this.#context, state.ref, request, state.graph?.spec);
+    const { files } = request;
+    return await withPackageFiles(this.#context, state, compiled, { template, files, resolver });
   }
 
   /** Drops a graph that a feature refuses, so that no plugin or host receives the graph. */

@@ -43,7 +43,7 @@ export async function withIsolatedNetworks(
   );
 }
 
-function mapVertexes(clout: Clout, change: (vertex: Vertex) => Vertex): Clout {
+export function mapVertexes(clout: Clout, change: (vertex: Vertex) => Vertex): Clout {
   return {
     ...clout,
     vertexes: new Map([...clout.vertexes].map(([id, vertex]) => [id, change(vertex)])),

@@ -7,6 +7,7 @@ import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 import { delayRestart, recordFailure } from "./restarts/restarts.ts";
+import { packageTurns } from "./rolling_update/package_turns.ts";
 
 /**
  * The range of the poll interval while an exclusive instance may still run on another host. That host sends a
@@ -83,6 +84,15 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   // Only a new generation ends a hold, so a hold needs no polling.
   if (forTurn.size > 0 || serving.size > 0) pass.isWaitingForTurn = true;
   const waiting = new Map([...forTurn, ...[...onHold].map((id) => [id, heldReason] as const)]);
+  const turns = packageTurns(planned.items, new Set(changed), (id) => {
+    const { awaitsDependency, held, outdated } = pass.records.of(id);
+    return waiting.get(id) ?? (outdated || awaitsDependency ? held : undefined);
+  });
+  for (const [id, why] of turns) {
+    // A package that is not installed in any version is installed at once.
+    if (why && planned.answers.responses.get(id)?.phase === "ready") waiting.set(id, why);
+    else waiting.delete(id);
+  }
   if (waiting.size === 0) return planned;
   pass.hold(waiting, planned.items);
   for (const [id, why] of waiting) pass.records.of(id).outdated = why;

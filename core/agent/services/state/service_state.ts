@@ -231,8 +231,10 @@ export function serviceProgress(state: ServiceState): ServiceProgress {
   }
   if (phases.includes("failed")) return { phase: "failed", done, total };
   if (wanted.some(({ onHold }) => onHold)) {
+    // A package waits with the held programs that use it.
     const waiting = wanted.filter((each, at) =>
-      each.onHold && phases[at] === "ready" && whyOutdated(state, each)
+      (each.onHold || !isProgram(state.graph!.spec.clout.vertexes.get(each.vertex))) &&
+      phases[at] === "ready" && whyOutdated(state, each)
     );
     if (acted && done + waiting.length === total) return { phase: "held", done, total };
   } else if (
