@@ -1,5 +1,6 @@
 import { Item, Json, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { packageFilesOf } from "../_shared/package_files";
+import { bootOfStart, currentBoot, recordBoot, withBoot, withoutBoot } from "./boot";
 import { OperationsFolder, recordFiles } from "./folder";
 import { Operation, operationsOf } from "./operation";
 import { creating, Roles, rolesOf, starting } from "./roles";
@@ -20,14 +21,18 @@ export class Lifecycle {
    * stop.
    */
   private readonly isBeside: bool;
+  /** The host's current boot. Empty if a boot does not rerun `start`, because systemd starts the item's program. */
+  private readonly boot: string;
 
   /** Reads the host, so it must be called before the first step. */
   constructor(private readonly item: Item, request: Request) {
     const isBeside = request.options.booleanOr("beside", false);
     this.roles = rolesOf(item);
     this.folder = new OperationsFolder(item, request.host, isBeside ? ".operations" : "");
-    this.operations = operationsOf(item);
+    const operations = operationsOf(item);
+    this.operations = operations;
     this.isBeside = isBeside;
+    this.boot = !isBeside && operations.has(starting) ? currentBoot() : "";
   }
 
   /** Returns the operations that are due, in execution order. */
@@ -79,6 +84,9 @@ export class Lifecycle {
     if (this.isNew() && this.has(changing) && !this.isCurrent(changing)) {
       const why = `record the initial configuration of ${this.item.id}`;
       keys.push(folder.write(`${changing}.done`, "0644", `${this.markOf(changing)}\n`, why));
+    }
+    if (this.boot.length > 0 && folder.isDone(starting) && bootOfStart(folder).length == 0) {
+      keys.push(recordBoot(folder, this.item.id, this.boot));
     }
     const last = this.last();
     const isPermanent = last.length == 0 || last == creating;
@@ -139,9 +147,16 @@ export class Lifecycle {
     if (due.length > 0 && isUp && !this.isBeside && this.folder.teardown.has(undoing)) {
       due.unshift(undoing);
     }
+    // The boot has ended the program, and `stop` could signal another process with the program's former id.
+    if (due.length == 0 && this.hasBootedSinceStart()) due.push(starting);
     const changing = this.roles.changing;
     if (!this.isNew() && this.has(changing) && !this.isCurrent(changing)) due.push(changing);
     return due;
+  }
+
+  private hasBootedSinceStart(): bool {
+    const before = bootOfStart(this.folder);
+    return this.boot.length > 0 && before.length > 0 && before != this.boot;
   }
 
   private has(name: string): bool {
@@ -182,7 +197,7 @@ export class Lifecycle {
   }
 
   private isCurrent(name: string): bool {
-    return this.folder.markOf(name) == this.markOf(name);
+    return withoutBoot(this.folder.markOf(name)) == withoutBoot(this.markOf(name));
   }
 
   /** Returns the operations whose success records are invalidated when this operation starts. */
@@ -207,7 +222,7 @@ export class Lifecycle {
       return unmarked;
     }
     const own = this.has(name) ? this.operations.get(name).mark : unmarked;
-    if (name == starting) return this.startPrefix() + own;
+    if (name == starting) return withBoot(this.startPrefix() + own, this.boot);
     if (name != this.roles.changing) return own;
     const marks: string[] = [own];
     const names = this.roles.settingUp;

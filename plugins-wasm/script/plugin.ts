@@ -1,6 +1,6 @@
 /**
  * The script plugin implements nodes through their lifecycle scripts. Each successful operation is recorded in a file,
- * and reruns only if its files or inputs change.
+ * and reruns only if its files or inputs change. `start` also reruns after a boot.
  *
  * Other plugins can call it to run the scripts of their programs. They set `options.beside`, and pass each item's stop
  * steps in `options.after`. The answer's `data` then has `steps`, which must run before the start, and `content`, whose

@@ -7,6 +7,8 @@ realises:
 commands:
   - change: ["/\\/.+\\/once/", "/[a-z_]+/", "*", "/\\.\\/.+/", "**"]
 environment: ["*"]
+reads:
+  - /proc/sys/kernel/random/boot_id
 writes:
   - "{data}/{name}"
   - "{data}/{name}/*"

@@ -17,7 +17,7 @@ export class Roles {
 /** The `create` operation never reruns for changed inputs, because it may create resources that hold data. */
 export const creating = "create";
 
-/** The marker of the `start` operation includes the item's revision, so a requested restart reruns it. */
+/** The marker of the `start` operation includes the item's revision and the host's boot, so a restart and a boot rerun it. */
 export const starting = "start";
 
 const lifecycle = new Roles([creating, "configure", starting], "modify", "stop", "delete");

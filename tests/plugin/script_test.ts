@@ -95,6 +95,52 @@ Deno.test("after a change, modify runs instead of the setup operations", () =>
     equal(await run(host, tables({ ...all, configure: { port: 81 } })), "modify");
   }));
 
+function boot({ machine: { disk } }: PluginHost, id: string): void {
+  const path = "/proc/sys/kernel/random/boot_id";
+  disk.makeDirectory("/proc/sys/kernel/random", 0o755, true);
+  if (disk.find(path)) disk.remove(path);
+  disk.writeNew(path, new TextEncoder().encode(`${id}\n`), 0o444);
+}
+
+for (const more of [{}, { modify: {} }]) {
+  Deno.test(`after a boot, a node with ${Object.keys(more).length} modify scripts is not ready until start has run again`, () =>
+    onHost(async (host) => {
+      const all = { create: {}, configure: {}, start: {}, stop: {}, ...more };
+      boot(host, "first");
+      equal(await run(host, tables(all)), "create configure start");
+      boot(host, "second");
+      equal((await host.call("script", "observe", [tables(all)])).items[0].phase, "pending");
+      equal(await run(host, tables(all)), "start");
+      const stopped = tables(all, { want: "stopped" });
+      equal(await run(host, stopped), "stop");
+      boot(host, "third");
+      equal(await run(host, stopped), "");
+      equal(await run(host, tables(all, { revision: 2 })), "start");
+      boot(host, "fourth");
+      equal(await run(host, tables(all, { revision: 3 })), "stop start");
+    }));
+}
+
+Deno.test("a start that was recorded without its boot runs again only after the next boot", () =>
+  onHost(async (host) => {
+    const node = tables({ start: {}, stop: {} });
+    equal(await run(host, node), "start");
+    boot(host, "first");
+    equal((await host.call("script", "observe", [node])).items[0].phase, "ready");
+    equal(await run(host, node), "");
+    boot(host, "second");
+    equal(await run(host, node), "start");
+  }));
+
+Deno.test("a boot reruns no script of a process", () =>
+  onHost(async (host) => {
+    const web = tables({ start: {} }, { properties: { command: ["/usr/bin/web"] } });
+    boot(host, "first");
+    await host.apply("process", "reconcile", [web]);
+    boot(host, "second");
+    deepEqual((await host.call("process", "reconcile", [web])).steps, []);
+  }));
+
 Deno.test("delete does not run for a moved node, and no script runs for a node that was never set up", () =>
   onHost(async (host) => {
     const all = { create: {}, start: {}, stop: {}, delete: {} };

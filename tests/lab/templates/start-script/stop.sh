@@ -1,0 +1,3 @@
+#!/bin/sh
+echo stop >>/root/scripts
+kill "$(cat /run/daemon.pid)"
