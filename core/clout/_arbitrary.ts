@@ -193,6 +193,8 @@ function substitution() {
     template: fc.string(),
     service: inner,
     capabilities: mapOf(record({ vertex: name, capability: name })),
+    operations: mapOf(name).filter(({ size }) => size > 0),
+    inputs: values().filter(({ size }) => size > 0),
   }, { requiredKeys: ["template", "capabilities"] });
 }
 

@@ -29,7 +29,7 @@ export function flatten(clout: Clout): Clout {
       });
       if (!vertex.substitution) names.push(name);
       if (!service) continue;
-      const inner = add(service, `${vertex.count === 1 ? name : `${name}-${vertex.index}`}.`);
+      const inner = add(service, innerPrefixOf({ ...vertex, name }));
       innerNames.set(name, [...innerNames.get(name) ?? [], ...inner]);
       names.push(...inner);
     }
@@ -64,6 +64,11 @@ export function flatten(clout: Clout): Clout {
     },
     vertexes,
   };
+}
+
+/** Returns the prefix of the inner names of a substituted node in a flattened graph. */
+export function innerPrefixOf({ name, count, index }: Vertex): string {
+  return `${count === 1 ? name : `${name}-${index}`}.`;
 }
 
 /** Prefixes a workflow's name, step targets and inlined workflows, which all refer to names in the inner service. */

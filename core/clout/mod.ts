@@ -25,6 +25,7 @@ export type {
   WorkflowStep,
 } from "./model.ts";
 export { flatten } from "./flatten.ts";
+export { Nesting } from "./nesting.ts";
 export { imageSourceOf } from "./image_source.ts";
 export {
   apply,

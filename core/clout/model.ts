@@ -80,6 +80,10 @@ export interface Substitution {
     string,
     { readonly vertex: string; readonly capability: string }
   >;
+  /** Maps operations of the substituted node, such as `admin.backup`, to workflows of the inner service. */
+  readonly operations?: ReadonlyMap<string, string>;
+  /** The inputs of the inner service, if it has workflows or triggers, which read the inputs when they run. */
+  readonly inputs?: ValueMap;
 }
 
 /** A TOSCA relationship from the vertex that contains the edge to the vertex `target`. */

@@ -126,6 +126,9 @@ function readSubstitution(fields: JsonFields | undefined): Substitution | undefi
       vertex: each.text("vertex"),
       capability: each.text("capability"),
     })),
+    ...(fields.has("operations") &&
+      { operations: fields.map("operations", (each) => each.text("workflow")) }),
+    ...(fields.has("inputs") && { inputs: fields.values("inputs") }),
   };
 }
 

@@ -112,6 +112,8 @@ function substitutionToJson(element: Substitution, options: CloutWriteOptions): 
       element.capabilities,
       ({ vertex, capability }) => ({ vertex, capability }),
     ),
+    operations: element.operations && mapToJson(element.operations, (workflow) => ({ workflow })),
+    inputs: element.inputs && valueMapToJson(element.inputs),
   });
 }
 

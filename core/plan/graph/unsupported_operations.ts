@@ -1,5 +1,12 @@
 import { type Problem, problem, type SourcePosition } from "../../base/mod.ts";
-import type { Activity, Clout, Interface, Vertex, Workflow } from "../../clout/mod.ts";
+import {
+  type Activity,
+  type Clout,
+  type Interface,
+  Nesting,
+  type Vertex,
+  type Workflow,
+} from "../../clout/mod.ts";
 import { isAutomatic, operationSide, runsAtDeploy } from "./operations.ts";
 import { triggerEvents } from "../runtime/workflow_progress.ts";
 
@@ -30,18 +37,18 @@ export function unsupportedOperationWarnings(clout: Clout): readonly Problem[] {
       )
     ),
   ]).filter(({ operation }) => !called.has(operation));
-  const names = new Set(workflows.map(({ name }) => name));
+  const nesting = new Nesting(clout);
   return [
     ...operationWarning(operations.map(({ name }) => name)),
     ...mappingWarning(nodes),
-    ...workflows.flatMap((each) => workflowWarnings(each, names, nodes)),
-    ...policies.flatMap(({ name, triggers = [] }) =>
+    ...workflows.flatMap((each) => workflowWarnings(each, nesting)),
+    ...policies.flatMap(({ name, targets, triggers = [] }) =>
       triggers.flatMap((trigger) => {
         const label = `Trigger "${name}.${trigger.name}"`;
         const { event, source } = trigger;
         if (triggerEvents.includes(event)) {
-          const owner = { label, prefix: prefixOf(name), targets: [], source };
-          return delegateWarnings(trigger.action, owner, names, nodes);
+          const owner = { label, prefix: nesting.prefixOf(name), targets, source };
+          return delegateWarnings(trigger.action, owner, nesting);
         }
         const known = triggerEvents.map((each) => `"${each}"`).join(", ");
         return [warning(`${label} will never run`, source, {
@@ -84,8 +91,7 @@ function operationWarning(names: readonly string[]): Problem[] {
 
 function workflowWarnings(
   { name, steps, implementation, outputs = [], source }: Workflow,
-  names: ReadonlySet<string>,
-  nodes: readonly Vertex[],
+  nesting: Nesting,
 ): Problem[] {
   const label = `Workflow "${name}"`;
   if (implementation !== undefined) {
@@ -106,12 +112,11 @@ function workflowWarnings(
         step.activities,
         {
           label: `Step "${step.name}" of workflow "${name}"`,
-          prefix: prefixOf(name),
+          prefix: nesting.prefixOf(name),
           targets: [step.target],
           source: step.source,
         },
-        names,
-        nodes,
+        nesting,
       )
     ),
   ];
@@ -129,12 +134,14 @@ function delegateWarnings(
     readonly targets: readonly string[];
     readonly source?: SourcePosition;
   },
-  names: ReadonlySet<string>,
-  nodes: readonly Vertex[],
+  nesting: Nesting,
 ): Problem[] {
-  const inner = nodes.filter(({ name }) => targets.includes(name)).map(({ id }) => `${id}.`);
-  return activities.filter(({ kind, name }) =>
-    kind === "delegate" && ![prefix, ...inner].some((each) => names.has(each + name))
+  const isInner = (activity: Activity): boolean => {
+    const nodes = nesting.targets(targets, prefix);
+    return nodes.length > 0 && nodes.every((node) => nesting.innerWorkflow(node, activity));
+  };
+  return activities.filter((each) =>
+    each.kind === "delegate" && !nesting.delegatedWorkflow(each.name, prefix) && !isInner(each)
   ).map(({ name }) =>
     warning(`${label} cannot run`, source, {
       why: `It delegates to the workflow "${name}", and the template has no such workflow`,
@@ -177,11 +184,6 @@ function warning(
 ): Problem {
   const where = position && { where: { position } };
   return problem("PLAN_NEVER_RUN", { severity: "warning", what, ...where, why, fix });
-}
-
-/** Returns the prefix that a substituting service adds to its names, which is the name of the substituted node. */
-function prefixOf(name: string): string {
-  return name.slice(0, name.lastIndexOf(".") + 1);
 }
 
 function listed(names: readonly string[]): string {

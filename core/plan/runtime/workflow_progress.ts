@@ -17,7 +17,11 @@ export interface RunStep {
 /** A set of parallel tasks, or the steps of a nested workflow. */
 export type RunActivity =
   | { readonly tasks: readonly RunTask[] }
-  | { readonly steps: readonly RunStep[] };
+  | {
+    readonly steps: readonly RunStep[];
+    /** The steps implement a substituted target, so they skip the instances that the enclosing step's filter excludes. */
+    readonly isFiltered?: true;
+  };
 
 /** The work of one host for one instance. */
 export interface RunTask {
@@ -64,10 +68,13 @@ export function tasksOf(steps: readonly RunStep[]): RunTask[] {
  * Computes the progress of a workflow. A step without predecessors starts immediately. Any other step starts once all
  * its predecessors have finished, at least one outcome leads to the step, and no predecessor that had to succeed has
  * failed.
+ *
+ * @param excluded The instances that the filter of an enclosing step excludes.
  */
 export function progressOf(
   steps: readonly RunStep[],
   stateOf: (task: RunTask) => TaskState | undefined,
+  excluded: ReadonlySet<string> = new Set(),
 ): RunProgress {
   const due: RunTask[] = [];
   const leftOut = new Set<string>();
@@ -79,7 +86,9 @@ export function progressOf(
       onSuccess.includes(step.name) || onFailure.includes(step.name)
     );
     const found = entryOf(step, before.map((each) => ({ step: each, ...endOf(each) })));
-    const end = found.state === "running" ? stepProgress(step, stateOf, due, leftOut) : found;
+    const end = found.state === "running"
+      ? stepProgress(step, stateOf, excluded, { due, leftOut })
+      : found;
     if (end.state === "left out") { for (const { id } of tasksOf([step])) leftOut.add(id); }
     ends.set(step.name, end);
     return end;
@@ -122,11 +131,11 @@ function entryOf(
 function stepProgress(
   { activities }: RunStep,
   stateOf: (task: RunTask) => TaskState | undefined,
-  due: RunTask[],
-  leftOut: Set<string>,
+  excluded: ReadonlySet<string>,
+  { due, leftOut }: { readonly due: RunTask[]; readonly leftOut: Set<string> },
 ): StepEnd {
   /** The instances that the step's filter excludes. */
-  const without = new Set<string>();
+  const without = new Set(excluded);
   for (const [index, activity] of activities.entries()) {
     let state: RunProgress["state"];
     if ("tasks" in activity) {
@@ -142,7 +151,7 @@ function stepProgress(
       const hasFailed = tasks.some((each) => stateOf(each) === "failed");
       state = open.length > 0 ? "running" : hasFailed ? "failed" : "done";
     } else {
-      const inner = progressOf(activity.steps, stateOf);
+      const inner = progressOf(activity.steps, stateOf, activity.isFiltered ? without : excluded);
       due.push(...inner.due);
       for (const each of inner.leftOut) leftOut.add(each);
       state = inner.state;

@@ -11,6 +11,7 @@ import {
   secretInputsKey,
   separateFirstReleaseValues,
   separateOwnValues,
+  type Substitution,
   type Value,
   type ValueMap,
   type Vertex,
@@ -111,22 +112,35 @@ function toVertex(service: Instantiation, node: GraphNode): Vertex {
         toEdge(service, each)
       )
     ),
-    ...(node.substitution
-      ? {
-        substitution: {
-          template: node.substitution.template,
-          service: toClout(node.substitution.graph as Instantiation),
-          capabilities: new Map(
-            [...node.substitution.capabilities].map(([name, { node, name: capability }]) => [
-              name,
-              { vertex: node.id, capability },
-            ]),
-          ),
-        },
-      }
-      : {}),
+    ...(node.substitution && { substitution: toSubstitution(node.substitution) }),
     source: positionOf(template.key),
   }, type.own);
+}
+
+function toSubstitution(
+  { template, graph, capabilities }: NonNullable<GraphNode["substitution"]>,
+): Substitution {
+  const inner = graph as Instantiation;
+  const service = toClout(inner);
+  const interfaces = inner.parts.definition.substitution_mappings?.interfaces?.values() ?? [];
+  const operations = new Map(
+    [...interfaces].flatMap(({ name, value }) =>
+      [...value.values()].map((each) => [`${name}.${each.name}`, each.value.value] as const)
+    ),
+  );
+  const { inputs, policies, workflows } = service.service;
+  const readsInputs = workflows !== undefined || policies.some(({ triggers }) => triggers);
+  return {
+    template,
+    service,
+    capabilities: new Map(
+      [...capabilities].map((
+        [name, each],
+      ) => [name, { vertex: each.node.id, capability: each.name }]),
+    ),
+    ...(operations.size > 0 && { operations }),
+    ...(readsInputs && inputs.size > 0 && { inputs }),
+  };
 }
 
 function toCapability(capability: GraphCapability): Capability {

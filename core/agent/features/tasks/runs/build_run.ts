@@ -1,12 +1,12 @@
 import { didYouMean, fail, Float, formatServiceRef, type Json } from "../../../../base/mod.ts";
 import type { Value, ValueMap, Workflow } from "../../../../clout/mod.ts";
-import { type Instance, type RunStep, topologicalOrder } from "../../../../plan/mod.ts";
+import { type Instance, type RunStep, tasksOf, topologicalOrder } from "../../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { Language } from "../../../services/packages/language.ts";
 import type { EvaluationPlace } from "../../../services/state/evaluation.ts";
 import { jsonToValue } from "../../../services/state/values.ts";
 import { instanceKey, isOrdering, wire } from "../../../services/state/wiring.ts";
-import { prefixOf, type Scope, scriptOf, StepBuilder, withoutNulls } from "./step_builder.ts";
+import { type Scope, scriptOf, StepBuilder, type Target, withoutNulls } from "./step_builder.ts";
 import type { RunRequest } from "./requests.ts";
 
 /** The maximum number of names in an error message. */
@@ -20,8 +20,10 @@ export function buildSteps(
 ): RunStep[] {
   const wiring = wire(snapshot.clout, snapshot.instances);
   const builder = new StepBuilder(snapshot, wiring, language);
-  const workflow = builder.workflow(request.name);
-  if (workflow === undefined) return [operationStep(snapshot, builder, request)];
+  const workflow = builder.nesting.workflow(request.name);
+  if (workflow === undefined) {
+    return requireTasks(snapshot, request.name, [operationStep(snapshot, builder, request)]);
+  }
   if (request.instances?.length) {
     fail("AGENT_RUN_INPUT", {
       what: `Cannot run workflow "${workflow.name}" on selected instances`,
@@ -36,10 +38,11 @@ export function buildSteps(
       fix: "Leave out --parallel, or run an operation",
     });
   }
-  const inputs = workflowInputs(snapshot, workflow, request.inputs ?? {});
+  const prefix = builder.nesting.prefixOf(workflow.name);
+  const inputs = workflowInputs(builder.nesting.inputsOf(prefix), workflow, request.inputs ?? {});
   if (workflow.precondition !== undefined) {
     const label = `workflow "${workflow.name}"`;
-    const scope: Scope = { inputs, prefix: prefixOf(workflow.name), path: "", depth: 0, label };
+    const scope: Scope = { inputs, prefix, path: "", depth: 0, label };
     const { elsewhere, attributes, clout, instances } = snapshot;
     const place: EvaluationPlace = {
       ...{ clout, wiring, instances, attributes },
@@ -60,7 +63,17 @@ export function buildSteps(
       });
     }
   }
-  return builder.workflowSteps(workflow, inputs);
+  return requireTasks(snapshot, workflow.name, builder.workflowSteps(workflow, inputs));
+}
+
+/** A run without tasks would be reported as a success, although nothing has happened. */
+function requireTasks({ ref }: ServiceSnapshot, name: string, steps: RunStep[]): RunStep[] {
+  if (tasksOf(steps).length > 0) return steps;
+  fail("AGENT_RUN_REFUSED", {
+    what: `Cannot run "${name}": it has no tasks`,
+    why: "Its targets have no instances, or no scripts for the operations that it calls",
+    fix: `Compare the targets and operations with: khutulun instance list ${formatServiceRef(ref)}`,
+  });
 }
 
 /** Returns the step that runs an operation on instances in dependency order, like a deploy. */
@@ -78,10 +91,12 @@ function operationStep(
     if (found === undefined) refuseInstance(snapshot, id, present);
     if (!hasScript(found)) refuseName(snapshot, name, [found], ` for ${id}`);
   }
+  const mapped = named.length === 0 ? mappedTargets(builder, name) : [];
+  const isMapped = (each: Instance) => mapped.some(({ instances }) => instances.includes(each));
   const chosen = present.filter((each) =>
-    hasScript(each) && (named.length === 0 || named.includes(each.id))
+    hasScript(each) && !isMapped(each) && (named.length === 0 || named.includes(each.id))
   );
-  if (chosen.length === 0) refuseName(snapshot, name, present);
+  if (chosen.length === 0 && mapped.length === 0) refuseName(snapshot, name, present);
   const values = new Map(
     Object.entries(inputs).map(([input, value]) => {
       if (/^[^=\0]+$/.test(input)) return [input, jsonToValue(value)] as const;
@@ -89,7 +104,15 @@ function operationStep(
     }),
   );
   const scope = { inputs: new Map(), prefix: "", depth: 0, label: `"${name}"` };
-  const levels = inLevels(snapshot, chosen, /\.(stop|delete)$/.test(name));
+  // The first instance of a substituted node stands for the node in the order.
+  const targets = new Map([
+    ...chosen.map((each): Target => ({
+      node: clout.vertexes.get(each.vertex)!,
+      instances: [each],
+    })),
+    ...mapped,
+  ].map((each) => [each.instances[0], each]));
+  const levels = inLevels(snapshot, [...targets.keys()], /\.(stop|delete)$/.test(name));
   const groups = levels.flatMap((level) => {
     const size = Math.min(parallel, level.length);
     return Array.from(
@@ -99,12 +122,29 @@ function operationStep(
   });
   return {
     name,
-    activities: groups.map((group) => ({
-      tasks: builder.calls({ name, inputs: values }, group, { ...scope, path: name }),
-    })),
+    activities: groups.flatMap((group) =>
+      builder.operation(
+        { kind: "call_operation", name, inputs: values },
+        group.map((each) => targets.get(each)!),
+        { ...scope, path: name },
+      )
+    ),
     onSuccess: [],
     onFailure: [],
   };
+}
+
+/** Returns the outermost substituted nodes whose templates map an operation to a workflow. */
+function mappedTargets(builder: StepBuilder, name: string): Target[] {
+  const targets: Target[] = [];
+  // A substituted node precedes its inner nodes.
+  for (const node of builder.nesting.clout.vertexes.values()) {
+    if (!builder.nesting.innerWorkflow(node, { kind: "call_operation", name })) continue;
+    const target = builder.target(node);
+    const [first] = target.instances;
+    if (first && !targets.some(({ instances }) => instances.includes(first))) targets.push(target);
+  }
+  return targets;
 }
 
 /** Groups instances into levels. An instance depends only on instances in earlier levels. */
@@ -132,11 +172,11 @@ function inLevels(
 }
 
 function workflowInputs(
-  { clout }: ServiceSnapshot,
+  ofService: ValueMap,
   { name, inputs, inputTypes }: Workflow,
   given: Readonly<Record<string, Json>>,
 ): ValueMap {
-  const values = new Map<string, Value>([...clout.service.inputs, ...withoutNulls(inputs)]);
+  const values = new Map<string, Value>([...ofService, ...withoutNulls(inputs)]);
   for (const [input, value] of Object.entries(given)) {
     if (!inputs.has(input)) {
       const names = [...inputs.keys()];

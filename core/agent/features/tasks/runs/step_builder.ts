@@ -1,7 +1,10 @@
 import { fail } from "../../../../base/mod.ts";
 import {
   type Activity,
+  type Edge,
   type Interface,
+  Nesting,
+  type Operation,
   type Value,
   type ValueMap,
   valueMapToJson,
@@ -39,25 +42,29 @@ export interface Scope {
   readonly label: string;
 }
 
+/** A node that activities apply to, which is their `SELF`. The instances of a substituted node are those of its inner nodes. */
+export interface Target {
+  readonly node: Vertex;
+  readonly instances: readonly Instance[];
+}
+
 /** Expands a template's workflow steps and activities into tasks for hosts. */
 export class StepBuilder {
+  readonly nesting: Nesting;
   readonly #snapshot: ServiceSnapshot;
   readonly #wiring: Wiring;
   readonly #language: Pick<Language, "bind">;
   #tasks = 0;
 
   constructor(snapshot: ServiceSnapshot, wiring: Wiring, language: Pick<Language, "bind">) {
+    this.nesting = new Nesting(snapshot.clout);
     this.#snapshot = snapshot;
     this.#wiring = wiring;
     this.#language = language;
   }
 
-  workflow(name: string): Workflow | undefined {
-    return this.#snapshot.clout.service.workflows?.find((each) => each.name === name);
-  }
-
   workflowSteps(workflow: Workflow, inputs: ValueMap, path = "", depth = 0): RunStep[] {
-    const prefix = prefixOf(workflow.name);
+    const prefix = this.nesting.prefixOf(workflow.name);
     if (depth > depthMax) {
       refuse(
         `workflow "${workflow.name}"`,
@@ -73,12 +80,12 @@ export class StepBuilder {
     return workflow.steps.map((step) => {
       const label = `step "${step.name}" of workflow "${workflow.name}"`;
       const scope = { inputs, prefix, path: `${path}${step.name}`, depth, label };
-      const instances = this.#instancesOf(step.target);
+      const targets = this.nesting.targets([step.target], prefix).map((each) => this.target(each));
       return {
         name: step.name,
         activities: [
-          ...this.#filter(step, instances, scope),
-          ...this.activities(step.activities, instances, scope, step.requirement),
+          ...this.#filter(step, targets, scope),
+          ...this.activities(step.activities, targets, scope, step.requirement),
         ],
         onSuccess: step.onSuccess,
         onFailure: step.onFailure,
@@ -86,49 +93,91 @@ export class StepBuilder {
     });
   }
 
-  /** Expands activities for the instances, or for their relationships if `requirement` is given. */
+  /** Expands activities for the targets, or for their relationships if `requirement` is given. */
   activities(
     activities: readonly Activity[],
-    instances: readonly Instance[],
+    targets: readonly Target[],
     scope: Scope,
     requirement?: string,
   ): RunActivity[] {
     return activities.flatMap((each, index) => {
       const at = { ...scope, path: `${scope.path}.${index}` };
-      if (each.kind === "call_operation") {
-        return [{ tasks: this.calls(each, instances, at, requirement) }];
-      }
       if (each.kind === "set_state") {
-        const tasks = instances.map((instance): RunTask => ({
+        const tasks = targets.flatMap(({ instances }) => instances).map((instance): RunTask => ({
           ...this.#task(instance, at),
           does: "set",
           name: each.name,
         }));
         return [{ tasks }];
       }
-      return this.#nestedWorkflow(each, instances, at);
+      if (each.kind === "call_operation") return this.operation(each, targets, at, requirement);
+      const [inner, others] = this.#byInnerWorkflow(each, targets);
+      const isOwn = inner.length === 0 || others.length > 0;
+      return inParallel(
+        isOwn ? this.#ownWorkflow(each, others, at) : [],
+        inner.map((target) => this.#innerWorkflow(each, target, at)),
+      );
     });
   }
 
+  /** Returns a node with the instances that implement it. */
+  target(node: Vertex): Target {
+    const ids = new Set(this.nesting.implementation(node).map(({ id }) => id));
+    const instances = this.#snapshot.instances.filter(({ vertex, want }) =>
+      want !== "absent" && ids.has(vertex)
+    );
+    return { node, instances };
+  }
+
+  /** Calls an operation. A substituted node runs the workflow that is mapped to the operation, or else passes the call to its inner nodes. */
+  operation(
+    activity: Activity,
+    targets: readonly Target[],
+    scope: Scope,
+    requirement?: string,
+  ): RunActivity[] {
+    const tasks: RunTask[] = [];
+    const workflows: RunActivity[][] = [];
+    const call = ({ node, instances }: Target, bound: Activity): void => {
+      if (requirement === undefined && this.nesting.innerWorkflow(node, bound)) {
+        workflows.push(this.#innerWorkflow(bound, { node, instances }, scope));
+      } else if (requirement === undefined && node.substitution) {
+        const inputs = this.#bindAll(bound.inputs, node, scope);
+        for (const child of this.nesting.children(node).map((each) => this.target(each))) {
+          const chosen = child.instances.filter((each) => instances.includes(each));
+          if (chosen.length > 0) call({ ...child, instances: chosen }, { ...bound, inputs });
+        }
+      } else tasks.push(...this.#calls(bound, { node, instances }, scope, requirement));
+    };
+    for (const target of targets) call(target, activity);
+    return inParallel(workflows.length > 0 && tasks.length === 0 ? [] : [{ tasks }], workflows);
+  }
+
   /** Returns the tasks that call an operation. Instances without a script for the operation are skipped. */
-  calls(
+  #calls(
     { name, inputs }: Pick<Activity, "name" | "inputs">,
-    instances: readonly Instance[],
+    { node, instances }: Target,
     scope: Scope,
     requirement?: string,
   ): RunTask[] {
+    // An inner node fulfils the requirement of a substituted node under another name.
+    const required = node.edges.filter((each) => each.name === requirement);
+    const isRequired = (edge: Edge): boolean =>
+      node.substitution
+        ? required.some(({ target }) => target === edge.target)
+        : edge.name === requirement;
     return instances.flatMap((instance) => {
       const vertex = this.#vertex(instance);
       const task = (more: Partial<RunTask>): RunTask => ({
         ...this.#task(instance, scope),
         does: "call",
         name,
-        ...(inputs.size > 0 && { inputs: valueMapToJson(this.#bindAll(inputs, vertex, scope)) }),
+        ...(inputs.size > 0 && { inputs: valueMapToJson(this.#bindAll(inputs, node, scope)) }),
         ...more,
       });
       if (requirement === undefined) return scriptOf(vertex, name) ? [task({})] : [];
       const links = this.#wiring.outgoing.get(instanceKey(instance)) ?? [];
-      return links.filter(({ edge }) => edge.name === requirement).flatMap((link) => {
+      return links.filter(({ edge }) => isRequired(edge)).flatMap((link) => {
         const found = scriptOf(link.edge, name);
         const { host } = found && operationSide(...found) === "target" ? link.target : link.source;
         return found ? [task({ id: `${scope.path}/${link.id}`, link: link.id, host })] : [];
@@ -144,48 +193,66 @@ export class StepBuilder {
     refuse(label, "problem" in bound ? bound.problem : `A value waits for ${bound.waitsFor}`);
   }
 
-  #filter({ filter }: WorkflowStep, instances: readonly Instance[], scope: Scope): RunActivity[] {
+  #filter({ filter }: WorkflowStep, targets: readonly Target[], scope: Scope): RunActivity[] {
     if (filter === undefined) return [];
     const at = { ...scope, path: `${scope.path}.filter` };
-    const tasks = instances.map((instance): RunTask => ({
-      ...this.#task(instance, at),
-      does: "check",
-      name: "filter",
-      condition: valueToJson(this.bind(filter, this.#vertex(instance), scope)),
-      isFilter: true,
-    }));
+    const tasks = targets.flatMap(({ node, instances }) =>
+      instances.map((instance): RunTask => ({
+        ...this.#task(instance, at),
+        does: "check",
+        name: "filter",
+        condition: valueToJson(this.bind(filter, node, scope)),
+        isFilter: true,
+      }))
+    );
     return [{ tasks }];
+  }
+
+  /** Separates the targets whose substituting template has a workflow for the activity from the other targets. */
+  #byInnerWorkflow(activity: Activity, targets: readonly Target[]): [Target[], Target[]] {
+    const inner = targets.filter(({ node }) => this.nesting.innerWorkflow(node, activity));
+    return [inner, targets.filter((each) => !inner.includes(each))];
+  }
+
+  /** Runs a workflow of the activity's own template once, if a target has an instance. */
+  #ownWorkflow(activity: Activity, targets: readonly Target[], scope: Scope): RunActivity[] {
+    const { kind, name, inputs } = activity;
+    const target = targets.find(({ instances }) => instances.length > 0);
+    if (target === undefined) return [];
+    const workflow = kind === "delegate"
+      ? this.nesting.delegatedWorkflow(name, scope.prefix)
+      : this.nesting.workflow(name);
+    if (workflow === undefined) {
+      refuse(scope.label, `It calls the workflow "${name}", which the service does not define`);
+    }
+    return this.#nestedWorkflow(workflow, inputs, target, scope);
+  }
+
+  #innerWorkflow(activity: Activity, target: Target, scope: Scope): RunActivity[] {
+    const { node, instances } = target;
+    if (instances.length === 0) return [];
+    const workflow = this.nesting.innerWorkflow(node, activity)!;
+    const assigned = activity.kind === "call_operation" && operationOf(node, activity.name);
+    const inputs = new Map([...assigned ? assigned.inputs : [], ...activity.inputs]);
+    const path = `${scope.path}.${this.nesting.prefixOf(workflow.name).slice(0, -1)}`;
+    return this.#nestedWorkflow(workflow, inputs, target, { ...scope, path })
+      .map((each) => "steps" in each ? { ...each, isFiltered: true } : each);
   }
 
   /** Expands a nested workflow into a check of its precondition, followed by its steps. */
   #nestedWorkflow(
-    { kind, name, inputs }: Activity,
-    instances: readonly Instance[],
+    workflow: Workflow,
+    inputs: ValueMap,
+    { node, instances: [first] }: Target,
     scope: Scope,
   ): RunActivity[] {
-    const [first] = instances;
-    if (first === undefined) return [];
-    const self = this.#vertex(first);
-    const workflow = this.workflow(name) ??
-      (kind === "delegate"
-        ? this.workflow(`${self.id}.${name}`) ?? this.workflow(scope.prefix + name)
-        : undefined);
-    if (workflow === undefined) {
-      refuse(
-        scope.label,
-        `It calls the workflow "${name}", which the service does not define`,
-      );
-    }
-    const given = this.#bindAll(inputs, self, scope);
-    const known = new Map([
-      ...this.#snapshot.clout.service.inputs,
+    const prefix = this.nesting.prefixOf(workflow.name);
+    const all = new Map([
+      ...this.nesting.inputsOf(prefix),
       ...withoutNulls(workflow.inputs),
+      ...this.#bindAll(inputs, node, scope),
     ]);
-    const inside = {
-      ...scope,
-      inputs: new Map([...known, ...given]),
-      prefix: prefixOf(workflow.name),
-    };
+    const inside = { ...scope, inputs: all, prefix };
     const path = `${scope.path}.`;
     const check: RunTask | undefined = workflow.precondition === undefined ? undefined : {
       ...this.#task(first, { ...scope, path: `${path}precondition` }),
@@ -209,16 +276,24 @@ export class StepBuilder {
   #vertex({ vertex }: Instance): Vertex {
     return this.#snapshot.clout.vertexes.get(vertex)!;
   }
+}
 
-  /** Returns the instances of a node template or of a group. */
-  #instancesOf(target: string): Instance[] {
-    const { clout, instances } = this.#snapshot;
-    const group = clout.service.groups.find(({ name }) => name === target);
-    const names = new Set([target, ...group?.members ?? []]);
-    return instances.filter(({ vertex, want }) =>
-      want !== "absent" && names.has(clout.vertexes.get(vertex)?.name ?? "")
-    );
-  }
+/** Runs the workflows of substituted nodes beside the activities of the other targets. */
+function inParallel(own: RunActivity[], inner: readonly RunActivity[][]): RunActivity[] {
+  const branches = [own, ...inner].filter((each) => each.length > 0);
+  if (branches.length <= 1) return branches.flat();
+  const steps = branches.map((activities, index) => ({
+    name: String(index),
+    activities,
+    onSuccess: [],
+    onFailure: [],
+  }));
+  return [{ steps, isFiltered: true }];
+}
+
+function operationOf({ interfaces }: Vertex, name: string): Operation | undefined {
+  const dot = name.lastIndexOf(".");
+  return interfaces.get(name.slice(0, dot))?.operations.get(name.slice(dot + 1));
 }
 
 /** Returns an operation's interface and name, or `undefined` if the operation has no script. */
@@ -235,11 +310,6 @@ export function scriptOf(
 /** Drops null values, so that inputs without a default count as missing. */
 export function withoutNulls(values: ValueMap): ValueMap {
   return new Map([...values].filter(([, value]) => value !== null));
-}
-
-/** Returns a name's prefix. Names in a substituting service start with the name of the substituted node. */
-export function prefixOf(workflow: string): string {
-  return workflow.slice(0, workflow.lastIndexOf(".") + 1);
 }
 
 function refuse(label: string, why: string): never {

@@ -6,21 +6,17 @@ import {
   type ServiceRef,
   stableJson,
 } from "../../../../base/mod.ts";
-import { type Policy, type Trigger, vertexToJson } from "../../../../clout/mod.ts";
-import { type Instance, triggerEventOf } from "../../../../plan/mod.ts";
+import { tasksOf, triggerEventOf } from "../../../../plan/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import {
-  observedHere,
-  readServiceState,
-  type ServiceState,
-} from "../../../services/state/service_state.ts";
+import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";
 import type { PersistedRunState } from "./persisted_run_state.ts";
-import { prefixOf, type Scope, StepBuilder } from "./step_builder.ts";
+import { type Scope, StepBuilder } from "./step_builder.ts";
+import { type Occurrence, occurrencesIn, subjectsIn } from "./trigger_events.ts";
 import type { RunHandler } from "./run_handler.ts";
 import { snapshotWithRunState } from "./task_runner.ts";
 
@@ -38,17 +34,6 @@ const idLength = 8;
 interface Fired {
   readonly timesMs: readonly number[];
   readonly lastMs: number;
-}
-
-/** An event of an instance that matches a trigger. */
-interface Occurrence {
-  readonly policy: Policy;
-  readonly trigger: Trigger;
-  readonly instance: Instance;
-  /** Identifies the pair of trigger and instance. */
-  readonly key: string;
-  /** Identifies this occurrence of the event. */
-  readonly event: string;
 }
 
 /** Starts runs when an event of a local instance matches a policy's trigger. */
@@ -72,11 +57,12 @@ export class TriggerController {
     this.#queue = new WorkQueue(context.clock, formatServiceRef);
   }
 
-  /** Checks a service's triggers whenever a pass reports progress. */
+  /** Checks a service's triggers whenever a pass reports progress, or another host writes its status. */
   controller(): Controller<ServiceRef> {
     const onProgress = (enqueue: (ref: ServiceRef) => void) =>
       this.#context.bus.listen((signal) => {
-        if (signal.kind === "progress" && this.#services.has(formatServiceRef(signal.ref))) {
+        const isChange = signal.kind === "progress" || signal.kind === "observed";
+        if (isChange && this.#services.has(formatServiceRef(signal.ref))) {
           enqueue(signal.ref);
         }
       });
@@ -119,7 +105,7 @@ export class TriggerController {
       if (!isFirst) await this.#fire(state, each);
       seen[each.key] = each.event;
     }
-    const known = new Set(targetsIn(state, this.#context.host).map(({ key }) => key));
+    const known = new Set(subjectsIn(state, this.#context.host).map(({ key }) => key));
     const remaining = Object.fromEntries(Object.entries(seen).filter(([key]) => known.has(key)));
     if (!sameJson(remaining, before)) await this.#runState.recordEvents(ref, remaining);
   }
@@ -152,17 +138,19 @@ export class TriggerController {
     }
   }
 
-  /** Returns the steps of a trigger's action, or `undefined` if the trigger's condition is not true. */
-  async #stepsOf(state: ServiceState, { policy, trigger, instance }: Occurrence, name: string) {
+  /** Returns the steps of a trigger's action, or `undefined` if the trigger's condition is not true or the action has no tasks. */
+  async #stepsOf(state: ServiceState, occurrence: Occurrence, name: string) {
+    const { policy, trigger, instance, node, isWhole } = occurrence;
     const snapshot = await snapshotWithRunState(this.#context, state);
     const { attributes, clout, elsewhere, instances } = snapshot;
     const wiring = wire(clout, instances);
     const builder = new StepBuilder(snapshot, wiring, this.#context.language);
     const label = `trigger "${name}"`;
-    const inputs = clout.service.inputs;
-    const scope: Scope = { inputs, prefix: prefixOf(policy.name), path: name, depth: 0, label };
+    const prefix = builder.nesting.prefixOf(policy.name);
+    const inputs = builder.nesting.inputsOf(prefix);
+    const scope: Scope = { inputs, prefix, path: name, depth: 0, label };
     if (trigger.condition !== undefined) {
-      const bound = builder.bind(trigger.condition, clout.vertexes.get(instance.vertex), scope);
+      const bound = builder.bind(trigger.condition, node, scope);
       const found = snapshot.evaluate(bound, {
         ...{ attributes, clout, instance, instances, wiring },
         ...(elsewhere && { elsewhere }),
@@ -170,8 +158,13 @@ export class TriggerController {
       });
       if (!("value" in found) || found.value !== true) return undefined;
     }
-    const activities = builder.activities(trigger.action, [instance], scope);
-    return [{ name, activities, onSuccess: [], onFailure: [] }];
+    const action = trigger.action.map((each) =>
+      each.kind === "inline" ? { ...each, name: prefix + each.name } : each
+    );
+    const target = isWhole ? builder.target(node) : { node, instances: [instance] };
+    const activities = builder.activities(action, [target], scope);
+    const steps = [{ name, activities, onSuccess: [], onFailure: [] }];
+    return tasksOf(steps).length > 0 ? steps : undefined;
   }
 
   /**
@@ -192,43 +185,4 @@ export class TriggerController {
       ? ""
       : `It has run ${runsPerHourMax} times within an hour, and is paused until its event has not occurred for an hour`;
   }
-}
-
-/** Returns the events that currently match triggers, for the instances on a host. */
-function occurrencesIn(state: ServiceState, host: string): Occurrence[] {
-  const { clout } = state.graph!.spec;
-  return targetsIn(state, host).flatMap(({ policy, trigger, instance, key }) => {
-    const kind = triggerEventOf(trigger);
-    const found = observedHere(state, instance);
-    if (found === undefined || found.epoch < instance.epoch || found.outdated) return [];
-    const isNewest = (state.observed.get(host)?.acted ?? 0) >= state.graph!.generation;
-    if (found.phase !== (kind === "failed" ? "failed" : "ready")) return [];
-    if (kind === "changed" && !isNewest) return [];
-    const vertex = clout.vertexes.get(instance.vertex)!;
-    const event = kind === "changed"
-      ? sha256(stableJson(vertexToJson(vertex, { withoutSources: true })))
-      : `${found.epoch}.${found.revision}.${found.since}.${found.attributes.pid ?? ""}`;
-    return [{ policy, trigger, instance, key, event }];
-  });
-}
-
-function targetsIn({ graph, instances }: ServiceState, host: string): Omit<Occurrence, "event">[] {
-  const { clout } = graph!.spec;
-  const here = instances.filter((each) => each.host === host && each.want === "running");
-  return clout.service.policies.flatMap((policy) => {
-    const groups = clout.service.groups.filter(({ name }) => policy.targets.includes(name));
-    const names = new Set([...policy.targets, ...groups.flatMap(({ members }) => members)]);
-    const targets = here.filter(({ vertex }) =>
-      names.size === 0 || names.has(clout.vertexes.get(vertex)?.name ?? "")
-    );
-    const triggers = (policy.triggers ?? []).filter((each) => triggerEventOf(each) !== undefined);
-    return triggers.flatMap((trigger) =>
-      targets.map((instance) => ({
-        policy,
-        trigger,
-        instance,
-        key: `${policy.name}.${trigger.name} ${instance.id}`,
-      }))
-    );
-  });
 }
