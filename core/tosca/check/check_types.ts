@@ -3,7 +3,7 @@ import { conform } from "../functions/conform.ts";
 import { evaluate } from "../functions/evaluate.ts";
 import type { StaticScope } from "../functions/scope.ts";
 import { readVersion } from "../functions/text_types.ts";
-import type { View } from "../functions/views.ts";
+import type { NodeView, View } from "../functions/views.ts";
 import { isConstant, parseExpression } from "../read/expression.ts";
 import type {
   AnyType,
@@ -11,6 +11,7 @@ import type {
   InterfaceSlot,
   Model,
   NodeType,
+  Parameter,
   PolicyType,
   RelationshipType,
   Schema,
@@ -41,7 +42,8 @@ function checkTypeValue(
   const expression = parseExpression(node, model.report);
   if (!expression) return;
   if (!isConstant(expression)) {
-    return checkExpression(expression, openScope(model, toscaFile), schema, label);
+    const self: View = { ...anyNode, mayBeRelationship: true };
+    return checkExpression(expression, { ...openScope(model, toscaFile), self }, schema, label);
   }
   const scope = { model, toscaFile };
   const datum = evaluate(expression, scope);
@@ -55,10 +57,11 @@ function checkClause(model: Model, clause: Clause, schema: Schema, label: string
   checkExpression(clause.expression, scope, boolean, `the validation of ${label}`);
 }
 
+const anyNode: NodeView = { kind: "node", label: "SELF", type: undefined, isOpen: true };
+
 /** Returns a scope in which `SELF` has an unknown type, so only the syntax of paths is checked. */
 function openScope(model: Model, toscaFile: ToscaFile): StaticScope {
-  const self: View = { kind: "node", label: "SELF", type: undefined, isOpen: true };
-  return { model, toscaFile, self, hasNodeIndex: true, hasRelationshipIndex: true };
+  return { model, toscaFile, self: anyNode, hasNodeIndex: true, hasRelationshipIndex: true };
 }
 
 const typeSections: readonly TypeSection[] = [
@@ -276,14 +279,20 @@ function checkInterfaceValues(
       checkValueNode(sited.node, { ...scope, toscaFile: sited.toscaFile }, schema, what)
     );
   };
-  for (const input of parts.inputs.values()) {
-    checkValue(input.fixed, input.schema, `input "${input.name}" of ${label}`);
-  }
+  const checkInput = ({ name, fixed, schema, default: fallback }: Parameter, owner: string) => {
+    checkValue(fixed, schema, `input "${name}" of ${owner}`);
+    // `checkTypeValue` has also accepted the paths of a relationship.
+    if (self?.kind !== "node" || fallback?.toscaFile !== toscaFile) return;
+    const what = `the default of input "${name}" of ${owner}`;
+    model.defer(() => {
+      if (model.report.hasErrorIn(fallback.node)) return;
+      checkValueNode(fallback.node, openScope(model, toscaFile), undefined, what);
+    });
+  };
+  for (const input of parts.inputs.values()) checkInput(input, label);
   for (const operation of [...parts.operations.values(), ...parts.notifications.values()]) {
     const owner = `"${operation.name}" of ${label}`;
-    for (const input of operation.inputs.values()) {
-      checkValue(input.fixed, input.schema, `input "${input.name}" of ${owner}`);
-    }
+    for (const input of operation.inputs.values()) checkInput(input, owner);
     for (const { name, mapping, schema } of operation.outputs.values()) {
       if (mapping && mapping.toscaFile === toscaFile && self) {
         const label = `output "${name}" of ${owner}`;

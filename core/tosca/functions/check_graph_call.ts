@@ -158,6 +158,9 @@ function checkPathCall(call: CallExpression, scope: StaticScope): Schema | undef
     });
     return undefined;
   }
+  if (scope.self?.kind === "node" && scope.self.mayBeRelationship && startsAtRelationship(args)) {
+    return checkPathCall(call, { ...scope, self: anyRelationship });
+  }
   // An expression in a type definition may have no SELF yet. It is then checked where the type is used.
   const self = scope.self?.kind === "relationship"
     ? "relationship"
@@ -188,6 +191,23 @@ function checkPathCall(call: CallExpression, scope: StaticScope): Schema | undef
   return isMany && nested
     ? { type: scope.model.builtIn("list"), clauses: [], entry: nested }
     : nested;
+}
+
+const anyRelationship: View = {
+  kind: "relationship",
+  label: "SELF",
+  slot: undefined,
+  isOpen: true,
+  source: undefined,
+  target: undefined,
+  capability: undefined,
+};
+
+/** Whether a path is valid only if `SELF` is a relationship. After a node, `CAPABILITY` is followed by two names. */
+function startsAtRelationship(args: readonly PathArgument[]): boolean {
+  const [first, second] = args.map(({ content }) => content);
+  return first === "SELF" &&
+    (second === "SOURCE" || second === "TARGET" || second === "CAPABILITY" && args.length === 3);
 }
 
 function argumentOf(expression: Expression): PathArgument {

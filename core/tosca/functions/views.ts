@@ -13,6 +13,8 @@ export interface NodeView {
   readonly type: NodeType | undefined;
   /** Whether the actual node may have a derived type with additional definitions. */
   readonly isOpen: boolean;
+  /** Set for the `SELF` of a definition that a node type or a relationship type may use. */
+  readonly mayBeRelationship?: true;
   /** The names of the artifacts that the node template adds to those of its type. */
   readonly artifacts?: ReadonlySet<string>;
   /** Returns the node template that a requirement explicitly targets. */
