@@ -3,6 +3,7 @@ import type { Entries, Entry } from "../read/grammar.ts";
 import { type ParameterDefinition, readAsLongParameter } from "../read/parameter_definition.ts";
 import { placeOf } from "../read/report.ts";
 import type { Model, Parameter, ScopedValue, ToscaFile } from "./model.ts";
+import { optionalDefaultFix } from "./properties.ts";
 import { resolveSchema } from "./schema.ts";
 
 /**
@@ -78,7 +79,7 @@ function resolveParameter(
     model.report.error("TOSCA_DEFAULT_OPTIONAL", definition.default.site ?? definition.default, {
       what: `Cannot give ${label} a default: it is not required`,
       why: "A parameter that is not required stays undefined without a value",
-      fix: 'Remove "default", or remove "required: false"',
+      fix: optionalDefaultFix(inherited),
     });
   }
   const scoped = (node: YamlNode | undefined, known: ScopedValue | undefined) =>

@@ -203,11 +203,18 @@ function resolveDefault(
     model.report.error("TOSCA_DEFAULT_OPTIONAL", at, {
       what: `Cannot give ${label} a default: it is not required`,
       why: "A property that is not required stays undefined without a value",
-      fix: 'Remove "default", or remove "required: false"',
+      fix: optionalDefaultFix(inherited),
     });
     return undefined;
   }
   return { node: definition.default, toscaFile };
+}
+
+/** A refinement of an optional definition stays optional, unless it has `required: true`. */
+export function optionalDefaultFix(inherited: Pick<Property, "isRequired"> | undefined): string {
+  return inherited?.isRequired === false
+    ? 'Write "required: true" beside the default, because the refined definition is optional'
+    : 'Remove "default", or remove "required: false"';
 }
 
 /** Resolves attribute definitions: the inherited attributes first, refined and extended by `own`. */

@@ -222,7 +222,8 @@ TOSCA_DEFAULT_OPTIONAL:
     value, the code is only a warning and the default is ignored.
   fix: >-
     Remove `required: false` to keep the default: users can still omit the value. Remove `default`
-    if the value should stay undefined.
+    if the value should stay undefined. If a derived type adds a default to an optional property,
+    write `required: true` beside the default.
 
 TOSCA_FIXED:
   cause: >-
