@@ -16,6 +16,7 @@ export { parseData, toJson } from "./data.ts";
 export { lookalikeSpaceOf, lookalikeSpaceProblems } from "./lookalike_spaces.ts";
 export { parseRawDocuments, parseYaml, type RawDocuments } from "./read.ts";
 export { yamlLimits } from "./input.ts";
+export { topLevelString } from "./top_level_string.ts";
 export { SourceText } from "./source_text.ts";
 export {
   type AliasSite,

@@ -1,4 +1,5 @@
 import { fetchedPath } from "../../base/mod.ts";
+import { topLevelString } from "../../yaml/mod.ts";
 
 /**
  * The source of a template's files: a folder, an archive, a stored package or an upload.
@@ -48,8 +49,6 @@ export function memoryFiles(
 
 /**
  * Finds the profiles in a set of files. Each file with `profile: NAME` is the entry file of that profile.
- *
- * For speed, files are matched with a regular expression instead of being parsed.
  */
 export function findProfiles(
   contents: ReadonlyMap<string, Uint8Array>,
@@ -60,7 +59,7 @@ export function findProfiles(
   const found: ProfileSource[] = [];
   for (const [entry, bytes] of contents) {
     if (!/\.ya?ml$/.test(entry)) continue;
-    const name = decoder.decode(bytes).match(/^profile:[ \t]+["']?([^\s"'#]+)/m)?.[1];
+    const name = topLevelString(decoder.decode(bytes), "profile");
     if (name) found.push({ name, files, entry });
   }
   return found;

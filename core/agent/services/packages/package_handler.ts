@@ -13,6 +13,7 @@ import {
 import type { Manifest } from "../../../plugin/mod.ts";
 import type { PluginModule, PluginRuntime } from "../../../ports/mod.ts";
 import { packageDigest, type PackageRef, sha256, sizeOfFile } from "../../../store/mod.ts";
+import { topLevelString } from "../../../yaml/mod.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { PluginInvoker } from "../../../plugin_host/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
@@ -137,9 +138,7 @@ export class PackageHandler {
     const entry = kind === "profile" ? profileEntry(files, named) : entryOf(files, named);
     const profiles = await this.context.profiles.of(namespace);
     const outcome = await this.context.language.validate({ files, entry, profiles });
-    const name = kind === "profile"
-      ? new TextDecoder().decode(files.get(entry)!.bytes).match(profileLine)?.[1]
-      : undefined;
+    const name = kind === "profile" ? profileNameIn(files.get(entry)!.bytes) : undefined;
     return { name, facts: { entry }, problems: outcome.problems };
   }
 
@@ -222,12 +221,14 @@ function refOf({ namespace, kind, name, digest }: PackageRef): PackageRef {
   return { namespace, kind, name, digest };
 }
 
-const profileLine = /^profile:[ \t]+["']?([^\s"'#]+)/m;
+function profileNameIn(bytes: Uint8Array): string | undefined {
+  return topLevelString(new TextDecoder().decode(bytes), "profile");
+}
 
 function profileEntry(files: PackageFiles, named: string | undefined): string {
   if (named !== undefined) return entryOf(files, named);
   const found = [...files].find(([path, { bytes }]) =>
-    /\.ya?ml$/.test(path) && profileLine.test(new TextDecoder().decode(bytes))
+    /\.ya?ml$/.test(path) && profileNameIn(bytes) !== undefined
   );
   if (found) return found[0];
   fail("AGENT_UPLOAD_INVALID", {
