@@ -66,7 +66,7 @@ function replicas(service: ServiceImport, value: YamlNode): TemplatePath | void 
   if (isGlobal(service)) {
     return service.addNote("differs", value, "a global service runs one replica on each host");
   }
-  // A `Redundancy` policy cannot have 0 replicas, so a variable with this value does not become an input.
+  // The generated `Redundancy` policy needs one replica, so a variable with this value does not become an input.
   if (peek(value) === "0") {
     service.node.count = Number(textOf(value));
     return service.node.at("count");

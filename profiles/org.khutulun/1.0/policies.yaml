@@ -19,10 +19,10 @@ policy_types:
         default: 1
         validation: { $greater_or_equal: [ $value, 0 ] }
       max:
-        description: The desired number of instances. Defaults to `min`.
+        description: The desired number of instances. Defaults to `min`. It can be 0 if `min` is 0.
         type: integer
         required: false
-        validation: { $greater_or_equal: [ $value, 1 ] }
+        validation: { $greater_or_equal: [ $value, 0 ] }
 
   Colocation:
     description: Places the targets' instances with the same index on the same host.
