@@ -24,6 +24,7 @@ import type { HostPlanRequest } from "../../runtime/members/peers.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
+import { usedPlugins, withPluginsOfNewTypes } from "../../services/packages/used_plugins.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -146,7 +147,7 @@ export class Drafter {
       });
     }
     const { namespace } = request.ref;
-    const [{ ref: template, files, upload }, resolver] = await Promise.all([
+    const [{ ref: template, files, upload }, available] = await Promise.all([
       known.source ? this.#stored(known.source) : this.#source(request, state),
       catalog.current(namespace, state.asked?.spec.plugins),
     ]);
@@ -161,13 +162,20 @@ export class Drafter {
     const update = request.turns ?? request.update;
     const isDeploy = request.template !== undefined;
     const compile = (inputs: JsonObject) =>
-      this.#compile({ state, template, resolver }, { files, entry, inputs, rebuilt, isDeploy });
+      this.#compile({ state, template, resolver: available }, {
+        files,
+        entry,
+        inputs,
+        rebuilt,
+        isDeploy,
+      });
     const { inputs, ...compiled } = await compileWithProposedInputs(
       state.asked?.spec,
       { given },
       compile,
     );
     const { clout, comparable, profiles } = compiled;
+    const resolver = clout ? usedPlugins(available, state, clout, catalog.builtIn) : available;
     const settings = {
       ...(Object.keys(scale).length > 0 && { scale }),
       ...(rebuilt && { rebuilt }),
@@ -218,12 +226,12 @@ export class Drafter {
       ...change
     } = redraft;
     const { template, plugins, rebuilt } = spec;
-    const resolver = await catalog.pinned(state.ref.namespace, plugins);
+    const pinned = await catalog.pinned(state.ref.namespace, plugins);
     const deployed = state.graph?.spec;
     const compile = async (inputs: JsonObject): Promise<Compiled> => {
       const { files } = await this.#stored(template);
       const request = { files, entry: template.entry, inputs, rebuilt };
-      return await this.#compile({ state, template, resolver }, request);
+      return await this.#compile({ state, template, resolver: pinned }, request);
     };
     const keptFrom = keepsProposedInputs ? state.asked!.spec : undefined;
     const { clout, comparable, profiles, problems, inputs } = hasSameSources(state, spec)
@@ -231,6 +239,9 @@ export class Drafter {
       : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins, rebuilt });
     const settings = settingsOf(spec);
+    const resolver = clout && !isAsBefore
+      ? withPluginsOfNewTypes(pinned, await catalog.current(state.ref.namespace), state, clout)
+      : pinned;
     const parts = { state, template, inputs, secrets, settings, resolver, comparable, profiles };
     if (clout === undefined) return { parts, problems };
     const templateArtifacts = await snapshots.artifactsOf(template);

@@ -7,7 +7,7 @@ import type { BuiltItem } from "./built_item.ts";
 import { type ItemValues, obstacleOf, valuesForPlugin, withPartialValues } from "./item_values.ts";
 
 /** The plugin that runs the scripts of all relationship types. */
-const scriptPlugin = "script";
+export const scriptPlugin = "script";
 
 type Side = "source" | "target";
 

@@ -10,18 +10,10 @@ import type { Embedded } from "../../runtime/context/agent_ports.ts";
 import { formatEvent } from "../../runtime/context/event_text.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import type { ServicesContext } from "../services_context.ts";
+import { isBuiltIn } from "./is_built_in.ts";
 import { manifestFile, manifestOf } from "./plugin_catalog.ts";
 import type { PackageFiles } from "./upload.ts";
 import { haveSameBuiltIns } from "./host_versions.ts";
-
-/** The packages of the first release, which did not record who had registered a package. */
-const firstPackages: ReadonlySet<string> = new Set([
-  "profile org.khutulun:1.0",
-  "plugin directory",
-  "plugin process",
-  "plugin systemd",
-  "plugin tcp",
-]);
 
 type Registration = "waiting" | "unchanged" | "registered";
 
@@ -97,10 +89,6 @@ async function registerIfAllUpgraded(
   logger.log("info", formatEvent(event));
   await recorder.record(event);
   return "registered";
-}
-
-function isBuiltIn({ by, isFirst, kind, name }: CurrentPackage): boolean {
-  return by === "agent" || (by === undefined && isFirst && firstPackages.has(`${kind} ${name}`));
 }
 
 function packagesOf({ profiles, plugins }: Embedded): BuiltInPackage[] {

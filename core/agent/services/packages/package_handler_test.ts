@@ -99,9 +99,48 @@ Deno.test("a host that supports only contract 1 blocks the registration of contr
     properties: { hosts: ["bravo"] },
     targets: ["web"],
   };
-  const request = helloRequest({ isAlone: true, policies: [there] });
+  const types = ["org.khutulun:1.0::Delegation"];
+  const using = { name: "using", types, properties: { plugin: "extra" }, targets: ["web"] };
+  const request = helloRequest({ isAlone: true, policies: [there, using] });
   const { problems } = await clock.run(handlers.services.plan(request));
   assert.match(problems[0].why!, /agent is too old to use plugin "extra"/);
   assert.match(problems[0].fix!, /^Run khutulun install on host "bravo" with this version/);
   await cluster.close();
+});
+
+Deno.test("a service is pinned to a registered plugin only while it has nodes of the plugin's types", async () => {
+  const extra = ({ items, verb }) => ({
+    items: items.map(({ id }) => ({
+      id,
+      phase: verb === "remove" ? "absent" : "ready",
+      owned: [],
+    })),
+  });
+  const host = await SimulatedHost.seeded({}, { extra });
+  const life = await host.start();
+  const { packages, services } = life.agent.handlers;
+  const deploy = async (...types: string[]) => {
+    const graph = JSON.parse(helloGraph());
+    graph.vertexes.push(...types.map((id) => ({ id, name: id, index: 0, count: 1, types: [id] })));
+    const upload = uploadOf({ "service.yaml": JSON.stringify(graph), "serve.sh": "#!/bin/sh\n" });
+    const answer = await host.clock.run(services.deploy({ ref: helloRef, template: { upload } }));
+    assert.deepEqual(answer.problems.filter(({ severity }) => severity === "error"), []);
+    await host.clock.advance(10_000);
+    return answer.generation;
+  };
+  const users = async () =>
+    (await host.clock.run(packages.list("plugin", "common"))).find(({ name }) => name === "extra")!
+      .usedBy;
+  const first = await deploy();
+  const manifest = `${plugin("1.0.0", "lvs")}realises: { nodes: [thing] }\n`;
+  const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "code" });
+  await host.clock.run(packages.register("plugin", files, { namespace: "common" }));
+  assert.deepEqual([await deploy(), await users()], [first, []]);
+  await deploy("thing");
+  assert.deepEqual(await users(), ["hello"]);
+  await deploy();
+  await deploy();
+  await host.clock.run(packages.remove("plugin", "extra", "common"));
+  await deploy();
+  await life.stop();
 });

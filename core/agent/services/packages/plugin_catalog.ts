@@ -4,6 +4,7 @@ import { type CurrentPackage, type PackageRef, sha256, type Store } from "../../
 import { parseData } from "../../../yaml/mod.ts";
 import type { LoadedPlugin, PluginSource } from "../../../plugin_host/mod.ts";
 import type { PluginServers } from "./plugin_servers.ts";
+import { isBuiltIn } from "./is_built_in.ts";
 import { type PinnedPlugin, PluginResolver } from "./plugin_resolver.ts";
 import type { PackageFiles } from "./upload.ts";
 
@@ -41,6 +42,9 @@ export class PluginCatalog implements PluginSource {
 
   /** The number of upgrades that this agent has seen. The pinned digests stay the same, so caches of responses need this count. */
   upgradeCount = 0;
+
+  /** The names of the built-in plugins, as of the last read of `common`. */
+  builtIn: readonly string[] = [];
 
   /** Whether another host may register this version's plugins at any moment. */
   isUpgradePending = false;
@@ -103,6 +107,7 @@ export class PluginCatalog implements PluginSource {
     if (sequence < this.#lastAppliedRead) return common;
     const isFirst = this.#lastAppliedRead === 0;
     this.#lastAppliedRead = sequence;
+    this.builtIn = common.filter(isBuiltIn).map(({ name }) => name);
     const successors = successorsIn(common);
     const isKnown = successors.size === this.#successors.size &&
       [...successors].every(([old, { digest }]) => this.#successors.get(old)?.digest === digest);
