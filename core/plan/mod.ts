@@ -184,3 +184,4 @@ export { kernelArchitecture } from "./graph/machines.ts";
 export { spansHosts } from "./policies/single_host.ts";
 export type { HostShare } from "./placement/inventory.ts";
 export { mayBeOnShare } from "./policies/shared_directories.ts";
+export { withApplicableTargets } from "./policies/substituted_targets.ts";

@@ -16,7 +16,7 @@ import {
   secretInputValues,
   type Vertex,
 } from "../../../clout/mod.ts";
-import { withStorage } from "../../../plan/mod.ts";
+import { withApplicableTargets, withStorage } from "../../../plan/mod.ts";
 import type { GraphSpec } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
@@ -68,7 +68,7 @@ export async function compileRequest(
     const completed = compiled.value && !hasErrors(compiled.problems) &&
       withStorage(withPrivateArtifacts(flatten(compiled.value), request.files, deployed?.clout));
     if (!completed) return { problems: compiled.problems };
-    const packed = withPackedImages(completed.value, request.files);
+    const packed = withPackedImages(withApplicableTargets(completed.value), request.files);
     const redactor = new Redactor(secretInputValues([compiled.value]));
     const problems = [
       ...compiled.problems,
