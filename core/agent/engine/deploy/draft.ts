@@ -24,11 +24,12 @@ import type { HostPlanRequest } from "../../runtime/members/peers.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
+import { usedPlugins, withPluginsOfNewTypes } from "../../services/packages/used_plugins.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { childServiceWarnings } from "./child_services.ts";
-import { type Compiled, compileRequest } from "./compile_request.ts";
+import { type Compiled, compileRequest, type TemplateRequest } from "./compile_request.ts";
 import {
   findTemplate,
   inlineUploadedFiles,
@@ -38,6 +39,7 @@ import {
 import { planOnSuitableHosts } from "./host_requirements.ts";
 import { takeInventory } from "./inventory.ts";
 import { withLocalClients } from "./local_clients.ts";
+import { withPackageFiles } from "./package_files.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import {
   type PlacementChange,
@@ -145,7 +147,7 @@ export class Drafter {
       });
     }
     const { namespace } = request.ref;
-    const [{ ref: template, files, upload }, resolver] = await Promise.all([
+    const [{ ref: template, files, upload }, available] = await Promise.all([
       known.source ? this.#stored(known.source) : this.#source(request, state),
       catalog.current(namespace, state.asked?.spec.plugins),
     ]);
@@ -158,19 +160,22 @@ export class Drafter {
       ? (state.asked?.generation ?? 0) + 1
       : state.asked?.spec.rebuilt;
     const update = request.turns ?? request.update;
+    const isDeploy = request.template !== undefined;
     const compile = (inputs: JsonObject) =>
-      compileRequest(
-        this.#context,
-        request.ref,
-        { files, entry, inputs, rebuilt, isDeploy: request.template !== undefined },
-        state.graph?.spec,
-      );
+      this.#compile({ state, template, resolver: available }, {
+        files,
+        entry,
+        inputs,
+        rebuilt,
+        isDeploy,
+      });
     const { inputs, ...compiled } = await compileWithProposedInputs(
       state.asked?.spec,
       { given },
       compile,
     );
     const { clout, comparable, profiles } = compiled;
+    const resolver = clout ? usedPlugins(available, state, clout, catalog.builtIn) : available;
     const settings = {
       ...(Object.keys(scale).length > 0 && { scale }),
       ...(rebuilt && { rebuilt }),
@@ -221,12 +226,12 @@ export class Drafter {
       ...change
     } = redraft;
     const { template, plugins, rebuilt } = spec;
-    const resolver = await catalog.pinned(state.ref.namespace, plugins);
+    const pinned = await catalog.pinned(state.ref.namespace, plugins);
     const deployed = state.graph?.spec;
     const compile = async (inputs: JsonObject): Promise<Compiled> => {
       const { files } = await this.#stored(template);
       const request = { files, entry: template.entry, inputs, rebuilt };
-      return await compileRequest(this.#context, state.ref, request, deployed);
+      return await this.#compile({ state, template, resolver: pinned }, request);
     };
     const keptFrom = keepsProposedInputs ? state.asked!.spec : undefined;
     const { clout, comparable, profiles, problems, inputs } = hasSameSources(state, spec)
@@ -234,6 +239,9 @@ export class Drafter {
       : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins, rebuilt });
     const settings = settingsOf(spec);
+    const resolver = clout && !isAsBefore
+      ? withPluginsOfNewTypes(pinned, await catalog.current(state.ref.namespace), state, clout)
+      : pinned;
     const parts = { state, template, inputs, secrets, settings, resolver, comparable, profiles };
     if (clout === undefined) return { parts, problems };
     const templateArtifacts = await snapshots.artifactsOf(template);
@@ -244,6 +252,15 @@ export class Drafter {
     });
     const supposed = { ...graph, updateAction, ...(suppose && { suppose }) };
     return await this.#unlessRefused({ parts, problems, graph: supposed });
+  }
+
+  async #compile(
+    { state, template, resolver }: Pick<DraftParts, "state" | "template" | "resolver">,
+    request: TemplateRequest,
+  ): Promise<Compiled> {
+    const compiled = await compileRequest(this.#context, state.ref, request, state.graph?.spec);
+    const { files } = request;
+    return await withPackageFiles(this.#context, state, compiled, { template, files, resolver });
   }
 
   /** Drops a graph that a feature refuses, so that no plugin or host receives the graph. */
