@@ -41,4 +41,5 @@ export { modelRenderer } from "./model_renderer.ts";
 export type { NfsVersion } from "./nfs_server.ts";
 export { type LogLine, RecordingLogger } from "./recording_logger.ts";
 export { SeededRandom } from "./seeded_random.ts";
+export { parseUnit, splitCommand } from "./unit_file.ts";
 export { type Timers, VirtualClock, type VirtualClockOptions } from "./virtual_clock.ts";

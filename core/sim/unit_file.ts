@@ -34,10 +34,10 @@ export function parseUnit(text: string): UnitFile {
   };
 }
 
-/** Returns the assignments of an `EnvironmentFile=` whose values are in double quotes, each as `NAME=value`. */
+/** Returns the assignments of an `EnvironmentFile=` whose values are words or in double quotes, each as `NAME=value`. */
 export function parseEnvironmentFile(text: string): string[] {
-  return [...text.matchAll(/^(\w+)="((?:[^"\\]|\\.)*)"$/gms)]
-    .map(([, name, value]) => `${name}=${value.replaceAll(/\\(["\\$`])/g, "$1")}`);
+  return [...text.matchAll(/^(\w+)=(?:"((?:[^"\\]|\\.)*)"|(\w*))$/gms)]
+    .map(([, name, quoted, value = quoted]) => `${name}=${value.replaceAll(/\\(["\\$`])/g, "$1")}`);
 }
 
 const escapes: Readonly<Record<string, string>> = {

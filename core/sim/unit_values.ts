@@ -27,7 +27,7 @@ export function splitPaths(value: string): string[] {
 
 /** Reads `WorkingDirectory=` or `Where=`, which have specifiers but no quotes. */
 export function parsePath(value: string): string {
-  return value.replaceAll("%%", "%").replace(/(?<=.)\/+$/, "");
+  return value.replace(/^%t/, "/run").replaceAll("%%", "%").replace(/(?<=.)\/+$/, "");
 }
 
 /** Returns the files that an `EnvironmentFile=` names. The value is a pattern for glob(3), without the `-` prefix. */
