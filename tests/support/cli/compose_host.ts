@@ -159,7 +159,7 @@ export class ComposeHost {
 }
 
 /** Pauses virtual time during Web Crypto calls, which run on real threads. Returns the function that undoes this. */
-async function holdDuringCrypto(clock: VirtualClock): Promise<() => void> {
+export async function holdDuringCrypto(clock: VirtualClock): Promise<() => void> {
   // The virtual clock cannot see the first import of the library.
   await x509();
   type Method = (...args: unknown[]) => Promise<unknown>;

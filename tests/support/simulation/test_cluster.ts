@@ -18,7 +18,6 @@ import {
 } from "./simulated_host.ts";
 import { HostClock, type NetworkHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 
-const names = ["alpha", "bravo", "charlie", "delta", "echo"];
 const packetMs = 1;
 
 /** A host of the cluster, with its current agent process. */
@@ -41,6 +40,9 @@ export class TestCluster extends SimulatedCluster<TestHost> {
   /** Creates the hosts that are added later. */
   createHost = (...parts: ConstructorParameters<typeof SimulatedHost>): SimulatedHost =>
     new SimulatedHost(...parts);
+  /** Runs after a new host has joined the cluster, before its first boot. */
+  beforeFirstBoot?: (entry: TestHost) => Promise<void>;
+  names: readonly string[] = ["alpha", "bravo", "charlie", "delta", "echo"];
   /** The language and the profiles for hosts that are added later. */
   language: Language = modelLanguage;
   profiles: Embedded["profiles"] = new Map();
@@ -78,7 +80,7 @@ export class TestCluster extends SimulatedCluster<TestHost> {
     program?: Program,
     dataDisk?: string,
   ): Promise<TestHost> {
-    const name = names[this.hosts.length];
+    const name = this.names[this.hosts.length];
     const address = `10.0.0.${this.hosts.length + 1}`;
     const host = this.createHost({ ...(program && { program }), dataDisk }, overrides, {
       name,
@@ -110,6 +112,7 @@ export class TestCluster extends SimulatedCluster<TestHost> {
       const { ports } = host.ports();
       await this.clock.run(joinCluster(ports, host.options, { address }));
     }
+    await this.beforeFirstBoot?.(entry);
     await this.boot(name);
     return entry;
   }
