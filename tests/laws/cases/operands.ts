@@ -1,0 +1,23 @@
+/** Decides which nodes an operation or a deliberate failure can apply to. */
+import { isOneOf, type Nodes, type OperationKind, resourceTypes } from "./model.ts";
+import { enclosingOf, isJob, isProgram, sourcesOf } from "./queries.ts";
+
+export function candidatesFor(nodes: Nodes, operation: OperationKind): string[] {
+  return Object.keys(nodes).filter((id) => {
+    const node = nodes[id];
+    if (operation === "workflow") return node.hasWorkflow;
+    if (operation === "backup-restore") {
+      return node.policies.Backup && sourcesOf(nodes, id).some((each) => !isJob(nodes[each]));
+    }
+    if (isOneOf(resourceTypes, node.type)) return false;
+    if (operation !== "scale" && operation !== "move") return true;
+    return node.type !== "Unit" && enclosingOf(nodes, id) === undefined &&
+      !node.policies.Placement?.properties.each_host &&
+      (operation === "move" || !isJob(node));
+  });
+}
+
+/** Whether a deploy fails if the node's program exits with an error. */
+export function mayBreak(nodes: Nodes, id: string): boolean {
+  return isProgram(nodes[id]) && (nodes[id].properties.schedule ?? "once") === "once";
+}

@@ -1,0 +1,83 @@
+/** Deploys an edit under load, and checks its result and its rollback. */
+import { edited } from "../cases/changes.ts";
+import type { Edit, Nodes } from "../cases/model.ts";
+import { holdsData } from "../cases/queries.ts";
+import { serversOfSites } from "./declared.ts";
+import { announcedDowntime, checkRequests } from "./requests.ts";
+import { isRefusal, type Service } from "./service.ts";
+import { failureOf, Violation } from "./session.ts";
+
+/** Returns whether the edit was deployed. It may be invalid after a refusal of an earlier edit, or be refused itself. */
+export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
+  const { session, declared, current: before } = service;
+  const after = edited(declared, edit, service.generated.format);
+  if (after === undefined) return false;
+  session.note(`Edit: ${edit.edit}${edit.breaks ? `, which breaks ${edit.breaks}` : ""}`);
+  const deploy = await service.write(after);
+  let isDeployed = false;
+  await underLoad(service, deploy, after, async () => {
+    const outcome = await service.change(deploy);
+    const keepsData = !outcome.isConfirmed && !changesContent(before, after);
+    if (edit.breaks && !isRefusal(outcome)) {
+      if (outcome.code === 0) {
+        throw new Violation(
+          "operations",
+          "success",
+          "a broken version was deployed with exit code 0",
+        );
+      }
+      if (outcome.errors.some((code) => !code.startsWith("AGENT_"))) {
+        throw failureOf(deploy, outcome, "declared");
+      }
+      if (!outcome.errors.includes("AGENT_ROLLED_BACK")) await rollBack(service);
+      isDeployed = true;
+      return await service.check("history", { keepsData, withinMs: 120_000 });
+    }
+    isDeployed = await service.isAccepted(deploy, outcome, "declared");
+    if (!isDeployed) return;
+    [service.declared, service.current] = [after, after];
+    await service.check("history", { keepsData });
+  });
+  if (!isDeployed || !edit.isRolledBack) return isDeployed;
+  await underLoad(service, service.command("service", "rollback"), before, async () => {
+    [service.declared, service.current] = [after, after];
+    const { isConfirmed } = await rollBack(service);
+    [service.declared, service.current] = [declared, before];
+    await service.check("history", { keepsData: !isConfirmed && !changesContent(after, before) });
+  });
+  return true;
+}
+
+async function rollBack(service: Service): Promise<{ readonly isConfirmed?: boolean }> {
+  const args = service.command("service", "rollback");
+  const outcome = await service.session.run(args);
+  if (outcome.code === 0) return {};
+  if (!outcome.errors.some((code) => code.startsWith("PLAN_DATA_"))) {
+    throw failureOf(args, outcome, "history");
+  }
+  await service.session.succeed([...args, "--confirm"], "history");
+  return { isConfirmed: true };
+}
+
+/** Reads the plan of a command, then runs `work`, and checks the requests that were lost meanwhile. */
+async function underLoad(
+  service: Service,
+  command: readonly string[],
+  after: Nodes,
+  work: () => Promise<void>,
+): Promise<void> {
+  const { session, current: before, generated } = service;
+  const plan = await session.run([...command, "--dry-run", "--confirm", "--output", "json"]);
+  const announced = announcedDowntime(plan.stdout, [before, after], generated.packaging);
+  const sites = [...serversOfSites(before).keys()].filter((site) =>
+    serversOfSites(after).has(site)
+  );
+  checkRequests(await session.world.underLoad(sites, work), before, after, announced);
+}
+
+/** A directory that becomes data, or stops being data, need not keep its files. */
+function changesContent(before: Nodes, after: Nodes): boolean {
+  return Object.keys(after).some((id) =>
+    id in before && holdsData(before[id]) !== holdsData(after[id])
+  );
+}

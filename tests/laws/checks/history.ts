@@ -1,0 +1,44 @@
+/** The law "history does not matter": compares the hosts after edits with the hosts after a fresh deploy. */
+import type { Resource } from "../world.ts";
+import { Violation } from "./session.ts";
+
+/** The kinds of resources that only the declared service determines. Data and images have retention periods. */
+const comparedKinds = ["unit", "network", "table", "mount"];
+
+/** Settings that depend on which instances share a host, or that record past versions. */
+const ignoredLines =
+  /^(#|(After|Before|Wants|Requires|PartOf|BindsTo|Description|RestartSec|EnvironmentFile|X-[\w-]+)=|ExecStartPre=)/;
+
+/** Masks hosts, automatic ports, replica indexes image tags and digests. */
+function mask(text: string): string {
+  return text.replaceAll(/(?<=localhost\/khutulun\S+):\S+/g, "").replaceAll(
+    /\b\d+\.\d+\.\d+\.\d+\b/g,
+    "ADDRESS",
+  ).replaceAll(/\b2\d{4}\b/g, "PORT")
+    .replaceAll(/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST").replaceAll(/-\d+b?\b/g, "-N").replaceAll(
+      /\bh[123]\b/g,
+      "HOST",
+    );
+}
+
+function factsOf(resources: readonly Resource[]): Set<string> {
+  return new Set(
+    // Witnesses check the variables. A file of variables may also count the renewals of certificates.
+    resources.filter(({ kind, name }) => comparedKinds.includes(kind) && !name.endsWith(".env"))
+      .flatMap(({ kind, name, text = "" }) =>
+        ["", ...text.replaceAll("\\\n", " ").split("\n").filter((line) => !ignoredLines.test(line))]
+          .flatMap((line) => line.split(/ (?=--)/)).map((line) =>
+            mask(`${kind} ${name} ${line}`).trim()
+          )
+      ),
+  );
+}
+
+export function checkSameResources(edited: readonly Resource[], fresh: readonly Resource[]): void {
+  const [after, only] = [factsOf(edited), factsOf(fresh)];
+  const lines = [
+    ...[...after.difference(only)].slice(0, 4).map((fact) => `only after the edits: ${fact}`),
+    ...[...only.difference(after)].slice(0, 4).map((fact) => `only after a fresh deploy: ${fact}`),
+  ];
+  if (lines.length > 0) throw new Violation("history", "resources", lines.join("\n"));
+}

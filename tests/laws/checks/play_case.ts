@@ -1,0 +1,104 @@
+/** Plays one case on a world: deploy, steps, comparison with a fresh deploy, and purge. */
+import { edited, isKept } from "../cases/changes.ts";
+import { featuresOfNodes, featuresOfStep } from "../cases/features.ts";
+import type { Case, Nodes } from "../cases/model.ts";
+import { existingOf, prepareCompanions } from "../project/companions.ts";
+import type { World } from "../world.ts";
+import { differences } from "./declared.ts";
+import { playEdit } from "./edits.ts";
+import { checkSameResources } from "./history.ts";
+import { playOperation } from "./operations.ts";
+import { Service } from "./service.ts";
+import { type Law, Session, Violation } from "./session.ts";
+
+export interface CaseResult {
+  /** `refused` means that the first deploy fits on no host. */
+  readonly outcome: "passed" | "refused" | "failed";
+  /** The features that were deployed or run. */
+  readonly features: readonly string[];
+  readonly failure?: { readonly law: Law; readonly kind: string; readonly detail: string };
+  readonly transcript: readonly string[];
+}
+
+export async function playCase(world: World, generated: Case): Promise<CaseResult> {
+  const session = new Session(world, generated.packaging.namespace);
+  const { transcript } = session;
+  const features = new Set<string>();
+  try {
+    await prepareCompanions(session, generated, versionsOf(generated));
+    const isDeployed = await play(new Service(session, generated), features);
+    await world.reset();
+    return { outcome: isDeployed ? "passed" : "refused", features: [...features], transcript };
+  } catch (error) {
+    if (!(error instanceof Violation)) throw error;
+    const { law, kind, message: detail } = error;
+    const { stdout } = await world.khutulun(session.scoped("why", "shop"));
+    transcript.push(
+      "khutulun why shop",
+      ...stdout.trimEnd().split("\n").slice(0, 30).map((line) => `#   ${line}`),
+    );
+    return { outcome: "failed", features: [], failure: { law, kind, detail }, transcript };
+  }
+}
+
+async function play(service: Service, features: Set<string>): Promise<boolean> {
+  const { session, generated } = service;
+  const cover = (names: Iterable<string>): void => [...names].forEach((name) => features.add(name));
+  service.seen = await session.world.observe();
+  if (!await deployFresh(service, generated.nodes)) return false;
+  cover(featuresOfNodes(generated.nodes, generated.packaging));
+  let isEdited = false;
+  for (const step of generated.steps) {
+    const hasRun = "edit" in step
+      ? await playEdit(service, step)
+      : await playOperation(service, step);
+    if (!hasRun) continue;
+    isEdited ||= "edit" in step;
+    cover([...featuresOfStep(step), ...featuresOfNodes(service.declared, generated.packaging)]);
+  }
+  const { declared, current } = service;
+  const resources = await session.world.resources();
+  await purge(service);
+  if (!isEdited || declared !== current) return true;
+  session.note("Deploy only the last version");
+  if (!await deployFresh(service, declared)) return true;
+  checkSameResources(resources, await session.world.resources());
+  await purge(service);
+  return true;
+}
+
+async function deployFresh(service: Service, nodes: Nodes): Promise<boolean> {
+  const args = await service.write(nodes);
+  if (!await service.isAccepted(args, await service.session.run(args), "declared")) return false;
+  [service.declared, service.current] = [nodes, nodes];
+  await service.check("declared");
+  return true;
+}
+
+async function purge(service: Service): Promise<void> {
+  const { session, current } = service;
+  await session.succeed(service.command("service", "delete", "--volumes"));
+  [service.declared, service.current] = [{}, {}];
+  const adopted = existingOf(current).filter(({ role }) => role.startsWith("own-"));
+  service.seen = await service.until("operations", async (seen) => [
+    ...differences({}, seen),
+    ...(await session.world.resources())
+      .map(({ host, kind, name }) => ({
+        kind: `left ${kind}`,
+        detail: `the purge has left the ${kind} ${name} on ${host}`,
+      })),
+    ...adopted.filter(({ role }) => !seen.programs.some((each) => each.role === role))
+      .map(({ role }) => ({ kind: "adopted", detail: `the purge has stopped ${role}` })),
+  ]);
+}
+
+/** Returns all versions that the case deploys if no edit is refused. */
+function versionsOf({ nodes, steps, format }: Case): Nodes[] {
+  const versions = [nodes];
+  for (const step of steps) {
+    const next = "edit" in step ? edited(nodes, step, format) : undefined;
+    if (next) versions.push(next);
+    if (next && "edit" in step && isKept(step)) nodes = next;
+  }
+  return versions;
+}

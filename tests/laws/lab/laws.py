@@ -1,0 +1,175 @@
+#!/usr/bin/python3 -I
+"""Reads and prepares a lab host for generated cases, without Khutulun.
+
+  laws write PATH                writes standard input to a file
+  laws pack PATH                 builds a .deb from its control text, or a .tar with one file, from standard input
+  laws existing KIND NAME ROLE   starts a witness as an administrator's own unit or container
+  laws overwrite                 makes each witness write new data
+  laws observe SINCE             prints the records of witnesses, of jobs since a Unix time, and of scripts
+  laws lost SINCE                prints the requests that witnesses have lost since a Unix time
+  laws resources                 prints what the host has of the service
+  laws request SITE              prints a site's answer
+  laws load STOP_FILE SITE...    requests the sites until the file exists, and prints the lost requests
+  laws reset                     removes what a correct purge leaves
+"""
+
+import glob
+import json
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+HOST = socket.gethostname()
+HOSTS = ["h1", "h2", "h3"]
+LOAD_SECONDS_MAX = 900
+UNIT_FOLDERS = ["/etc/systemd/system", "/etc/containers/systemd"]
+FOLDERS = [
+    "/var/lib/khutulun/data",
+    "/run/khutulun/*",
+    "/run/containers/networks/aardvark-dns",
+    "/etc/systemd/system/*.wants",
+    "/srv/law",
+]
+
+
+def shell(script, *arguments):
+    argv = ["bash", "-ec", script, "laws", *arguments]
+    return subprocess.run(argv, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def write(path):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    Path(path).write_text(sys.stdin.read())
+
+
+def pack(path):
+    text = sys.stdin.read()
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory() as root:
+        if path.endswith(".tar"):
+            Path(root, "text").write_text(text)
+            shell('tar --mtime=@0 -C "$1" -cf "$2" text', root, path)
+            return
+        name, version = re.findall(r": (.*)", text)
+        shell('chmod 755 "$1"; mkdir -p "$1/DEBIAN" "$1/usr/share/$2"', root, name)
+        Path(root, "usr/share", name, "version").write_text(f"{version}\n")
+        control = f"{text}Architecture: all\nMaintainer: Lab <lab@example.org>\nDescription: a version file\n"
+        Path(root, "DEBIAN/control").write_text(control)
+        shell('SOURCE_DATE_EPOCH=1 dpkg-deb -Znone --root-owner-group --build "$1" "$2"', root, path)
+
+
+def existing(kind, name, role):
+    if kind == "container":
+        shell('podman start "$1" 2> /dev/null || podman run --detach --name "$1" localhost/witness:0 witness "$2" 0', name, role)
+        return
+    unit = f"[Service]\nExecStart=/usr/local/bin/witness {role} 0\n[Install]\nWantedBy=multi-user.target\n"
+    Path("/etc/systemd/system", name).write_text(unit)
+    shell('systemctl --quiet enable --now "$1"', name)
+
+
+def witnesses():
+    found = []
+    for process in glob.glob("/proc/[0-9]*"):
+        try:
+            if Path(process, "comm").read_text() != "witness\n":
+                continue
+            for path in glob.glob(f"{process}/fd/*")[::-1]:
+                if os.path.islink(path) and "law-record" in os.readlink(path):
+                    found.append(json.loads(Path(path).read_text()) | {"host": HOST, "pid": int(process[6:])})
+        except (OSError, ValueError):
+            pass  # The process has exited, or has not written its first record.
+    return found
+
+
+def overwrite():
+    for record in witnesses():
+        os.kill(record["pid"], signal.SIGUSR1)
+
+
+def journal(kind, since):
+    lines = shell('journalctl --quiet --output=short-unix --since="@$1" --grep="^LAW $2 " || :', since, kind)
+    found = re.findall(rf"^([\d.]+) .*?: LAW {kind} (.*)$", lines, re.MULTILINE)
+    return [(float(at) - float(since), json.loads(text)) for at, text in found]
+
+
+def observe(since):
+    folders = ["/var/lib/law-marks", "/run/law-marks", *(["/mnt/lab/marks"] if HOST == HOSTS[0] else [])]
+    marks = []
+    for path in [path for folder in folders for path in Path(folder).glob("*")]:
+        try:
+            marks.append({"host": HOST, "name": path.name, "text": path.read_text()})
+        except FileNotFoundError:
+            pass  # A script has just removed the mark.
+    jobs = [record | {"host": HOST, "pid": 0} for _, record in journal("job", since)]
+    return {"programs": witnesses(), "jobs": jobs, "marks": marks}
+
+
+def lost(since):
+    return [each | {"why": f"{each['why']}, after {after:.1f} s"} for after, each in journal("lost", since)]
+
+
+def resources():
+    commands = {
+        "loaded": "systemctl list-units --plain --no-legend 'khutulun.*' | cut -d ' ' -f 1",
+        "container": "podman ps --all --format '{{.Names}}'",
+        "image": "podman images --format '{{.Repository}}'",
+        "network": "ls /etc/containers/networks 2> /dev/null | sed s/.json$//",
+        "table": "nft list tables | cut -d ' ' -f 3",
+        "mount": "findmnt --list --noheadings --output TARGET",
+    }
+    found = [{"kind": kind, "name": name} for kind, command in commands.items() for name in shell(command).split()]
+    found += [{"kind": "file", "name": path} for folder in FOLDERS for path in glob.glob(f"{folder}/*")]
+    for path in [path for folder in UNIT_FOLDERS for path in Path(folder).glob("*") if path.is_file()]:
+        found.append({"kind": "unit", "name": path.name, "text": path.read_text()})
+    return [each | {"host": HOST} for each in found if re.search(r"\.shop\.|srv.law", each["name"])]
+
+
+def request(site, host=HOSTS[0]):
+    import ssl  # Loading this module takes longer than most commands.
+
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    try:
+        with context.wrap_socket(socket.create_connection((host, 443), timeout=10), server_hostname=site) as connection:
+            connection.sendall(f"GET / HTTP/1.0\r\nHost: {site}\r\n\r\n".encode())
+            head, _, body = connection.makefile("rb").read().decode().partition("\r\n\r\n")
+        return body if " 200 " in head[:15] else f"! {host}: {head[:15]}"
+    except OSError as error:
+        return f"! {host}: {error!r}"
+
+
+def load(stop_file, *sites):
+    start, failures, count = time.monotonic(), [], 0
+    while not os.path.exists(stop_file) and time.monotonic() < start + LOAD_SECONDS_MAX:
+        count += 1
+        for site in sites:
+            why = request(site, HOSTS[count % len(HOSTS)])
+            if why.startswith("!"):
+                failures.append({"from": "client", "to": site, "why": f"{why}, after {time.monotonic() - start:.1f} s"})
+        time.sleep(0.15)
+    return failures
+
+
+def reset():
+    shell("""
+        shopt -s nullglob
+        for unit in /etc/systemd/system/law-*; do systemctl --quiet disable --now "${unit##*/}"; rm "$unit"; done
+        podman rm --force --time=0 --filter name=law-own
+        for folder in /usr/share/law-*; do dpkg --purge "${folder##*/}"; done
+        rm -rf /var/lib/law-marks /run/law-marks /mnt/lab/marks /mnt/lab/backups/* /mnt/share/* /var/lib/khutulun/caches/borg
+    """)
+
+
+commands = [write, pack, existing, overwrite, observe, lost, resources, request, load, reset]
+command = {each.__name__: each for each in commands}.get("".join(sys.argv[1:2]))
+if command is None:
+    sys.exit(__doc__)
+result = command(*sys.argv[2:])
+if result is not None:
+    print(json.dumps(result))

@@ -1,0 +1,73 @@
+/** Entry point of `deno task laws`. */
+import { buildPlugins } from "../../scripts/build/plugins.ts";
+import { readArguments } from "../../scripts/lib/read_arguments.ts";
+import { releasedCommits, releaseName } from "../lab/released.ts";
+import { lanesMax } from "../lab/run.ts";
+import { labPlayers } from "./lab/lab_player.ts";
+import { type Player, runCases } from "./run_cases.ts";
+import { SimPlayer } from "./sim/sim_player.ts";
+
+const uncoveredShownMax = 200;
+
+const { values, words } = readArguments({
+  task: "deno task laws",
+  about: "Generates services, edits and operations, and checks the laws that hold for all of them.",
+  options: {
+    seed: {
+      value: "S",
+      range: [0, 2 ** 32],
+      about: "the seed of the first case; each further case has the next seed (default: 1)",
+    },
+    cases: { value: "N", range: [1, 100_000], about: "the number of cases (default: 1)" },
+    lab: { about: "runs the cases on lab hosts, as root, instead of in the simulator" },
+    release: {
+      value: "COMMIT",
+      requires: "lab",
+      // Earlier releases lack parts of the profile that the cases use.
+      oneOf: releasedCommits.map(releaseName).slice(3),
+      about: "tests the executable of a released commit",
+    },
+    keep: { requires: "lab", about: "leaves the hosts running, and prints how to enter them" },
+    parallel: {
+      value: "N",
+      range: [1, 8],
+      about: `runs this many cases at a time (default: one for each core; ${lanesMax} in the lab)`,
+    },
+    shrink: {
+      value: "N",
+      range: [0, 10_000],
+      about: "tries at most this many smaller cases for a failure (default: 100; 10 in the lab)",
+    },
+    verbose: { about: "prints the files and commands of every case" },
+  },
+  words: { name: "SEED", about: "runs the cases with these seeds, instead of a range" },
+});
+const { seed = 1, cases = 1, lab, release, keep, verbose } = values;
+const seeds = words.length > 0
+  ? words.map(Number)
+  : Array.from({ length: cases }, (_, at) => seed + at);
+const count = Math.min(
+  seeds.length,
+  values.parallel ?? (lab ? lanesMax : navigator.hardwareConcurrency),
+);
+
+await buildPlugins();
+const players: readonly Player[] = lab
+  ? await labPlayers({ clusters: count, release, keep })
+  : Array.from({ length: count }, () => new SimPlayer());
+const options = { shrinksMax: values.shrink ?? (lab ? 10 : 100), isVerbose: verbose };
+const { counts, coverage } = await runCases(players, seeds, options);
+
+const uncovered = coverage.uncovered();
+const more = uncovered.length > uncoveredShownMax
+  ? `, and ${uncovered.length - uncoveredShownMax} more`
+  : "";
+console.log(
+  `The cases that passed cover ${coverage.percent.toFixed(1)} % of the pairs of features.`,
+);
+if (uncovered.length > 0) {
+  console.log(`Not covered: ${uncovered.slice(0, uncoveredShownMax).join(" ")}${more}`);
+}
+console.log(`${counts.refused} services fit on no host, and were refused without a change.`);
+console.log(`${counts.passed} passed, ${counts.failed} failed, 0 skipped`);
+Deno.exit(counts.failed === 0 ? 0 : 1);

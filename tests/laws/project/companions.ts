@@ -1,0 +1,114 @@
+/** Deploys what a case needs beside its own service: secrets, a front and another service. */
+import type { Case, Nodes } from "../cases/model.ts";
+import { hosts, sitesOf } from "../cases/queries.ts";
+import { secrets } from "../cases/values.ts";
+import type { Session } from "../checks/session.ts";
+import type { Existing } from "../world.ts";
+import { formatYaml, profileText } from "./tosca.ts";
+
+export const stockRole = "stock";
+
+/** The service that `Elsewhere` and `Account` nodes refer to. */
+const stockText = formatYaml({
+  tosca_definitions_version: "tosca_2_0",
+  imports: [{ profile: "org.khutulun:1.1" }],
+  service_template: {
+    node_templates: {
+      http: { type: "Port" },
+      server: {
+        type: "Process",
+        properties: {
+          command: ["witness", stockRole, "0", "tcp:http={{PORT}}"],
+          auto_environment: true,
+        },
+        capabilities: { connectable: { directives: ["internal", "external"] } },
+        requirements: [{ port: "http" }],
+      },
+    },
+    policies: [{ check: { type: "HealthCheck", targets: ["server"], properties: { path: "/" } } }, {
+      accounts: {
+        type: "Offer",
+        targets: ["server"],
+        properties: {
+          url: "http://{name}:{password}@{endpoint}/",
+          passwords: { reader: "token-a" },
+        },
+      },
+    }],
+  },
+});
+
+/** `versions` are all versions of the case's service. A world keeps its companions from one case to the next. */
+export async function prepareCompanions(
+  session: Session,
+  { packaging }: Case,
+  versions: readonly Nodes[],
+): Promise<void> {
+  const { world, namespace } = session;
+  const nodes = versions.flatMap((each) => Object.values(each));
+  const once = async (key: string, prepare: () => Promise<unknown>): Promise<void> => {
+    if (!world.prepared.has(key)) await prepare();
+    world.prepared.add(key);
+  };
+  await once("labels", async () => {
+    await session.writeFolder("common", {
+      ...secrets,
+      "profile.yaml": profileText,
+      "stock.yaml": stockText,
+    });
+    for (const host of hosts) {
+      await session.succeed(["host", "label", host, `zone=${host === hosts[0] ? "a" : "b"}`]);
+    }
+  });
+  for (const name of Object.keys(secrets)) {
+    if (!JSON.stringify(nodes).match(`"${name}"|Account|Elsewhere`)) continue;
+    await once(
+      `${namespace} ${name}`,
+      () => session.succeed(session.scoped("secret", "set", name, "--file", `common/${name}`)),
+    );
+  }
+  if (packaging.isSubstituted) {
+    await once(
+      `${namespace} profile`,
+      () => session.succeed(session.scoped("profile", "register", "common/profile.yaml")),
+    );
+  }
+  if (nodes.some(({ policies }) => policies.Control)) {
+    await once(
+      `${namespace} template`,
+      () =>
+        session.succeed(
+          session.scoped("template", "register", "common/stock.yaml", "--name", "stock"),
+        ),
+    );
+  }
+  if (nodes.some(({ type }) => type === "Elsewhere" || type === "Account")) {
+    await once(
+      `${namespace} stock`,
+      () => session.succeed(session.scoped("service", "deploy", "stock", "common/stock.yaml")),
+    );
+  }
+  if (nodes.some((node) => sitesOf(node).length > 0)) {
+    await once("front", async () => {
+      await session.writeFolder("front", world.front.files);
+      await session.succeed(["service", "deploy", "front", world.front.template]);
+    });
+  }
+}
+
+/** Returns the programs that `Unit` nodes adopt, and the programs that nodes replace. */
+export function existingOf(nodes: Nodes): Existing[] {
+  return Object.entries(nodes).flatMap(
+    ([id, { properties: { unit, container, replaces } }]): Existing[] => {
+      if (replaces) return [{ kind: "unit", name: String(replaces), role: `old-${id}`, hosts }];
+      if (!unit && !container) return [];
+      const name = String(unit ?? container);
+      return [{
+        kind: unit ? "unit" : "container",
+        name,
+        role: `own-${id}`,
+        hosts: hosts.slice(0, 1),
+      }];
+    },
+  );
+}

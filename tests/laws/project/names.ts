@@ -1,0 +1,42 @@
+/** The names and the contents of a generated project, which the templates and the checks share. */
+import type { Node, Nodes, NodeType, Packaging } from "../cases/model.ts";
+
+export const serviceName = "shop";
+/** The name of the node that a substituting template implements. */
+export const outerName = "app";
+
+const stems: Readonly<Record<NodeType, string>> = {
+  ...{ Process: "web", Container: "box", Software: "setup", Pod: "pod", Unit: "own", Port: "http" },
+  ...{ Directory: "data", Package: "deb", Network: "net", Certificate: "tls" },
+  ...{ Elsewhere: "far", Account: "login" },
+};
+
+/** Returns a node's name in its template. A rename may sort before or after the old name. */
+export function nameOf(nodes: Nodes, id: string, { separator = "" }: Packaging): string {
+  const { type, renames = 0 } = nodes[id];
+  const prefix = renames === 0
+    ? ""
+    : ["z", "a"][(renames + Number(id.slice(1))) % 2].repeat(renames);
+  return `${prefix}${stems[type]}${separator}${id.slice(1)}`;
+}
+
+/** Returns a node's name in commands. */
+export function qualifiedNameOf(nodes: Nodes, id: string, packaging: Packaging): string {
+  return `${packaging.isSubstituted ? `${outerName}.` : ""}${nameOf(nodes, id, packaging)}`;
+}
+
+export function fileTextOf(id: string, { revision = 0 }: Node): string {
+  return `${id} revision ${revision}\n`;
+}
+
+export function packageNameOf(id: string): string {
+  return `law-${id}`;
+}
+
+export function packageVersionOf({ version = 0 }: Node): string {
+  return `1.${version}`;
+}
+
+export function imageOf({ version = 0 }: Node): string {
+  return `localhost/witness:${version % 2}`;
+}

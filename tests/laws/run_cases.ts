@@ -1,0 +1,101 @@
+/** Runs the cases of a list of seeds on several players, shrinks the failures, and prints a report. */
+import fc from "fast-check";
+import { PairCoverage } from "./cases/features.ts";
+import { generateCase } from "./cases/generate.ts";
+import type { Case } from "./cases/model.ts";
+import { Shrinking } from "./cases/shrink.ts";
+import type { CaseResult } from "./checks/play_case.ts";
+import { type Law, laws } from "./checks/session.ts";
+
+/** Plays one case at a time. */
+export interface Player {
+  play(generated: Case): Promise<CaseResult>;
+  close(): Promise<void>;
+}
+
+export interface RunOptions {
+  /** The largest number of smaller cases that are tried for one failure. */
+  readonly shrinksMax: number;
+  /** Prints the commands of every case. */
+  readonly isVerbose?: boolean;
+}
+
+export interface RunSummary {
+  readonly counts: Readonly<Record<CaseResult["outcome"], number>>;
+  readonly coverage: PairCoverage;
+}
+
+interface Played {
+  readonly generated: Case;
+  readonly result: CaseResult;
+}
+
+export async function runCases(
+  players: readonly Player[],
+  seeds: readonly number[],
+  { shrinksMax, isVerbose }: RunOptions,
+): Promise<RunSummary> {
+  const counts = { passed: 0, refused: 0, failed: 0 };
+  const coverage = new PairCoverage();
+  const pending = [...seeds];
+  try {
+    await Promise.all(players.map(async (player) => {
+      for (let seed = pending.shift(); seed !== undefined; seed = pending.shift()) {
+        const startMs = performance.now();
+        const played = await playSafely(player, generateCase(seed));
+        const { outcome, features, transcript } = played.result;
+        counts[outcome]++;
+        coverage.add(features);
+        console.log(
+          `seed ${seed}: ${outcome} in ${((performance.now() - startMs) / 1_000).toFixed(1)} s`,
+        );
+        if (outcome === "failed") {
+          console.log(formatFailure(seed, await shrink(player, played, shrinksMax)));
+        } else if (isVerbose) console.log(transcript.join("\n"));
+      }
+    }));
+  } finally {
+    for (const player of players) await player.close();
+  }
+  return { counts, coverage };
+}
+
+/** An unexpected error counts as a failure of its case, so that a long run continues. */
+async function playSafely(player: Player, generated: Case): Promise<Played> {
+  const result = await player.play(generated).catch((error: Error): CaseResult => ({
+    outcome: "failed",
+    features: [],
+    failure: { law: "operations", kind: "unexpected error", detail: error.message },
+    transcript: [],
+  }));
+  return { generated, result };
+}
+
+/** Returns the smallest case found that fails the same check. */
+async function shrink(player: Player, first: Played, attemptsMax: number): Promise<Played> {
+  let [smallest, attempts] = [first, 0];
+  const passes = async (generated: Case): Promise<boolean> => {
+    if (generated === first.generated) return false;
+    if (attempts++ >= attemptsMax) return true;
+    const played = await playSafely(player, generated);
+    if (played.result.failure?.kind !== first.result.failure!.kind) return true;
+    smallest = played;
+    return false;
+  };
+  await fc.check(fc.asyncProperty(new Shrinking(first.generated), passes), { numRuns: 1 });
+  return smallest;
+}
+
+function formatFailure(seed: number, { generated, result }: Played): string {
+  const { law, kind, detail } = result.failure!;
+  // Shrinking removes each packaging choice that the failure does not need.
+  const laid: Law[] = Object.keys(generated.packaging).length > 0 ? [law, "packaging"] : [law];
+  const body = [
+    ...detail.split("\n"),
+    `Law: ${[...new Set(laid)].map((each) => laws[each]).join("; or ")}`,
+    `Case: ${JSON.stringify(generated)}`,
+    "To repeat the case, run these commands on h1, in an empty folder:",
+    ...result.transcript.join("\n").split("\n"),
+  ];
+  return [`failed: seed ${seed}: ${kind}`, ...body.map((line) => `  ${line}`)].join("\n");
+}

@@ -1,0 +1,40 @@
+/** The model of podman's DNS server, which reads one file of records for each network. */
+import type { MemoryDisk } from "../../../core/sim/mod.ts";
+import { namesIn, readText, writeText } from "./disk.ts";
+import type { Namespace } from "./launch.ts";
+
+const folder = "/run/containers/networks/aardvark-dns";
+
+/** Returns the fields of each record: an id, IPv4 addresses, IPv6 addresses and names. */
+function recordsIn(disk: MemoryDisk, file: string): string[][] {
+  return (readText(disk, `${folder}/${file}`) ?? "").split("\n").map((line) => line.split(" "))
+    .filter((fields) => fields.length > 3);
+}
+
+/** Adds a container's records when it starts, or removes them when it stops. */
+export function setRecords(
+  disk: MemoryDisk,
+  { name, networks }: Namespace,
+  isRunning: boolean,
+): void {
+  for (const { name: network, aliases, address } of networks) {
+    const others = recordsIn(disk, network).filter(([id]) => id !== name).map((fields) =>
+      fields.join(" ")
+    );
+    const lines = [...others, ...isRunning ? [`${name} ${address}  ${aliases.join(",")}`] : []];
+    if (lines.length === 0) disk.removeAll(`${folder}/${network}`);
+    else writeText(disk, `${folder}/${network}`, `gateway\n${lines.join("\n")}\n`);
+  }
+}
+
+/** Returns a name's addresses in all files that list an address of the client. */
+export function resolveName(disk: MemoryDisk, client: Namespace, name: string): string[] {
+  const own = client.networks.map(({ address }) => address);
+  return namesIn(disk, folder).map((file) => recordsIn(disk, file))
+    .filter((records) =>
+      records.some(([, list]) => list.split(",").some((each) => own.includes(each)))
+    )
+    .flat().filter(([, , , names]) => names.split(",").includes(name)).flatMap(([, list]) =>
+      list.split(",")
+    );
+}

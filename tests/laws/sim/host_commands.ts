@@ -1,0 +1,127 @@
+/** All commands of a simulated host. Programs that run other programs, such as `sh`, select a model by their arguments. */
+import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
+import { fakeBridge, fakeNamesScript } from "../../support/plugins/fake_overlay.ts";
+import { readText } from "./disk.ts";
+import { fileCommands } from "./file_commands.ts";
+import { unitCommands } from "./launch.ts";
+import type { HostPrograms } from "./programs.ts";
+import { onceCommand, runCommand } from "./script_runner.ts";
+import {
+  accountCommands,
+  aptInstall,
+  changeOwner,
+  nftCommand,
+  packageCommands,
+} from "./system_commands.ts";
+
+export interface CommandParts {
+  readonly programs: HostPrograms;
+  readonly nas: MemoryDisk;
+  readonly borg: FakeCommand;
+  /** Returns whether a port of a container answers. */
+  answers(container: string, port: string): boolean;
+}
+
+export function hostCommands(parts: CommandParts): Record<string, FakeCommand> {
+  const { programs, nas, borg } = parts;
+  const succeed: FakeCommand = () => ({});
+  return {
+    ...programs.podman.commands,
+    ...fileCommands(nas),
+    ...packageCommands,
+    ...accountCommands,
+    ...Object.fromEntries(
+      [
+        "witness",
+        "ip",
+        "newuidmap",
+        "setpriv",
+        "systemd-run",
+        "iptables",
+        "setfacl",
+        "systemd-tmpfiles",
+      ].map((name) => [name, succeed]),
+    ),
+    borg,
+    once: onceCommand(nas),
+    run: runCommand(nas),
+    nft: nftCommand(programs),
+    bridge: bridgeCommand(programs),
+    podman: podmanCommand(parts),
+    sh: shellCommand(programs),
+    env: (argv, ...rest) => argv.includes("apt-get") ? aptInstall(argv, ...rest) : {},
+    journalctl: (argv) => ({
+      stdout: [...programs.errors].filter(([unit]) => argv.some((word) => word.includes(unit))).map(
+        ([, why]) => `${why}\n`,
+      ).join(""),
+    }),
+    systemctl: (argv, machine) => {
+      const result = machine.systemd!.run(argv);
+      if (argv[1] === "reload" && result.exit === 0) {
+        argv.slice(2).forEach((unit) => programs.reload(unit));
+      }
+      return result;
+    },
+  };
+}
+
+/** A VXLAN device has the peers that its unit has added, until a command changes them. */
+function bridgeCommand({ machine }: HostPrograms): FakeCommand {
+  const peers = new Map<string, Set<string>>();
+  const deviceOf = (argv: readonly string[]): string => argv[argv.indexOf("dev") + 1];
+  machine.onStart(({ unit }) => {
+    const added = unitCommands(machine, unit, "ExecStartPost").filter(([name]) =>
+      name === "bridge"
+    );
+    const device = unitCommands(machine, unit, "ExecStart").flat().find((word) =>
+      word.startsWith("vxlan-")
+    );
+    if (device) peers.set(device, new Set(added.map((argv) => argv.at(-1)!)));
+  });
+  return (argv, ...rest) => fakeBridge(peers.get(deviceOf(argv)) ?? new Set())(argv, ...rest);
+}
+
+function podmanCommand(parts: CommandParts): FakeCommand {
+  const { programs } = parts;
+  const { podman } = programs;
+  return (argv, ...rest) => {
+    if (argv[1] === "exec") {
+      const [container, ...command] = argv.slice(2).filter((word) => !word.startsWith("-"));
+      const isOk = programs.running(container) &&
+        (command[0] !== "probe" || parts.answers(container, command[1]));
+      return { exit: isOk ? 0 : 1 };
+    }
+    podman.networksInUse.clear();
+    for (const { launch } of programs.all()) {
+      for (const { name } of launch.namespace?.networks ?? []) podman.networksInUse.add(name);
+    }
+    return podman.run(argv, ...rest);
+  };
+}
+
+function shellCommand(programs: HostPrograms): FakeCommand {
+  const { podman } = programs;
+  return (argv, machine, command) => {
+    const { disk } = machine;
+    const [, , script = "", name = "", ...words] = argv;
+    if (script.includes("aardvark")) return fakeNamesScript(argv, machine, command);
+    if (name === "isolate") programs.applyRules(`table inet ${words[1]} {}`);
+    else if (name === "load" && script.startsWith("nft")) {
+      programs.applyRules(`table inet ${words[0]} {}`);
+    } else if (name === "unload") programs.tables.delete(words[0]);
+    else if (script.includes("chown") && name !== "build") {
+      changeOwner(disk, name, words[0]);
+      if (/^[0-7]+$/.test(words[1] ?? "")) disk.change(words[0], { mode: parseInt(words[1], 8) });
+    } else if (!script.includes("iptables-restore")) {
+      podman.build = () => {
+        const context = words.at(-1)!;
+        const read = (file: string): string | undefined =>
+          readText(podman.shared!, `${context.replace(/^\/state/, "")}/${file}`) ??
+            readText(disk, `${context}/${file}`);
+        return `${/^FROM (.*)$/m.exec(read("Containerfile")!)![1]}+${read("built")}`;
+      };
+      return podman.commands.sh(argv, machine, command);
+    }
+    return {};
+  };
+}

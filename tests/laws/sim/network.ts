@@ -1,0 +1,78 @@
+/** Routes the requests of simulated witnesses: names, published ports and packet filter rules. */
+import { resolveName } from "./container_names.ts";
+import type { Namespace } from "./launch.ts";
+import type { HostPrograms } from "./programs.ts";
+import type { Witness } from "./witness.ts";
+
+export interface NetworkHost {
+  readonly address: string;
+  readonly programs: HostPrograms;
+}
+
+/** A container's network namespace, or `undefined` for an address that no container has. */
+type Destination = { readonly host: NetworkHost; readonly namespace: Namespace } | undefined;
+
+export class WitnessNetwork {
+  constructor(readonly hosts: readonly NetworkHost[]) {}
+
+  /** Returns the answer of `ADDRESS:PORT` or `NAME:PORT`, or an error that starts with `!`. */
+  request(from: NetworkHost, endpoint: string, namespace?: Namespace): string {
+    const [name, port] = endpoint.split(":");
+    const socket = `tcp/${port}`;
+    const to = name === "127.0.0.1" ? from : this.hosts.find(({ address }) => address === name);
+    if (to) {
+      return isAllowed(from, to, port)
+        ? answer(listenerOn(to, socket), endpoint)
+        : `! ${endpoint}: blocked`;
+    }
+    // A client may choose any of a name's addresses.
+    const answers = this.#resolve(from, name, namespace)
+      .map((each) => answer(each && listenerIn(each.host, each.namespace.name, socket), endpoint));
+    return answers.find((each) => each.startsWith("!")) ?? answers[0] ??
+      `! ${endpoint}: unknown name`;
+  }
+
+  #resolve(from: NetworkHost, name: string, namespace: Namespace | undefined): Destination[] {
+    const fixed = /^[\d.]+$/.test(name) ? name : namespace?.hosts.get(name);
+    if (fixed) return [this.#at(fixed)];
+    return namespace
+      ? resolveName(from.programs.machine.disk, namespace, name).map((each) => this.#at(each))
+      : [];
+  }
+
+  #at(address: string): Destination {
+    return this.hosts.flatMap((host) =>
+      namespacesOn(host).map((namespace) => ({ host, namespace }))
+    )
+      .find(({ namespace }) => namespace.networks.some((each) => each.address === address));
+  }
+}
+
+function namespacesOn({ programs }: NetworkHost): Namespace[] {
+  return [...new Set(programs.all().flatMap(({ launch }) => launch.namespace ?? []))];
+}
+
+function listenerIn(
+  { programs }: NetworkHost,
+  namespace: string | undefined,
+  socket: string,
+): Witness | undefined {
+  return programs.witnesses().find(({ launch, sockets }) =>
+    launch.namespace?.name === namespace && sockets.includes(socket)
+  );
+}
+
+function listenerOn(host: NetworkHost, socket: string): Witness | undefined {
+  const owner = namespacesOn(host).find(({ published }) => published.has(socket));
+  return listenerIn(host, owner?.name, owner?.published.get(socket) ?? socket);
+}
+
+function answer(witness: Witness | undefined, endpoint: string): string {
+  return witness ? `${witness.role} ${witness.version}` : `! ${endpoint}: connection refused`;
+}
+
+function isAllowed(from: NetworkHost, to: NetworkHost, port: string): boolean {
+  return from === to || [...to.programs.tables.values()]
+    .filter((rules) => rules.includes(`tcp dport ${port} jump`))
+    .every((rules) => rules.split(/[\s,;]+/).includes(from.address));
+}

@@ -1,0 +1,52 @@
+/** The model of the script plugin's runner, and of the generated scripts that it runs. */
+import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
+import { markFolders, teardownSeconds } from "../project/scripts.ts";
+import { namesIn, readText, writeText } from "./disk.ts";
+
+const scriptMs = 100;
+
+/** Returns the model of `once OPERATION MARK SCRIPT UNDONE…`. `nas` has the shared marks. */
+export function onceCommand(nas: MemoryDisk): FakeCommand {
+  return ([path, operation, version, script, ...undone], { disk }, { env = {} }) => {
+    const folder = path.slice(0, path.lastIndexOf("/"));
+    if (readText(disk, `${folder}/${operation}.done`)?.split("\n")[0] === version) return {};
+    const text = readText(disk, `${folder}/${script.slice(2)}`);
+    if (text === undefined) return { exit: 127, stderr: `${script}: not found\n` };
+    for (const each of undone) disk.removeAll(`${folder}/${each}.done`);
+    writeText(disk, `${folder}/${operation}.out`, "");
+    const end = (): void => {
+      applyScript(env.MARK.startsWith(markFolders.shared) ? nas : disk, text, {
+        ...env,
+        PWD: folder,
+      });
+      if (disk.find(folder)) writeText(disk, `${folder}/${operation}.done`, `${version}\n`);
+    };
+    return { lasts: { forMs: env.ACTION === "clear" ? teardownSeconds * 1_000 : scriptMs, end } };
+  };
+}
+
+/** Returns the model of `run SCRIPT`, which runs an operation of a workflow or a trigger. */
+export function runCommand(nas: MemoryDisk): FakeCommand {
+  return ([path, script], { disk }, { env = {} }) => {
+    const folder = path.slice(0, path.lastIndexOf("/"));
+    applyScript(nas, readText(disk, `${folder}/${script.slice(2)}`)!, { ...env, PWD: folder });
+    writeText(disk, `${folder}/done`, "");
+    return {};
+  };
+}
+
+/** The effect of the script in `project/scripts.ts`. */
+function applyScript(disk: MemoryDisk, text: string, env: Readonly<Record<string, string>>): void {
+  const { ACTION, MARK, VERSION, SOURCE, TARGET, PWD } = env;
+  const indexOf = (instance: string): string => /-(\d+)b*(\.[a-z_-]*)*$/.exec(instance)![1];
+  const base = `${MARK}.${indexOf(SOURCE ?? PWD)}`;
+  const file = TARGET ? `${base}.${indexOf(TARGET)}` : base;
+  const folder = MARK.slice(0, MARK.lastIndexOf("/"));
+  if (ACTION === "replace") {
+    for (const name of namesIn(disk, folder)) {
+      if (`${folder}/${name}`.startsWith(`${base}.`)) disk.removeAll(`${folder}/${name}`);
+    }
+  }
+  if (ACTION === "clear") disk.removeAll(file);
+  else writeText(disk, file, `${VERSION}.${/^revision=(\d+)$/m.exec(text)![1]}\n`);
+}
