@@ -8,14 +8,15 @@ type Tree = Record<string, Json>;
 
 /** Applies changes to a copy of a JSON object. A change below a missing object has no effect. */
 export function withChanges<T>(value: T, changes: readonly Change[]): T {
-  const copy = structuredClone(value);
-  for (const { path, value } of changes) {
-    const parent = path.slice(0, -1)
-      .reduce<Tree | undefined>((tree, key) => tree?.[key] as Tree, copy as Tree);
-    if (parent === undefined) continue;
-    if (value === undefined) delete parent[path.at(-1)!];
-    else parent[path.at(-1)!] = structuredClone(value);
-  }
+  return changes.reduce((tree, change) => withChange(tree, change), value as Tree) as T;
+}
+
+function withChange(tree: Tree, { path: [key, ...path], value }: Change): Tree {
+  if (path.length > 0 && tree[key] === undefined) return tree;
+  const copy = (Array.isArray(tree) ? [...tree] : { ...tree }) as Tree;
+  if (path.length > 0) copy[key] = withChange(tree[key] as Tree, { path, value });
+  else if (value === undefined) delete copy[key];
+  else copy[key] = value;
   return copy;
 }
 

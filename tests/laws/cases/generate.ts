@@ -1,6 +1,7 @@
-/** Generates a case from a seed. */
+/** Generates a case from a seed. Each kind of change is drawn once and then retried, so that rare features stay frequent. */
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { changed, edited, isKept } from "./changes.ts";
+import { Draws } from "./draws.ts";
 import {
   type Case,
   type Change,
@@ -11,24 +12,24 @@ import {
   operationKinds,
   type Step,
 } from "./model.ts";
-import { Mutations } from "./mutations.ts";
 import { candidatesFor, mayBreak } from "./operands.ts";
-import { tcpPortsOf } from "./queries.ts";
+import { Proposals } from "./proposals.ts";
+import { idsOf, tcpPortsOf } from "./queries.ts";
 import { isValid, nodesMax, nodesMin } from "./rules.ts";
 
 /** The number of proposals for one change, after which the generator omits the change. */
-const proposalsMax = 40;
+const proposalsMax = 20;
 
 export function generateCase(seed: number): Case {
   const random = new SeededRandom(`laws ${seed}`);
   const format = random.chance(0.2) ? "compose" : "tosca";
-  const mutations = new Mutations(random, format);
-  const first = generateService(mutations);
+  const proposals = new Proposals(new Draws(random, format));
+  const first = generateService(proposals);
   const steps: Step[] = [];
   let nodes = first;
-  for (let count = random.integer(3, 6); count > 0; count--) {
+  for (let count = random.integer(3, 5); count > 0; count--) {
     const step = random.chance(0.6)
-      ? generateEdit(mutations, nodes)
+      ? generateEdit(proposals, nodes)
       : generateOperation(random, nodes);
     if (step === undefined) continue;
     steps.push(step);
@@ -42,8 +43,8 @@ export function generateCase(seed: number): Case {
   return { format, packaging, nodes: first, steps };
 }
 
-function generateService(mutations: Mutations): Nodes {
-  const { random, format } = mutations;
+function generateService(proposals: Proposals): Nodes {
+  const { random, format } = proposals.draws;
   // Each container of a compose project is on a network.
   let nodes: Nodes = format === "tosca" ? {} : {
     n0: { type: "Network", properties: {}, links: {}, policies: {} },
@@ -57,55 +58,80 @@ function generateService(mutations: Mutations): Nodes {
   const apply = (propose: () => readonly Change[]): void => {
     for (let attempt = 0; attempt < proposalsMax; attempt++) {
       const changes = propose();
-      const next = changed(nodes, changes);
-      if (changes.length === 0 || !isValid(next, format)) continue;
+      const next = changes.length > 0 ? changed(nodes, changes) : undefined;
+      if (next === undefined || !isValid(next, format)) continue;
       nodes = next;
-      return mutations.reserveIds(nodes);
+      return proposals.accept(nodes);
     }
   };
-  const repeat = (count: number, propose: () => readonly Change[]): void => {
-    for (let index = 0; index < count; index++) apply(propose);
+  const repeat = <T>(
+    count: number,
+    draw: () => T,
+    propose: (drawn: T) => readonly Change[],
+  ): void => {
+    for (const drawn of Array.from({ length: count }, draw)) apply(() => propose(drawn));
   };
-  const size = Math.max(random.integer(nodesMin, nodesMax), random.integer(nodesMin, nodesMax - 1));
-  while (Object.keys(nodes).length < size) apply(() => mutations.addNode(nodes));
-  repeat(random.integer(0, 3), () => mutations.addLink(nodes));
-  repeat(random.integer(0, 3), () => mutations.setProperty(nodes));
+  // Connections may add ports, so the first nodes leave room for them.
+  const size = Math.max(
+    random.integer(nodesMin, nodesMax - 1),
+    random.integer(nodesMin, nodesMax - 2),
+  );
+  while (Object.keys(nodes).length < size) {
+    repeat(1, () => proposals.nodeType(), (type) => proposals.addNode(nodes, type));
+  }
+  repeat(
+    random.integer(1, 3),
+    () => proposals.relationshipType(),
+    (type) => proposals.addLink(nodes, type),
+  );
+  repeat(random.integer(0, 3), () => undefined, () => proposals.setProperty(nodes));
   for (const id of Object.keys(nodes).filter((each) => tcpPortsOf(nodes, each).length > 0)) {
     const check = {
       path: [id, "policies", "HealthCheck"],
       value: { properties: { interval: "1 s" } },
     };
-    if (random.chance(0.8)) apply(() => [check]);
+    if (random.chance(0.85)) apply(() => [check]);
   }
-  if (random.chance(0.5)) apply(() => mutations.setPolicy(nodes, "Redundancy"));
-  if (format === "tosca" && random.chance(0.4)) apply(() => mutations.setPolicy(nodes, "Backup"));
-  repeat(random.integer(0, 4), () => mutations.setPolicy(nodes));
+  const hasDirectory = format === "tosca" && idsOf(nodes, "Directory").length > 0;
+  const likely = [["Redundancy", 0.45], ["Backup", hasDirectory ? 0.6 : 0], [
+    "Replication",
+    hasDirectory ? 0.2 : 0,
+  ]] as const;
+  for (const [type, probability] of likely) {
+    if (random.chance(probability)) apply(() => proposals.setPolicy(nodes, type));
+  }
+  repeat(
+    random.integer(0, format === "tosca" ? 5 : 2),
+    () => proposals.policyType(),
+    (type) => proposals.setPolicy(nodes, type),
+  );
   return nodes;
 }
 
-function generateEdit(mutations: Mutations, nodes: Nodes): Edit | undefined {
-  const { random, format } = mutations;
+function generateEdit(proposals: Proposals, nodes: Nodes): Edit | undefined {
+  const { random, format } = proposals.draws;
   for (let round = 0; round < editKinds.length; round++) {
-    const kind = random.pick([...editKinds, "rename", "package", "network"] as const);
+    const kind = random.pick([...editKinds, "rename", "property", "package", "network"] as const);
+    const propose = proposals.editor(nodes, kind);
     for (let attempt = 0; attempt < proposalsMax; attempt++) {
-      const edit = { edit: kind, changes: mutations.edit(nodes, kind) };
+      const edit = { edit: kind, changes: propose() };
+      if (edit.changes.length === 0) break;
       const next = edited(nodes, edit, format);
       if (next === undefined || Object.keys(next).length < nodesMin) continue;
-      mutations.reserveIds(next);
+      proposals.accept(next);
       const victims = Object.keys(next).filter((id) => mayBreak(next, id));
       const outcome = random.next();
-      if (outcome < 0.15 && victims.length > 0) return { ...edit, breaks: random.pick(victims) };
-      return outcome > 0.8 ? { ...edit, isRolledBack: true } : edit;
+      if (outcome < 0.12 && victims.length > 0) return { ...edit, breaks: random.pick(victims) };
+      return outcome > 0.82 ? { ...edit, isRolledBack: true } : edit;
     }
   }
   return undefined;
 }
 
 function generateOperation(random: SeededRandom, nodes: Nodes): Operation | undefined {
-  // Few services qualify for the last two kinds, so these kinds are more likely.
-  const kinds = [...operationKinds, ...operationKinds.slice(-2), ...operationKinds.slice(-2)]
+  // Few services qualify for a restore or a workflow, so these kinds are more likely.
+  const kinds = [...operationKinds, "workflow", "workflow", ...Array(4).fill("backup-restore")]
     .filter((kind) => candidatesFor(nodes, kind).length > 0);
-  if (kinds.length === 0) return undefined;
   const operation = random.pick(kinds);
   const node = random.pick(candidatesFor(nodes, operation));
   return { operation, node, ...operation === "scale" && { replicas: random.integer(1, 3) } };
