@@ -18,6 +18,7 @@ export interface RunOptions {
   readonly shrinksMax: number;
   /** Prints the commands of every case. */
   readonly isVerbose?: boolean;
+  readonly print?: (text: string) => void;
 }
 
 export interface RunSummary {
@@ -33,7 +34,7 @@ interface Played {
 export async function runCases(
   players: readonly Player[],
   seeds: readonly number[],
-  { shrinksMax, isVerbose }: RunOptions,
+  { shrinksMax, isVerbose, print = console.log }: RunOptions,
 ): Promise<RunSummary> {
   const counts = { passed: 0, refused: 0, failed: 0 };
   const coverage = new PairCoverage();
@@ -46,12 +47,12 @@ export async function runCases(
         const { outcome, features, transcript } = played.result;
         counts[outcome]++;
         coverage.add(features);
-        console.log(
+        print(
           `seed ${seed}: ${outcome} in ${((performance.now() - startMs) / 1_000).toFixed(1)} s`,
         );
         if (outcome === "failed") {
-          console.log(formatFailure(seed, await shrink(player, played, shrinksMax)));
-        } else if (isVerbose) console.log(transcript.join("\n"));
+          print(formatFailure(seed, await shrink(player, played, shrinksMax)));
+        } else if (isVerbose) print(transcript.join("\n"));
       }
     }));
   } finally {
