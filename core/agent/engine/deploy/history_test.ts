@@ -156,7 +156,9 @@ Deno.test("rollback() restores the plugin versions of the earlier request", asyn
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "code" });
   const { handlers } = life.agent;
   await host.clock.run(handlers.packages.register("plugin", files, { namespace: "common" }));
-  await deployHello(host, life, { greeting: "good evening" });
+  const types = ["org.khutulun:1.0::Delegation"];
+  const policies = [{ name: "using", types, properties: { plugin: "extra" }, targets: [] }];
+  await deployHello(host, life, { policies });
   assert.match((await history(host, life))[1].changes.join(), /plugin extra: [0-9a-f]{12}$/);
   await rollBack(host, life);
   assert.match((await history(host, life))[2].changes.join(), /plugin extra: removed$/);
