@@ -25,7 +25,7 @@ export class Nesting {
 
   /** Returns the inputs of a template. Graphs of older versions have only the inputs of the outermost template. */
   inputsOf(prefix: string): ValueMap {
-    return this.#substituted.get(prefix)?.substitution!.inputs ?? this.clout.service.inputs;
+    return this.#substituted.get(prefix)?.substitution?.inputs ?? this.clout.service.inputs;
   }
 
   /** Returns the nodes that a template names as targets. `flatten` has replaced some substituted targets by their inner nodes. */
