@@ -103,3 +103,15 @@ for (const client of ["old", "new"]) {
     );
   });
 }
+
+Deno.test("the teardown of renamed software does not wait for a moved process that waits for the teardown", async () => {
+  const template = (name: string, host: string): string =>
+    templateOf([
+      `${name}: { type: Software, ${lifecycle} }`,
+      `user: { ${process}, requirements: [{ dependency: ${name} }] }`,
+    ], { [name]: host, user: host });
+  deepEqual(
+    await scriptsOfEdit(template("old", "alpha"), template("new", "bravo")),
+    inOrder("delete old-0", "configure new-0"),
+  );
+});

@@ -1,4 +1,4 @@
-import type { Handovers, Instance } from "../../../plan/mod.ts";
+import type { Handovers, Instance, Wait } from "../../../plan/mod.ts";
 import { followersOf, succeeds } from "../../services/state/handovers.ts";
 
 /** Returns the roles that a host's instances have in the handovers from removed nodes. */
@@ -12,6 +12,21 @@ export function handoversOn(local: readonly Instance[]): Handovers {
     first: idsOf(first),
     waiting: new Set(first.flatMap(({ handover }) => handover!.precedes)),
   };
+}
+
+/** Drops the waits that could last forever: a held program may wait for a successor, and the successor for the waiting item. */
+export function withoutHeld(
+  waits: readonly Wait[],
+  { first, serving }: Handovers,
+  held: ReadonlyMap<string, unknown>,
+): Wait[] {
+  return waits.flatMap((wait) => {
+    if (wait.gate === "start") return wait;
+    const others = wait.for.filter((id) =>
+      !held.has(id) || !serving.has(id) && !first.has(wait.item)
+    );
+    return others.length > 0 ? { ...wait, for: others } : [];
+  });
 }
 
 function idsOf(instances: readonly Instance[]): ReadonlySet<string> {

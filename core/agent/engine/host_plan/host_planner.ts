@@ -29,7 +29,7 @@ import type { PinnedPlugin, PluginResolver } from "../../services/packages/plugi
 import { HookChain } from "../hook_chain.ts";
 import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
 import { enterInstances } from "./enter_instances.ts";
-import { handoversOn } from "./handover_items.ts";
+import { handoversOn, withoutHeld } from "./handover_items.ts";
 import type { PluginResponseCache, PluginResponses } from "./response_cache.ts";
 import {
   hasUnknownUsers,
@@ -196,7 +196,9 @@ export class HostPlanner {
     );
     const kept = replaced.programs.size > 0 ? notReplaceable(items, all.problems, held) : undefined;
     const waiting = new Map([
-      ...waitingForOldPrograms(unserving, isPlannedOrDown),
+      ...[...waitingForOldPrograms(unserving, isPlannedOrDown)].filter(([id]) =>
+        !handovers.first.has(id)
+      ),
       ...[...used ? released.items : []].map((id) => [id, used!] as const),
       ...[...kept ? replaced.going : []].map((id) => [id, kept!] as const),
     ]);
@@ -235,9 +237,7 @@ export class HostPlanner {
       ref: snapshot.ref,
       steps: wrapped,
       ...(stays.length > 0 && { stays }),
-      waits: waitsOf(
-        items.filter(({ item: { id } }) => !handovers.serving.has(id) || !held.has(id)),
-      ),
+      waits: withoutHeld(waitsOf(items), handovers, held),
       later,
       problems,
     };
