@@ -41,7 +41,8 @@ export function keptForHandover(state: ServiceState, host: string): Map<string, 
     }
     const user = pending.find((each) => each.handover!.uses.includes(id));
     const awaited = awaitedBy(state, program);
-    const until = awaited ? `${awaited.id} is ready` : user && `${user.id} has stopped`;
+    const other = awaited ?? user;
+    const until = other && `${other.id} ${other.want === "running" ? "is ready" : "has stopped"}`;
     if (until && isUp(state, program)) kept.set(id, `it keeps running until ${until}`);
     for (const each of followersOf(state.instances, program)) {
       if (!isRemoved(state, each)) kept.set(each.id, `${id} still uses it`);
@@ -66,13 +67,17 @@ function awaitedBy(state: ServiceState, program: Instance): Instance | undefined
   };
   const successors = state.instances.filter((each) => succeeds(each, program));
   const live = successors.filter(({ host }) => !state.away.has(host));
-  const clients = state.instances.filter(({ host, id, want }) =>
-    want === "running" && !state.away.has(host) &&
-    program.handover!.clients.includes(partsOfInstanceId(id).node)
+  const clients = state.instances.filter(({ host, id }) =>
+    !state.away.has(host) && program.handover!.clients.includes(partsOfInstanceId(id).node)
   );
+  // A client's old replica may still be draining after a start-first update or a move.
+  const mayUse = (client: Instance): boolean =>
+    client.want === "running"
+      ? isChanging(client)
+      : client.want === "absent" && !client.handover && isUp(state, client);
   return (live.length > 0 ? live : successors).find((each) =>
     phaseOf(state, each) !== "ready" || isChanging(each)
-  ) ?? clients.find(isChanging);
+  ) ?? clients.find(mayUse);
 }
 
 /** A program that has rebooted with its host counts, although the host has not confirmed it yet. */
