@@ -92,7 +92,7 @@ for (const [how, [before, after, expected]] of Object.entries(renames)) {
     });
   });
 
-  for (const version of ["bad", "crash"]) {
+  for (const version of how === "keeps its port node" ? ["bad", "crash"] : ["crash"]) {
     Deno.test(`if a renamed process that ${how} fails (${version}), the old process serves through the rollback`, async () => {
       await withShop(shopTemplate("web", before), async (cluster, lost) => {
         const { web } = cluster;

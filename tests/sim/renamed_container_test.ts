@@ -26,7 +26,7 @@ async function deploy({ handlers }: Agent, name: string): Promise<number> {
   const graph = JSON.stringify({ format: 1, policies: [], outputs: {}, vertexes });
   const template = { upload: uploadOf({ "service.yaml": graph }) };
   const answer = await handlers.services.deploy({ ref, template, turns: { rollback: false } });
-  deepEqual(answer.problems, []);
+  deepEqual(answer.problems.filter(({ severity }) => severity === "error"), []);
   return answer.generation;
 }
 

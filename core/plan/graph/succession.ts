@@ -65,18 +65,25 @@ export class Succession {
         ? this.#usersOf(node).filter(({ name }) => this.remains(name))
         : [];
       for (const client of clients) successors.push(...this.#newTargetsOf(client, members));
-      return { successors: namesOf(successors), clients: namesOf(clients) };
+      return {
+        successors: namesOf(successors).filter((each) => this.remains(each)),
+        clients: namesOf(clients),
+      };
     });
   }
 
   /** Whether a remaining node depends on a removed node, directly or through other removed nodes. */
   isNeeded(node: string): boolean {
-    if (this.#membersOf(node).some((each) => scheduleOf(each) !== undefined)) return false;
-    const { clients, successors } = this.dependentsOf(node);
-    return clients.length + successors.length > 0 ||
-      this.#usersOf(node, dependencyType).some(({ name }) =>
-        !this.remains(name) && this.isNeeded(name)
-      );
+    const removed = new Set([node]);
+    for (const each of removed) {
+      if (this.#membersOf(each).some((vertex) => scheduleOf(vertex) !== undefined)) continue;
+      const { clients, successors } = this.dependentsOf(each);
+      if (clients.length + successors.length > 0) return true;
+      for (const { name } of this.#usersOf(each, dependencyType)) {
+        if (!this.remains(name)) removed.add(name);
+      }
+    }
+    return false;
   }
 
   /** Returns why a removed node cannot run beside the new graph, or `undefined` if it can. */

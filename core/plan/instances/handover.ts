@@ -7,6 +7,8 @@ export interface Handover {
   /** The remaining nodes that used the program. */
   readonly clients: readonly string[];
   readonly ports: readonly HandoverPort[];
+  /** The further names of a container on its networks. */
+  readonly aliases?: readonly string[];
   /** The ids of the program's ports, directories and networks, and of the removed programs that it depends on. */
   readonly uses: readonly string[];
   /** The program or one of its relationships has a teardown script. */

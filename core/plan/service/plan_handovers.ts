@@ -5,7 +5,7 @@
  *    numbers. A program whose node returns, as in a rollback, becomes an instance again, with its host and its ports.
  * 2. After placement, each tombstone gets its `Handover`. It keeps serving (`handsOver`), unless a new instance has to wait for it.
  */
-import { hasErrors, type Problem, problem } from "../../base/mod.ts";
+import { awaitedNames, hasErrors, type Problem, problem } from "../../base/mod.ts";
 import { type Clout, CloutIndex, hasType, type Vertex } from "../../clout/mod.ts";
 import { dependencyType } from "../graph/dependency_order.ts";
 import { outermost } from "../graph/inside.ts";
@@ -23,7 +23,7 @@ import { Targets } from "../instances/targets.ts";
 import { isDownOrLeft } from "../placement/inventory.ts";
 import { readPolicies } from "../policies/placement_policies.ts";
 import { CurrentService } from "./current_service.ts";
-import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
+import type { InstanceChange, ServicePlan, ServicePlanInput } from "./service_plan.ts";
 
 /** Plans a service with `plan`, and adds the handovers. */
 export function withHandovers(
@@ -181,15 +181,12 @@ class HandoverPlanner {
       const handsOver = isNeeded && why === undefined && { handsOver: true as const };
       return { ...withoutHandover(tombstone), ...handsOver, handover: { ...known, precedes } };
     });
-    const changes = planned.changes.map((each) => {
-      const { handover, handsOver } = instances.find((it) => isSamePlace(it, each)) ?? {};
-      if (each.change !== "remove" || !handsOver || !handover) return each;
-      const nodes = [...handover.successors, ...handover.clients].map((node) => `"${node}"`);
-      const until = nodes.length > 0
-        ? `${nodes.join(" and ")} ${nodes.length > 1 ? "are" : "is"} ready`
-        : "its users have stopped";
-      return { ...each, reasons: [...each.reasons, `it keeps running until ${until}`] };
-    });
+    const tombstones = instances.filter(({ handover }) => handover);
+    const changes = planned.changes.map((each) =>
+      each.change === "unchanged"
+        ? each
+        : { ...each, reasons: [...each.reasons, ...describeOrder(each, tombstones)] }
+    );
     return {
       ...planned,
       instances,
@@ -217,11 +214,14 @@ class HandoverPlanner {
     const root = outermost(clout, vertex);
     const outer = root === vertex ? program : used.find((each) => each.vertex === root.id);
     const ports = [...new Set([program, outer ?? program])].flatMap((each) => this.#portsOf(each));
+    const aliases = vertex.properties.get("aliases");
     const incoming = [...clout.vertexes.values()].flatMap(({ edges }) => edges)
       .filter(({ target }) => clout.vertexes.get(target)?.name === vertex.name);
     return {
       ...this.#succession.dependentsOf(vertex.name),
       ports,
+      ...(Array.isArray(aliases) &&
+        { aliases: aliases.filter((each) => typeof each === "string") }),
       uses: used.map((each) => this.#newIds.get(each) ?? each.id),
       ...([vertex, ...vertex.edges, ...incoming].some(hasTeardown) && { hasTeardown: true }),
       precedes: [],
@@ -292,6 +292,21 @@ class HandoverPlanner {
   #vertexOf({ vertex }: Instance): Vertex {
     return this.#before.clout.vertexes.get(vertex)!;
   }
+}
+
+/** Returns the reasons that state an instance's place in the handovers. */
+function describeOrder(change: InstanceChange, tombstones: readonly Instance[]): string[] {
+  const first = tombstones.filter(({ handover }) => handover!.precedes.includes(change.id));
+  if (first.length > 0) {
+    return [`it starts after the removal of ${awaitedNames(first.map(({ id }) => id)).join(", ")}`];
+  }
+  const { handover, handsOver } = tombstones.find((each) => isSamePlace(each, change)) ?? {};
+  if (!handsOver) return [];
+  const nodes = [...handover!.successors, ...handover!.clients].map((node) => `"${node}"`);
+  const until = nodes.length > 0
+    ? `${nodes.join(" and ")} ${nodes.length > 1 ? "are" : "is"} ready`
+    : "its users have stopped";
+  return [`it keeps running until ${until}`];
 }
 
 function downtimeWarning(node: string, why: string): Problem {

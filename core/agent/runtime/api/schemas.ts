@@ -109,6 +109,7 @@ const handoverSchema = z.strictObject(
         sites: z.array(z.string()),
       } satisfies ShapeOf<HandoverPort>,
     )),
+    aliases: z.array(z.string()).optional(),
     uses: z.array(z.string()),
     hasTeardown: z.literal(true).optional(),
     precedes: z.array(z.string()),

@@ -61,13 +61,18 @@ export function membersOf(service: Service, parts: readonly Instance[]): Member[
   return instances.flatMap((instance) => {
     const part = partOn.get(instance.host);
     const vertex = clout.vertexes.get(instance.vertex);
-    if (!part || !vertex || instance.want === "absent" && state && isRemoved(state, instance)) {
+    const { handover } = instance;
+    if (
+      !part || !vertex && !handover ||
+      instance.want === "absent" && state && isRemoved(state, instance)
+    ) {
       return [];
     }
     const local = byHost.get(instance.host)!;
     const networks = local.filter((each) =>
       resolvesNames(clout.vertexes.get(each.vertex)) &&
-      vertex.edges.some(({ target }) => target === each.vertex)
+      (handover?.uses.includes(each.id) ??
+        vertex!.edges.some(({ target }) => target === each.vertex))
     );
     if (!networks.includes(part) && !(state && hasJoined(state, instance, part))) return [];
     if (!state) return [{ instance, part, serves: false, runs: false, hasExited: false }];

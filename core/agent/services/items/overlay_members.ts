@@ -80,6 +80,6 @@ function reachableParts(
 }
 
 function aliasesOf(values: ItemValues, instance: Instance): JsonObject[string][] {
-  const { aliases } = values.properties(instance).json;
+  const { aliases } = instance.handover ?? values.properties(instance).json;
   return [partsOfInstanceId(instance.id).node, ...Array.isArray(aliases) ? aliases : []];
 }

@@ -131,7 +131,7 @@ PLAN_STOP_FIRST:
   cause: >-
     A start-first update needs a temporary replica next to the old replicas. The node cannot have one, no host has room
     or a free port for it, the deploy changes the node's port, or an agent is too old. This is a warning: each replica
-    restarts in place.
+    restarts in place. A removed or renamed node gets this warning if it must stop before its replacement starts.
   fix: >-
     Remove the cause that the message names. To accept the restart without a warning, set `order: stop-first` in the
     node's Update policy.
