@@ -1,0 +1,3 @@
+#!/bin/sh
+sleep 4
+rm -f /run/set-up
