@@ -167,3 +167,13 @@ for (const [what, [options, reason]] of Object.entries(obstacles)) {
     });
   });
 }
+
+Deno.test("a node with a teardown script gets no temporary replica, whose removal would undo the setup", async () => {
+  const more = scriptsFor("standard", "configure", "delete");
+  await withShop(shopTemplate("web", { more }), async (cluster) => {
+    cluster.web.passwords.push("new");
+    const { problems } = await cluster.deploy(shopTemplate("web", { more, version: "new" }));
+    deepEqual(cluster.scripts.filter((each) => each.includes("delete")), []);
+    deepEqual(problems.map(({ code }) => code), ["PLAN_STOP_FIRST"]);
+  });
+});

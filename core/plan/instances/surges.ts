@@ -6,8 +6,10 @@ import { type Problem, problem } from "../../base/mod.ts";
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import { outermost } from "../graph/inside.ts";
 import { followsOf, isExistingUnit, isWorkload } from "../graph/node_kinds.ts";
+import { hasTeardown } from "../graph/operations.ts";
 import { hasArgument } from "../policies/elastic_networks.ts";
 import type { PlacementPolicies } from "../policies/placement_policies.ts";
+import { readUpdateRules } from "../runtime/rolling_update.ts";
 import { scheduleOf } from "../schedules/schedule.ts";
 import { mayHoldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
@@ -72,6 +74,10 @@ function obstacleOf(clout: Clout, vertex: Vertex): string | undefined {
     !isSingleCopy(each) && !isReadOnly(each)
   );
   if (own) return `uses a directory with data that a second replica would not share: "${own.name}"`;
+  const isRequested = () => readUpdateRules(clout).get(vertex.name)?.order === "start-first";
+  if ([vertex, ...vertex.edges].some(hasTeardown) && !isRequested()) {
+    return "has a teardown script, with which a temporary replica could undo the setup of the other replicas";
+  }
   if (count > 1) return 'has a fixed "count" instead of a Redundancy policy';
   if (hasUniqueArguments(vertex)) {
     return "has a fixed name, address or port in its arguments";
