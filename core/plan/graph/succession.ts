@@ -15,7 +15,6 @@ import { followsOf, isExistingUnit, isProgram } from "./node_kinds.ts";
 import { type ServiceSite, sitesIn } from "./sites.ts";
 
 const reservesType = "org.khutulun:1.0::Reserves";
-const networkType = "org.khutulun:1.0::Network";
 
 /** The properties by which two directory or network nodes can name the same resource of a host. */
 const identifyingProperties = ["path", "name", "subnet"];
@@ -163,7 +162,7 @@ export class Succession {
   #isReachable(node: string): boolean {
     return this.#membersOf(node).some((each) =>
       targetsOf(this.#before, each, reservesType).length > 0 ||
-      targetsOf(this.#before, each).some((target) => hasType(target, networkType))
+      targetsOf(this.#before, each).some(isNetwork)
     );
   }
 
@@ -179,6 +178,10 @@ export class Succession {
     const vertex = this.#before.vertexes.values().find(({ name }) => name === node);
     return vertex ? withNested(this.#before, outermost(this.#before, vertex).name) : [];
   }
+}
+
+function isNetwork({ metadata }: Vertex): boolean {
+  return metadata.get("khutulun.hosts") === "one";
 }
 
 function targetsOf({ vertexes }: Clout, { edges }: Vertex, type?: string): Vertex[] {
