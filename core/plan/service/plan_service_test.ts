@@ -215,7 +215,10 @@ Deno.test("planService() transfers a fixed port from a removed instance to a new
   const renamed = plan(named("www"), withClaims([host("a")], first.instances), {
     before: { clout: named("web"), instances: first.instances },
   });
-  assert.deepEqual(renamed.problems, []);
+  assert.deepEqual(renamed.problems.map(({ code, why }) => [code, why]), [[
+    "PLAN_STOP_FIRST",
+    '"www-0" takes over its port 8080',
+  ]]);
   assert.deepEqual(renamed.changes.find(({ id }) => id === "www-port-0")!.reasons, [
     "new instance; only one host available",
     `takes tcp 8080 over from "web-port-0"`,

@@ -54,7 +54,8 @@ Deno.test("deploy() and rollback() need confirmation to give a program an empty 
   for (
     const each of [request, renamed({ site: "store", web: "server" }), renamed({ web: "server" })]
   ) {
-    const { changed, problems } = await deploy(each);
+    const { changed, problems: all } = await deploy(each);
+    const problems = all.filter(({ code }) => code !== "PLAN_STOP_FIRST");
     deepEqual([changed, summary(problems), page()], [false, ["error PLAN_DATA_EMPTY"], "rows"]);
     match(problems[0].why!, /site-0 \(".*site-0"\), and \S+ would be a new, empty directory/);
   }
@@ -100,7 +101,8 @@ Deno.test("deploy() needs no confirmation if the program keeps its data, or has 
   for (const [options, names, expected] of cases) {
     const { life, deploy, page } = await withData(options);
     const { changed, problems } = await deploy(renamed(names, options));
-    deepEqual([changed, problems, page()], [true, [], expected]);
+    const downtime = names.web ? ["warning PLAN_STOP_FIRST"] : [];
+    deepEqual([changed, summary(problems), page()], [true, downtime, expected]);
     await life.stop();
   }
 });
