@@ -48,7 +48,8 @@ export async function registerBuiltIn(
   const known = new Map(
     (await commonPackages(store)).map((each) => [`${each.kind} ${each.name}`, each]),
   );
-  for (const { where, files, facts } of packagesOf(embedded)) {
+  const plugins = calleesFirst(embedded.plugins);
+  for (const { where, files, facts } of packagesOf({ ...embedded, plugins })) {
     const now = known.get(`${where.kind} ${where.name}`);
     if (now && (now.digest === packageDigest(files) || !isBuiltIn(now))) continue;
     changed.push(await store.packages.put(where, files, facts, "agent"));
@@ -120,6 +121,24 @@ function packagesOf({ profiles, plugins }: Embedded): BuiltInPackage[] {
       };
     }),
   ];
+}
+
+/**
+ * Plugins are registered one at a time, and a pass can run in between. An old plugin would take the new unit text of its
+ * caller for a change, and restart the program.
+ */
+function calleesFirst(plugins: Embedded["plugins"]): Embedded["plugins"] {
+  const ordered = new Map<string, ReadonlyMap<string, Uint8Array>>();
+  const visited = new Set<string>();
+  const visit = (name: string): void => {
+    const files = plugins.get(name);
+    if (files === undefined || visited.has(name)) return;
+    visited.add(name);
+    manifestOf(packageOf(withoutHostChecks(files)), name).calls.forEach(visit);
+    ordered.set(name, files);
+  };
+  [...plugins.keys()].forEach(visit);
+  return ordered;
 }
 
 export function packageOf(files: ReadonlyMap<string, Uint8Array>): PackageFiles {

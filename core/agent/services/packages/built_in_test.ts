@@ -10,7 +10,7 @@ import { ProblemError } from "../../../base/mod.ts";
 import { readEmbedded } from "../../../platform/embedded/mod.ts";
 import type { PluginModel } from "../../../sim/mod.ts";
 import type { Embedded } from "../../runtime/context/agent_ports.ts";
-import { builtInDigest } from "./built_in.ts";
+import { builtInDigest, registerBuiltIn } from "./built_in.ts";
 import { toscaLanguage } from "./tosca_language.ts";
 import { makeAgentOlder } from "../../../../tests/support/simulation/older_agent.ts";
 
@@ -351,4 +351,22 @@ Deno.test("an agent stops reading its built-in files once they are registered", 
   await cluster.clock.advance(11 * 60_000);
   assert.equal(reads, 0);
   await cluster.close();
+});
+
+Deno.test("registerBuiltIn() registers a plugin before the plugins that call it", async () => {
+  const plugin = (name: string, calls: string) => {
+    const manifest = `{ name: ${name}, version: "1", contract: 1, calls: [${calls}] }`;
+    const files = [["plugin.yaml", new TextEncoder().encode(manifest)], [
+      "plugin.wasm",
+      new Uint8Array(),
+    ]];
+    return [name, new Map(files)];
+  };
+  const plugins = new Map([plugin("a", "b"), plugin("b", "c"), plugin("c", "")]);
+  const packages = { currents: () => [], put: ({ name }) => name };
+  assert.deepEqual(await registerBuiltIn({ packages }, { profiles: new Map(), plugins }), [
+    "c",
+    "b",
+    "a",
+  ]);
 });
