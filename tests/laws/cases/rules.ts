@@ -144,7 +144,8 @@ function isValidNode(nodes: Nodes, id: string): boolean {
     case "Unit":
       return has("unit") || has("container") && !has("memory_limit");
     case "Pod":
-      return listenerOf(nodes, id) !== undefined;
+      return listenerOf(nodes, id) !== undefined &&
+        (!has("aliases") || targetsOf(nodes, id, "Network").length > 0);
     case "Port":
       return sources.length === 1 && !(has("port") && has("from", "to")) &&
         (sitesOf(node).length === 0 && !has("metrics") ||
@@ -251,8 +252,9 @@ function isValidPolicy(nodes: Nodes, id: string, type: string, policy: Policy): 
       return port !== undefined && !has("inside") && !isOnInternalNetwork(nodes, id) &&
         (!has("url") || "port" in nodes[port].properties && !has("port", "path"));
     case "Update":
-    case "Isolation":
       return isServer;
+    case "Isolation":
+      return isServer && (!node.properties.exclusive || properties.on_isolation === "stop");
     case "Restart":
       return isServer && node.type !== "Unit" &&
         !(node.properties.may_exit && properties.when === "always");
