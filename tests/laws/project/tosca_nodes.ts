@@ -124,8 +124,11 @@ export class ToscaNodes {
     const { links, properties } = this.nodes[id];
     const each = (list: string): string =>
       `{% for each in ${list} %} {{ each.address }}:{{ each.port }}{% endfor %} .\n`;
+    // Without a signal, each change restarts the program, so replicas that list each other's readiness would never rest.
+    const listOf = (to: string): string =>
+      isOneOf(watchTypes, links[to].type) && !properties.reload_signal ? "all" : "to";
     const lines = Object.keys(links).filter((to) => links[to].lookup === "file")
-      .map((to) => `${to}${each(`to["${this.name(to)}"]`)}`);
+      .map((to) => `${to}${each(`${listOf(to)}["${this.name(to)}"]`)}`);
     const sites = `{% for site in sites %}\n# {{ site.name }}${each("site.to")}{% endfor %}\n`;
     return [...lines, ...properties.serves_sites ? [sites] : []].join("");
   }

@@ -6,6 +6,9 @@ import type { Player } from "../run_cases.ts";
 /** A thread caches the results of plugin calls, so it is replaced after this many cases. */
 const casesPerWorkerMax = 150;
 
+/** In real time. A case takes a few seconds. */
+const hangMs = 300_000;
+
 export class SimPlayer implements Player {
   #worker?: Worker;
   #count = 0;
@@ -15,14 +18,16 @@ export class SimPlayer implements Player {
     const worker = this.#worker ??= new Worker(new URL("./sim_worker.ts", import.meta.url), {
       type: "module",
     });
-    return await new Promise((resolve, reject) => {
-      worker.onmessage = ({ data }: MessageEvent<CaseResult>) => resolve(data);
-      worker.onerror = (event) => {
-        event.preventDefault();
-        this.close().then(() => reject(new Error(event.message)));
-      };
-      worker.postMessage(generated);
-    });
+    const { promise, resolve, reject } = Promise.withResolvers<CaseResult>();
+    const fail = (why: string): Promise<void> => this.close().then(() => reject(new Error(why)));
+    const timer = setTimeout(() => fail("The simulation hangs"), hangMs);
+    worker.onmessage = ({ data }: MessageEvent<CaseResult>) => resolve(data);
+    worker.onerror = (event) => {
+      event.preventDefault();
+      void fail(event.message);
+    };
+    worker.postMessage(generated);
+    return await promise.finally(() => clearTimeout(timer));
   }
 
   close(): Promise<void> {
