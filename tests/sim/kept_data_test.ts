@@ -68,6 +68,44 @@ Deno.test("a redeploy returns to a kept volume, or needs confirmation to start w
   });
 });
 
+Deno.test("a deletion with --volumes also deletes the data on hosts that the service has left", async () => {
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    const { cluster } = hosts;
+    const fill = async (host: string, volume: string) => {
+      cli.files["shop/compose.yaml"] = project(volume, host);
+      await cli.succeed("service deploy shop shop --confirm");
+      const { path } = (await dataOf(cli)).find(({ state }) => state === "used")!;
+      writeRow(cluster.of(host).host, path!);
+    };
+    await fill("bravo", "data");
+    await cli.succeed("service delete shop");
+    await fill("charlie", "data");
+    await cli.succeed("data restore shop data-0 --empty --confirm");
+    writeRow(cluster.of("charlie").host, (await dataOf(cli))[0].path!);
+    const before = ["aside on charlie", "kept on bravo", "used on charlie"];
+    deepEqual((await placesOf(cli)).sort(), before);
+
+    const { stderr } = await cli.succeed("service delete shop --volumes --dry-run");
+    match(stderr, /AGENT_DATA_PURGED[^]*"charlie"[^]*"bravo"/);
+    deepEqual((await placesOf(cli)).sort(), before);
+
+    await cluster.powerOff("bravo");
+    await hosts.pass(30_000);
+    const deleted = await cli.succeed("service delete shop --volumes");
+    match(deleted.stderr, /host "bravo"[^]*data purge shop --volumes --confirm/);
+    doesNotMatch(deleted.stdout, /set aside/);
+    await cluster.boot("bravo");
+    await hosts.pass(15_000);
+    deepEqual(await placesOf(cli), ["kept on bravo"]);
+
+    await fill("charlie", "data");
+    await cli.succeed("service delete shop --volumes");
+    await hosts.pass(2_000);
+    const rows = cluster.hosts.flatMap(({ host }) => Object.keys(host.files()));
+    deepEqual([await placesOf(cli), rows.filter((path) => path.endsWith("/row"))], [[], []]);
+  });
+});
+
 Deno.test("a deploy returns to a volume that version 0.1.0 has left without a record", async () => {
   await ComposeHost.inCluster(async (cli, hosts) => {
     const { host } = hosts.cluster.of("charlie");

@@ -1,5 +1,5 @@
 /** The extension points of a deploy. They run for every new generation, including failovers and rollbacks. */
-import type { Problem } from "../../base/mod.ts";
+import type { Problem, ServiceRef } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { HostPlan, Instance } from "../../plan/mod.ts";
 import type { SecretRef } from "../../store/mod.ts";
@@ -50,6 +50,14 @@ export interface DeployHooks {
   validate?(draft: ValidatedDraft): Promise<readonly Problem[]>;
   /** Stores what the graph needs, just before the graph is written. An exception ends the deploy. */
   reserve?(draft: PlannedGeneration, by: string): Promise<void>;
+  /**
+   * Deletes the data that no instance of the service uses any more. Called after a deletion with `volumes` was written, and
+   * before `afterCommit`. Returns warnings.
+   */
+  purgeUnusedData?(
+    ref: ServiceRef,
+    options: { readonly dryRun?: boolean },
+  ): Promise<readonly Problem[]>;
   /** Called after a graph or a deletion was written, and after a failure that may have left reservations. Returns warnings. */
   afterCommit?(result: CommitResult): Promise<readonly Problem[]>;
 }

@@ -228,6 +228,10 @@ export class Deployer {
       return await deleteOnce(this.#context, this.#drafter, before, options);
     });
     if (!before) return answer;
+    if (options.volumes) {
+      const warnings = await this.#context.deployHooks.run("purgeUnusedData", ref, options);
+      answer = withProblems(answer, warnings.flat());
+    }
     if (options.dryRun) {
       const children = mayHaveChildren(before) ? await childrenOf(this.#context, ref) : [];
       return withProblems(answer, childDeletionWarnings(children));

@@ -283,7 +283,7 @@ export const deleteQuery = z.strictObject({
   forget: repeatable.optional(),
   /** Also deletes the service's data. */
   purge: z.stringbool().optional(),
-  /** Like `purge`, and also deletes the directories with `keep: true`. */
+  /** Like `purge`, and also deletes the directories with `keep: true` and the set-aside data. */
   volumes: z.stringbool().optional(),
   /** Deletes the service even if other services connect to it. */
   confirm: z.stringbool().optional(),

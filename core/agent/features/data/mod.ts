@@ -25,6 +25,7 @@ import { DataHandler } from "./moves/data_handler.ts";
 import { DataExports } from "./moves/data_exports.ts";
 import { IncomingMoves } from "./moves/incoming_moves.ts";
 import { MoveHandler } from "./moves/move_handler.ts";
+import { previewUnusedData, purgeUnusedData } from "./moves/unused_data.ts";
 import { dataHandlers } from "./operations.ts";
 import { dataDeployHooks } from "./deploy/deploy_hooks.ts";
 import { KeptStore } from "./directories/kept_store.ts";
@@ -87,7 +88,11 @@ export async function dataFeature(
         for (const each of [incoming, exports, backups]) each.onServiceChanged(state);
       },
     },
-    deployHooks: dataDeployHooks(context),
+    deployHooks: {
+      ...dataDeployHooks(context),
+      purgeUnusedData: (ref, { dryRun }) =>
+        dryRun ? previewUnusedData(context.store, ref) : purgeUnusedData(data, ref),
+    },
     handlers: dataHandlers(context, { data, moves, exports, backups: backupHandler }),
     peerHandlers,
     peerRequests: { backup: async ({ task }) => ({ backups: await backups.runTask(task) }) },

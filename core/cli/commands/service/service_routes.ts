@@ -211,7 +211,9 @@ const remove = command<DeleteFlags, [string]>({
         brief: "Do not wait for this host, because it will not return (repeatable)",
       },
       purge: switchFlag("Delete its data permanently, except volumes and directories with keep"),
-      volumes: switchFlag("Like --purge, but also delete its volumes and its compose passwords"),
+      volumes: switchFlag(
+        "Like --purge, but also delete its volumes, set-aside data and passwords",
+      ),
       confirm: switchFlag("Delete the service even if other services connect to it"),
       dryRun: dryRunFlag,
       wait: waitFlag,

@@ -630,6 +630,13 @@ AGENT_DATA_ASIDE:
     To use the earlier data, run `khutulun data restore SERVICE` after the deploy. Otherwise, no
     action is needed. See operate/backup.md in the manual.
 
+AGENT_DATA_PURGED:
+  cause: >-
+    `service delete --volumes` also deletes the data that was set aside or kept earlier under the
+    service's name, for example after a move or a restore. This is a warning of a dry run.
+  fix: >-
+    To keep that data, use `--purge` instead of `--volumes`. See concepts/data.md in the manual.
+
 AGENT_DATA_UNKEPT:
   cause: >-
     The container image declares a volume, but the template mounts no Directory node at that path.
