@@ -73,6 +73,13 @@ export function copyRenderedFiles(
   }
 }
 
+/** Runs the command that removes those copies. Like systemd, it uses the unit's current text, and not the text of the start. */
+export function removeRenderedFiles(machine: FakeMachine, unit: string | undefined): void {
+  for (const argv of unitCommands(machine, unit, "ExecStopPost")) {
+    if (/^-?rm$/.test(argv[0])) machine.disk.removeAll(argv.at(-1)!);
+  }
+}
+
 /** Returns an error message if podman would fail. */
 export function launchOf(host: LaunchHost, process: FakeProcess): Launch | string {
   const { machine } = host;

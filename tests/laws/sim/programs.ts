@@ -3,7 +3,7 @@ import type { FakeMachine, FakeProcess, ProgramBehaviour } from "../../../core/s
 import { FakePodman } from "../../support/plugins/fake_podman.ts";
 import type { WitnessRecord } from "../world.ts";
 import { setRecords } from "./container_names.ts";
-import { copyRenderedFiles, type Launch, launchOf } from "./launch.ts";
+import { copyRenderedFiles, type Launch, launchOf, removeRenderedFiles } from "./launch.ts";
 import { isWitness, Witness, type WitnessHost } from "./witness.ts";
 
 const jobMs = 500;
@@ -28,6 +28,7 @@ export class HostPrograms {
 
   constructor(readonly machine: FakeMachine, readonly host: WitnessHost) {
     machine.onStart((process) => Object.assign(process, { behaviour: this.#start(process) }));
+    machine.onExit(({ unit }) => removeRenderedFiles(machine, unit));
   }
 
   all(): Running[] {
