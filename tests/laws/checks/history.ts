@@ -21,12 +21,25 @@ function mask(text: string): string {
     );
 }
 
+/** A unit needs the folder of start scripts if a dependency with a health check shares its host. */
+function withoutStartScripts(text: string): string {
+  return text.replace(
+    /^RequiresMountsFor=(.*?) ?\S+\/boot\n/m,
+    (_, others) => others && `RequiresMountsFor=${others}\n`,
+  );
+}
+
 function factsOf(resources: readonly Resource[]): Set<string> {
   return new Set(
     // Witnesses check the variables. A file of variables may also count the renewals of certificates.
     resources.filter(({ kind, name }) => comparedKinds.includes(kind) && !name.endsWith(".env"))
       .flatMap(({ kind, name, text = "" }) =>
-        ["", ...text.replaceAll("\\\n", " ").split("\n").filter((line) => !ignoredLines.test(line))]
+        [
+          "",
+          ...withoutStartScripts(text).replaceAll("\\\n", " ").split("\n").filter((line) =>
+            !ignoredLines.test(line)
+          ),
+        ]
           .flatMap((line) => line.split(/ (?=--)/)).map((line) =>
             mask(`${kind} ${name} ${line}`).trim()
           )
