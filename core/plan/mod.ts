@@ -84,7 +84,7 @@ export {
 export { insideEdges, isInside, outermost } from "./graph/inside.ts";
 export { hashText } from "./placement/hash.ts";
 export { followsOf, isProgram, isWorkload } from "./graph/node_kinds.ts";
-export { minimumReplicas } from "./instances/instantiate.ts";
+export { lacksReplicas, minimumReplicas } from "./instances/instantiate.ts";
 export {
   type HeldClaim,
   type HostInventory,

@@ -4,6 +4,7 @@ import { isCertificate } from "../graph/certificates.ts";
 import { type ExistingReplicas, replicasOnHosts } from "./each_host.ts";
 import { externalNodeOf } from "../graph/external_nodes.ts";
 import { insideEdges, insideProblem } from "../graph/inside.ts";
+import type { Instance } from "./instance.ts";
 import { instanceId } from "./names.ts";
 import { topologicalOrder } from "../graph/dependency_order.ts";
 import { type PlacementPolicies, readPolicies } from "../policies/placement_policies.ts";
@@ -117,6 +118,21 @@ export function minimumReplicas(clout: Clout, scale: Scale = {}): ReadonlyMap<st
     name,
     replicaRange(redundancy.get(name), scale[name])!.min,
   ]));
+}
+
+/** Whether a node has fewer instances than its maximum, because a placement found no room for an optional replica. */
+export function lacksReplicas(
+  clout: Clout,
+  instances: readonly Pick<Instance, "vertex" | "want">[],
+  scale: Scale = {},
+): boolean {
+  const { redundancy } = readPolicies(new CloutIndex(clout));
+  return [...redundancy].some(([name, policy]) => {
+    const placed = instances.filter(({ vertex, want }) =>
+      want !== "absent" && clout.vertexes.get(vertex)?.name === name
+    );
+    return placed.length < replicaRange(policy, scale[name])!.max;
+  });
 }
 
 function instancesOnHosts(

@@ -1,20 +1,26 @@
 import {
   formatServiceRef,
   hasCapability,
+  mapConcurrently,
   type Problem,
   ProblemError,
   refuseOlderAgent,
   type ServiceRef,
 } from "../../../../base/mod.ts";
+import { lacksReplicas } from "../../../../plan/mod.ts";
+import { skipDamaged } from "../../../../store/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import {
   isRemoved,
+  readServiceState,
   readServiceStates,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import type { HostAnswer, HostView } from "./views.ts";
+
+const readsMax = 16;
 
 /** Returns the services that have instances on a host, including instances that are still being removed. */
 export async function servicesOn(context: EngineContext, host: string): Promise<ServiceState[]> {
@@ -34,6 +40,21 @@ export async function servicesToDrain(
 ): Promise<ServiceState[]> {
   return (await servicesOn(context, host)).filter(({ asked, instances }) =>
     !asked?.spec.deleting && instances.some((each) => each.host === host && each.want !== "absent")
+  );
+}
+
+/** Returns the services with optional replicas that had no room, for example during a drain. */
+export async function servicesLackingReplicas(context: EngineContext): Promise<ServiceState[]> {
+  const { membership, store } = context;
+  const states = await mapConcurrently(
+    await store.services(),
+    readsMax,
+    // A damaged service must not block an uncordon.
+    (ref) => readServiceState(store, ref, membership).catch(skipDamaged),
+  );
+  return states.filter((each) => each !== undefined).filter(({ asked, graph, instances }) =>
+    asked && graph && !asked.spec.deleting &&
+    lacksReplicas(graph.spec.clout, instances, asked.spec.scale)
   );
 }
 

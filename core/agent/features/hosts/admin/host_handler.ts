@@ -25,7 +25,13 @@ import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
 import type { MoveHandler } from "../../data/moves/move_handler.ts";
 import { servicesWithEachHostChange } from "./desired_state.ts";
-import { checkDrainKeepsData, replanServices, servicesOn, servicesToDrain } from "./drain.ts";
+import {
+  checkDrainKeepsData,
+  replanServices,
+  servicesLackingReplicas,
+  servicesOn,
+  servicesToDrain,
+} from "./drain.ts";
 import { findHost, listHosts } from "./list_hosts.ts";
 import { heartbeatChanges } from "../enrollment/host_identity.ts";
 import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
@@ -85,6 +91,10 @@ export class HostHandler {
         ...now,
       });
       await replanServices(this.kernel.deployer, due, { host: id });
+      if (change.cordoned === false) {
+        const lacking = (await servicesLackingReplicas(this.kernel)).map(({ ref }) => ref);
+        await replanServices(this.kernel.deployer, lacking, { host: id });
+      }
     }
     return { changed, host: await this.#find(id), services };
   }
@@ -92,7 +102,12 @@ export class HostHandler {
   async #plan(host: HostView, change: HostChange) {
     const before = (await this.kernel.store.wanted(host.id).newest())?.spec ?? defaultDesiredState;
     const desired = applyChange(before, change);
-    return await planHostChange(this.kernel, { host, desired, data: change.data });
+    return await planHostChange(this.kernel, {
+      host,
+      desired,
+      data: change.data,
+      isUncordon: change.cordoned === false,
+    });
   }
 
   /**

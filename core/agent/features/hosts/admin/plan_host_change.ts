@@ -16,13 +16,19 @@ import type { DeployAnswer, PlanView, SavedPlan } from "../../../engine/deploy/r
 import type { Kernel } from "../../../engine/mod.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { movedWith } from "../../data/directories/moved_data.ts";
-import { escalateIfStuckOn, failedReplan, servicesToDrain } from "./drain.ts";
+import {
+  escalateIfStuckOn,
+  failedReplan,
+  servicesLackingReplicas,
+  servicesToDrain,
+} from "./drain.ts";
 import type { HostAnswer, HostChange, HostView } from "./views.ts";
 
 interface PlannedHost {
   readonly host: HostView;
   readonly desired: HostWantedSpec;
   readonly data?: HostChange["data"];
+  readonly isUncordon: boolean;
 }
 
 /** Previews a host change, with one plan per affected service. Each plan sees the capacity that earlier plans use. */
@@ -132,12 +138,15 @@ function withDesiredState(
   };
 }
 
-/** Returns the services to replan: those that must leave the host, and those whose `each_host` replicas change. */
+/** Returns the services to replan: services that must leave the host, that may now fit there, or whose `each_host` replicas change. */
 async function affectedServices(
   context: Kernel,
-  { host, desired }: PlannedHost,
+  { host, desired, isUncordon }: PlannedHost,
 ): Promise<ServiceState[]> {
   const found = desired.drained ? await servicesToDrain(context, host.id) : [];
+  if (isUncordon && host.liveness === "alive") {
+    found.push(...await servicesLackingReplicas(context));
+  }
   const isFound = (ref: ServiceRef) => found.some((each) => sameJson(each.ref, ref));
   for (const { view } of await context.summaries.all()) {
     if (!view.eachHost || isFound(view.ref)) continue;

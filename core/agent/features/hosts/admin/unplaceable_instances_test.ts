@@ -124,6 +124,24 @@ Deno.test("a drain moves the placeable instances, explains the rest, and moves t
   await cluster.close();
 });
 
+Deno.test("an uncordon starts the replicas that a drain has stopped for lack of room", async () => {
+  const { cluster, handlers, other } = await shop({
+    policies: [
+      policy("Redundancy", { min: 1, max: 2 }),
+      policy("Scattering", { mode: "strict" }),
+    ],
+  });
+  await cluster.clock.run(handlers.hosts.change(other, { drained: true }));
+  await until(cluster, () => cluster.running("web").length === 1);
+  const { plans } = await cluster.clock.run(
+    handlers.hosts.change(other, { cordoned: false, dryRun: true }),
+  );
+  assert.equal(plans!.length, 1);
+  await cluster.clock.run(handlers.hosts.change(other, { cordoned: false }));
+  await until(cluster, () => cluster.running("web").length === 2);
+  await cluster.close();
+});
+
 Deno.test("an instance stranded on a dead host does not block restart, update, scaling or rollback", async () => {
   const { cluster, handlers, busy, other, stuck } = await shop();
   await lose(cluster, busy);
