@@ -32,6 +32,9 @@ export class FakeMounts {
   show({ file: { mount } }: LoadedUnit, disk: MemoryDisk, isMounted: boolean): void {
     const [where, what, type] = ["Where", "What", "Type"].map((key) => mount.get(key)?.at(-1));
     disk.makeDirectory(where!, 0o755, true);
+    if (!isMounted && type === "tmpfs") {
+      for (const name of disk.list(where!)) disk.removeAll(`${where}/${name}`);
+    }
     const known = disk.find(mountinfo);
     const text = known?.kind === "file" ? new TextDecoder().decode(known.bytes) : "";
     const others = text.split("\n").filter((line) => line !== "" && line.split(" ")[4] !== where);

@@ -41,11 +41,17 @@ export class MemoryTrees implements Trees {
     return Promise.resolve({ canChown: true });
   }
 
-  /** The only user and group on a simulated host is root. */
+  /** A simulated host has root and the entries of its `/etc/passwd`, each as a user and as a group. */
   lookUpIds(users: readonly string[], groups: readonly string[]): Promise<OwnerIds> {
-    const root = (names: readonly string[]) =>
-      Object.fromEntries(names.filter((each) => each === "root").map((each) => [each, 0]));
-    return Promise.resolve({ users: root(users), groups: root(groups) });
+    const passwd = this.#files.on("/etc/passwd");
+    const file = passwd.disk.find(passwd.at);
+    const text = file?.kind === "file" ? new TextDecoder().decode(file.bytes) : "";
+    const entries = `root:x:0\n${text}`.split("\n").map((line) => line.split(":"));
+    const idsOf = (names: readonly string[]) =>
+      Object.fromEntries(
+        entries.filter(([name]) => names.includes(name)).map(([name, , id]) => [name, Number(id)]),
+      );
+    return Promise.resolve({ users: idsOf(users), groups: idsOf(groups) });
   }
 
   flush(path: string): Promise<void> {
