@@ -111,8 +111,10 @@ export function plannedRows(
 }
 
 function notReady(ref: ServiceRef, progress: Progress): ProblemError {
+  // A plan reports a problem that may pass as a warning. Once it has failed the change, it must set the exit code.
+  if (progress.problem) return new ProblemError({ ...progress.problem, severity: "error" });
   return new ProblemError(
-    progress.problem ?? problem("CLI_NOT_READY", {
+    problem("CLI_NOT_READY", {
       what: `Service "${formatServiceRef(ref)}" failed: ${progress.message}`,
       fix: `See: khutulun why ${formatServiceRef(ref)}${progress.item ? `/${progress.item}` : ""}`,
     }),
