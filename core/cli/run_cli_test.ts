@@ -580,6 +580,38 @@ Deno.test("host drain --leave-data waits for the moving replicas of a service wh
   assert.equal(stderr, "Waiting for hello/web-0 to move\n");
 });
 
+Deno.test("host drain --with-data fails as soon as one of its moves has failed", async () => {
+  const host = await fakeAgent().hosts.get("alpha");
+  const [{ ref }] = host.placed;
+  const services = [{ ref, generation: 2, changed: true, problems: [], moves: ["new"] }];
+  const [event] = await fakeAgent().events({});
+  const failure = (move: string) => ({
+    ...event,
+    type: "move-failed",
+    message: `The ${move} move failed`,
+    data: { move },
+  });
+  const { code, stderr } = await run("host drain alpha --with-data", {
+    hosts: { change: () => Promise.resolve({ changed: true, host, services }) },
+    events: () => Promise.resolve([failure("earlier"), failure("new")]),
+  }, { interrupt: (press) => press() });
+  assert.equal(code, 1);
+  assert.match(stderr, /AGENT_MOVE[^]*The new move failed/);
+});
+
+Deno.test("a command fails if its change has failed with a problem that the plan reports as a warning", async () => {
+  const found = problem("AGENT_VALUE_WRONG", { severity: "warning", what: "It has no value" });
+  const { code, stderr } = await run("service restart hello", {
+    services: {
+      async *follow() {
+        yield { kind: "failed", message: "It has failed", done: 0, total: 1, problem: found };
+      },
+    },
+  });
+  assert.equal(code, 1);
+  assert.match(stderr, /AGENT_VALUE_WRONG\n/);
+});
+
 Deno.test("host lost does not report a service that cannot move as rescheduled", async () => {
   const host = await fakeAgent().hosts.get("alpha");
   const problems = [problem("PLAN_STAYS", { what: "It stays" })];

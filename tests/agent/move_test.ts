@@ -248,6 +248,7 @@ Deno.test("a drain moves data only on request", async () => {
   await clock.run(handlers.hosts.change(home, { cordoned: false }));
   const moved = await clock.run(handlers.hosts.change(home, { drained: true, data: "move" }));
   deepEqual(moved.services.flatMap(({ problems }) => problems), []);
+  equal(moved.services[0].moves?.length, 1);
   await until(() => [to, helper].includes(cluster.running("web")[0]));
   write();
   deepEqual(pages(cluster.running("web")[0]), [written()]);

@@ -129,7 +129,7 @@ export async function drainHost(
   const kept = answer.services.filter(({ problems }) =>
     problems.some(({ code }) => code === "PLAN_DATA_STAYS")
   ).map(({ ref }) => formatServiceRef(ref));
-  const hasWaited = flags.wait && await waitUntilEmpty(env, flags, host, kept);
+  const hasWaited = flags.wait && await waitUntilEmpty(env, flags, host, kept, answer.services);
   const free = kept.length > 0
     ? `is drained, except for the data of ${kept.join(", ")}`
     : "is drained";
@@ -250,6 +250,7 @@ async function waitUntilEmpty(
   flags: DrainFlags,
   host: string,
   kept: readonly string[],
+  services: HostAnswer["services"],
 ): Promise<boolean> {
   const beginMs = env.monotonicMs();
   let isInterrupted = false;
@@ -264,6 +265,7 @@ async function waitUntilEmpty(
       const left = placed.map(({ ref, id }) => `${formatServiceRef(ref)}/${id}`).join(", ");
       if (left !== lastPrinted) env.stderr.write(`Waiting for ${left} to move\n`);
       lastPrinted = left;
+      await checkMoves(env, flags, host, services);
       if (isInterrupted || env.monotonicMs() - beginMs >= flags.timeout) break;
       await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
     }
@@ -277,6 +279,29 @@ async function waitUntilEmpty(
     why: `It still has ${lastPrinted}`,
     fix: "See: khutulun why NAME. The drain continues in the agents",
   });
+}
+
+/** Fails if a data move of the drain has failed. No agent starts such a move again, so the host would never be empty. */
+async function checkMoves(
+  env: CliEnvironment,
+  flags: AgentFlags,
+  host: string,
+  services: HostAnswer["services"],
+): Promise<void> {
+  for (const { ref, moves } of services) {
+    if (moves === undefined) continue;
+    const query = { ...ref, limit: 100 };
+    const events = await withAgent(env, flags, (client) => client.call("events", { query }));
+    const failed = events.find(({ type, data }) =>
+      type === "move-failed" && moves.some((id) => id === data?.move)
+    );
+    if (failed === undefined) continue;
+    fail("AGENT_MOVE", {
+      what: `Cannot drain host "${host}": the data of "${formatServiceRef(ref)}" stays there`,
+      why: failed.message,
+      fix: `Fix the cause, then run again: khutulun host drain ${host} --with-data`,
+    });
+  }
 }
 
 /** Parses `zone=a` (set a label) or `zone-` (remove a label). */

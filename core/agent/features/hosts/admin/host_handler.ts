@@ -119,6 +119,7 @@ export class HostHandler {
   ): Promise<HostAnswer["services"][number]> {
     if (data === undefined) return placed;
     const problems: Problem[] = [];
+    const moves: string[] = [];
     for (const each of placed.problems) {
       const instance = each.code === "PLAN_DATA_STAYS" ? each.where?.subject : undefined;
       if (instance === undefined) problems.push(each);
@@ -126,11 +127,17 @@ export class HostHandler {
       else {
         const moved = await this.parts.move(placed.ref, { instance }).catch((error) => ({
           problems: [toProblem(error, `move ${instance}`)],
+          plan: undefined,
         }));
+        moves.push(
+          ...moved.plan?.service.instances.flatMap((each) =>
+            each.id === instance && each.moves ? [String(each.moves.id)] : []
+          ) ?? [],
+        );
         problems.push(...moved.problems.filter(({ severity }) => severity === "error"));
       }
     }
-    return { ...placed, problems };
+    return { ...placed, problems, ...(moves.length > 0 && { moves }) };
   }
 
   /** Marks a host as permanently lost. Fails while the host's heartbeat changes, even if gossip reports it dead. */

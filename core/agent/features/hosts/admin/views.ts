@@ -82,6 +82,8 @@ export const hostAnswer = z.strictObject({
     generation: z.number(),
     changed: z.boolean(),
     problems,
+    /** The ids of the data moves that a drain has started. The events of a move have its id. */
+    moves: z.array(z.string()).optional(),
   })),
   plans: z.array(planView).optional(),
 }).meta({ id: "HostAnswer" });
