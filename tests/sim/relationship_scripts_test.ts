@@ -94,3 +94,8 @@ Deno.test("a source ignores the target script's status on the target's previous 
   delayStatus(1);
   deepEqual(await move({ source: "h1", target: "h3" }), ["add_source on h3", "add_target on h1"]);
 });
+
+Deno.test("a source that leaves the host of its target is removed there, although the target's scripts stay", async () => {
+  const { move } = await deployed({ source: "h2", target: "h2" });
+  deepEqual(await move({ source: "h3", target: "h2" }), ["add_source on h2", "add_target on h3"]);
+});

@@ -175,8 +175,11 @@ export class PassState {
   /** Leaves instances and their relationships unchanged for the rest of the pass. */
   hold(instances: ReadonlyMap<string, WaitReason>, items: readonly BuiltItem[]): void {
     for (const [id, reason] of instances) {
-      for (const { item } of items) {
-        if (isPartOf(item.id, id)) this.records.of(item.id).held = reason;
+      const parts = items.filter(({ item }) => isPartOf(item.id, id));
+      const isLeaving = parts.some(({ item }) => item.id === id && item.want === "absent");
+      for (const { item } of parts) {
+        // The target side of a relationship already belongs to the successor, which waits for it.
+        if (!isLeaving || item.want === "absent") this.records.of(item.id).held = reason;
       }
     }
   }

@@ -39,7 +39,9 @@ export async function finishTombstones(
   const gone: Instance[] = [];
   const cleared: string[] = [];
   for (const instance of local) {
-    const ids = items.map(({ item }) => item.id).filter((id) => isPartOf(id, instance.id));
+    // The target side of a relationship stays with its target if the source has moved away.
+    const ids = items.filter(({ item }) => item.want === "absent" && isPartOf(item.id, instance.id))
+      .map(({ item }) => item.id);
     const isDone = ids.every((id) => {
       const { answer, problem, held } = records.of(id);
       return answer !== undefined && !busy.has(id) && problem === undefined && held === undefined &&
