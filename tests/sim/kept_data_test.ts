@@ -106,6 +106,27 @@ Deno.test("a deletion with --volumes also deletes the data on hosts that the ser
   });
 });
 
+Deno.test("a volume that was empty when its service was deleted can still be purged", async () => {
+  await ComposeHost.with(async (cli) => {
+    const deploy = async () => {
+      cli.files["shop/compose.yaml"] = project("data");
+      await cli.succeed("service deploy shop shop");
+      return (await dataOf(cli))[0].path!;
+    };
+    const path = await deploy();
+    await cli.succeed("service delete shop");
+    deepEqual(await placesOf(cli), [], "an empty directory is not listed as data");
+    await cli.succeed("data purge shop --volumes --confirm");
+    ok(!cli.host.machine.disk.find(path));
+
+    await deploy();
+    await cli.succeed("service delete shop");
+    writeRow(cli.host, await deploy());
+    await cli.succeed("service delete shop --volumes");
+    deepEqual(cli.filesWith("an order"), []);
+  });
+});
+
 Deno.test("a deploy returns to a volume that version 0.1.0 has left without a record", async () => {
   await ComposeHost.inCluster(async (cli, hosts) => {
     const { host } = hosts.cluster.of("charlie");

@@ -122,11 +122,15 @@ export interface KeptDirectorySpec
   readonly service: string;
   /** Khutulun has created the directory, and may therefore delete it on request. */
   readonly isMade?: true;
+  /** The directory has no data. The record only allows a later purge to delete the directory. */
+  readonly isEmpty?: true;
 }
 
 /** The kept directories of a host. Only that host writes the document. */
 export interface KeptDataSpec {
   readonly directories: readonly KeptDirectorySpec[];
+  /** The records with `isEmpty`. They have their own list, because they must not affect placement, even on older agents. */
+  readonly empty?: readonly KeptDirectorySpec[];
 }
 
 /** A number that a host increases on its own disk and then in shared storage, to detect that the disk has returned to an older state. */

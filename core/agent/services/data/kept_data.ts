@@ -23,10 +23,12 @@ const readsMax = 16;
 export async function listKept(
   store: DataStore,
   { namespace, service }: Partial<ServiceRef>,
+  { withEmpty = false }: { readonly withEmpty?: boolean } = {},
 ): Promise<KeptDirectory[]> {
   const found = await mapConcurrently(await store.hosts(), readsMax, async (host) => {
     const spec = await store.keptData(host).read().catch(skipDamaged);
-    return (spec?.directories ?? []).map((each) => ({ ...each, host }));
+    const empty = withEmpty ? spec?.empty ?? [] : [];
+    return [...spec?.directories ?? [], ...empty].map((each) => ({ ...each, host }));
   });
   return found.flat().filter((each) =>
     (namespace ?? each.namespace) === each.namespace && (service ?? each.service) === each.service

@@ -182,20 +182,25 @@ export class DirectoryRecords {
     const clout = graph?.spec.clout;
     // That data is on the source that the template names, and not at the path.
     if (record.isMountPoint || clout && isMountedByService(clout, vertex, path)) return;
-    const hasFiles = isDiskMissing ? !isMade : (await this.#directories.inspect(path)).hadFiles;
+    const found = isDiskMissing ? {} : await this.#directories.inspect(path);
+    const hasFiles = isDiskMissing ? !isMade : found.hadFiles;
     const isReused = this.#records.some((each) =>
       each.path === path && this.#users.instanceOf(each)?.want === "running"
     );
-    if (!hasFiles || isReused) return await this.#parts.keptStore.forget(ref, path);
     const isElsewhere = instances.some((each) =>
       each.id === id && (each.want !== "absent" || each.ejected)
     );
+    const { keptStore } = this.#parts;
+    if (!hasFiles && !isReused && !isElsewhere && found.inode !== undefined) {
+      return await keptStore.keep(ref, record, owned, { isEmpty: true });
+    }
+    if (!hasFiles || isReused) return await keptStore.forget(ref, path);
     const isReadOnly = clout?.vertexes.has(vertex) && !writtenNodes(clout).has(vertex);
     if (
       isElsewhere || isReadOnly || owned.includes(`directory:${path}`) ||
       !graph && owned.length === 0
     ) return;
-    await this.#parts.keptStore.keep(ref, record, owned);
+    await keptStore.keep(ref, record, owned);
   }
 
   /** If a directory's disk is missing, schedules the directory to be set aside when the disk returns. */

@@ -3,6 +3,7 @@ import { parseItemName, partsOfInstanceId } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import {
   type DataDirectorySpec,
+  type KeptDataSpec,
   type KeptDirectorySpec,
   skipDamaged,
 } from "../../../../store/mod.ts";
@@ -38,6 +39,7 @@ export class KeptStore {
     ref: ServiceRef,
     { directory, mount, path, users }: DataDirectorySpec,
     owned: readonly string[],
+    { isEmpty = false }: { readonly isEmpty?: boolean } = {},
   ): Promise<void> {
     const copy = this.#idOf(ref, path);
     return this.#change((records) => {
@@ -51,10 +53,11 @@ export class KeptStore {
         path,
         ...(mount !== undefined && { mount }),
         ...(isMade && { isMade }),
+        ...(isEmpty && { isEmpty }),
       };
-      return [...records.filter((each) => each.copy !== copy), record].sort((a, b) =>
-        a.copy < b.copy ? -1 : 1
-      );
+      const others = records.filter((each) => each.copy !== copy);
+      if (isEmpty && !isMade) return others;
+      return [...others, record].sort((a, b) => a.copy < b.copy ? -1 : 1);
     });
   }
 
@@ -98,7 +101,8 @@ export class KeptStore {
   /** Returns another service that keeps data at or below a path. */
   async otherOwner(ref: ServiceRef, path: string): Promise<ServiceRef | undefined> {
     return (await this.#all()).find((each) =>
-      formatServiceRef(each) !== formatServiceRef(ref) && `${each.path}/`.startsWith(`${path}/`)
+      !each.isEmpty && formatServiceRef(each) !== formatServiceRef(ref) &&
+      `${each.path}/`.startsWith(`${path}/`)
     );
   }
 
@@ -150,10 +154,12 @@ export class KeptStore {
         const isAway = await isDiskMissing(files, await readMounts(files), each);
         const { isLost, ...found } = each;
         if (isLost) existing.push(await hasData(this.context, each.path) ? found : each);
-        else if (isAway || (await directories.inspect(each.path)).hadFiles) existing.push(each);
+        else if (isAway || isAsRecorded(each, await directories.inspect(each.path))) {
+          existing.push(each);
+        }
       }
       return existing;
-    }, published?.directories ?? []);
+    }, toSpec(recordsOf(published)));
   }
 
   /** Finds the volumes that version 0.1.0 has left at their default paths. It recorded none of them. */
@@ -205,22 +211,23 @@ export class KeptStore {
       [store.keptData(host), own.keptData].map((each) => each.read().catch(skipDamaged)),
     );
     const byId = new Map(
-      specs.flatMap((each) => each?.directories ?? []).map((each) => [each.copy, each]),
+      specs.flatMap(recordsOf).map((each) => [each.copy, each]),
     );
     return this.#records ??= [...byId.values()];
   }
 
   #change(
     change: (records: Records) => Records | Promise<Records>,
-    published?: Records,
+    published?: KeptDataSpec,
   ): Promise<void> {
     const { host, own, store } = this.context;
     return this.#mutex.run(async () => {
       const before = await this.#all();
       const directories = await change(before);
-      if (sameJson(directories, before) && sameJson(directories, published ?? before)) return;
+      const spec = toSpec(directories);
+      if (sameJson(directories, before) && sameJson(spec, published ?? spec)) return;
       for (const document of [store.keptData(host), own.keptData]) {
-        await (directories.length > 0 ? document.write({ directories }) : document.remove()).catch(
+        await (directories.length > 0 ? document.write(spec) : document.remove()).catch(
           (error) => {
             // A deletion is the way to free space. The next refresh repeats the write.
             if (!isDiskFull(error)) throw error;
@@ -230,4 +237,24 @@ export class KeptStore {
       this.#records = directories;
     });
   }
+}
+
+/** An empty directory that has received files is no longer Khutulun's to delete, because no listing has shown these files. */
+function isAsRecorded(
+  { isEmpty }: KeptDirectorySpec,
+  { hadFiles, inode }: Pick<DataDirectorySpec, "hadFiles" | "inode">,
+): boolean {
+  return inode !== undefined && !hadFiles === (isEmpty === true);
+}
+
+function recordsOf(spec: KeptDataSpec | undefined): Records {
+  return [...spec?.directories ?? [], ...spec?.empty ?? []];
+}
+
+function toSpec(records: Records): KeptDataSpec {
+  const empty = records.filter(({ isEmpty }) => isEmpty);
+  return {
+    directories: records.filter(({ isEmpty }) => !isEmpty),
+    ...(empty.length > 0 && { empty }),
+  };
 }

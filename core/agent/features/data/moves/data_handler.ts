@@ -226,7 +226,9 @@ export class DataHandler {
         const purgedIds = await peer.purgeData(names);
         purged.push(...copies.filter((each) => purgedIds.includes(each.copy!)));
         problems.push(
-          ...kept.filter((each) => each.host === host && !purgedIds.includes(each.copy)).map(
+          ...kept.filter((each) =>
+            each.host === host && !each.isEmpty && !purgedIds.includes(each.copy)
+          ).map(
             notPurged,
           ),
         );

@@ -19,7 +19,7 @@ export async function keptToPurge(
   { copy, directory }: PurgeDataFilter,
 ): Promise<KeptDirectory[]> {
   const { instances } = await readServiceState(store, ref, undefined, "newest");
-  return (await listKept(store, ref)).filter((each) =>
+  return (await listKept(store, ref, { withEmpty: true })).filter((each) =>
     (directory ?? each.directory.id) === each.directory.id && (copy ?? each.copy) === each.copy &&
     !instances.some(({ host, id, want }) =>
       id === each.directory.id && host === each.host && want !== "absent"
