@@ -80,7 +80,7 @@ export interface ObservedItem {
   readonly attributes: JsonObject;
   readonly epoch: number;
   readonly revision: number;
-  /** Overrides `ObservedSpec.boot`, while the first pass after a boot has not ended. */
+  /** Set in an interim status, while a pass has not ended. Overrides `ObservedSpec.boot`, which may be an earlier boot. */
   readonly boot?: string;
   /** Set by a reader, which replaces the phase of an earlier boot with "starting". */
   readonly phaseBeforeBoot?: string;

@@ -45,6 +45,8 @@ function eventOf(state: ServiceState, trigger: Trigger, instance: Instance): str
   const kind = triggerEventOf(trigger);
   const found = observedHere(state, instance);
   if (found === undefined || found.epoch < instance.epoch || found.outdated) return undefined;
+  // An interim status has its own time, so it would repeat the event of the pass's final status.
+  if (found.boot !== undefined) return undefined;
   if (found.phase !== (kind === "failed" ? "failed" : "ready")) return undefined;
   if (kind !== "changed") {
     return `${found.epoch}.${found.revision}.${found.since}.${found.attributes.pid ?? ""}`;
