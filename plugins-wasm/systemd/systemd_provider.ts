@@ -262,8 +262,9 @@ export class SystemdProvider extends Provider {
     if (state.restarts > 0 || item.attributes.has("restarts")) {
       answer.attribute("restarts", Json.number(state.restarts as f64));
     }
-    if (!this.files.has(item.id)) return answer.owned(this.variableResources(item));
-    const owned = this.resourcesOf(item);
+    const timer = this.timerResources(item);
+    if (!this.files.has(item.id)) return answer.owned(this.variableResources(item).concat(timer));
+    const owned = this.resourcesOf(item).concat(timer);
     const marks: string[] = [];
     if (this.isOutdated(item)) marks.push(this.outdatedMark(item));
     if (!state.isLive && this.wasStoppedByAgent(item)) marks.push(this.stopMark(item));
@@ -274,7 +275,6 @@ export class SystemdProvider extends Provider {
   }
 
   private observeJob(item: Item): Answer {
-    const timer = this.timers.get(item.id);
     const isDue = item.properties.at("job").textOr("calendar", "").length > 0;
     const isThere = this.files.has(item.id);
     const isSetUp = isThere && (!isDue || this.timerStateOf(item).isLive);
@@ -282,7 +282,13 @@ export class SystemdProvider extends Provider {
       .attribute("unit", Json.text(this.unitOf(item)));
     reportLimits(answer, item, this.ineffectiveLimitsOf(item));
     const owned = isThere ? this.resourcesOf(item) : this.variableResources(item);
-    return answer.owned(timer.currentText.length > 0 ? owned.concat(timer.resources()) : owned);
+    return answer.owned(owned.concat(this.timerResources(item)));
+  }
+
+  /** Returns the resources of an item's timer, if the timer exists. A stopped job keeps its timer. */
+  private timerResources(item: Item): string[] {
+    const exists = this.timers.has(item.id) && this.timers.get(item.id).currentText.length > 0;
+    return exists ? this.timers.get(item.id).resources() : [];
   }
 
   /** Returns the resources of an item's unit, and its existing variable files. */

@@ -174,3 +174,16 @@ Deno.test("a job is rejected on a host whose agent does not support jobs", async
     );
   });
 });
+
+Deno.test("a stopped job still owns its timer, so that a removal deletes the timer", async () => {
+  await PluginHost.with({}, async (host) => {
+    const hourly = job({ schedule: "hourly" });
+    await host.apply("process", "reconcile", [hourly]);
+    await host.apply("process", "reconcile", [{ ...hourly, want: "stopped" }]);
+    await host.apply("process", "remove", [hourly]);
+    assert.deepEqual(
+      Object.keys(host.machine.disk.texts()).filter((path) => /backup/.test(path)),
+      [],
+    );
+  });
+});
