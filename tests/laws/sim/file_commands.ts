@@ -67,6 +67,7 @@ export function fileCommands(nas: MemoryDisk): Record<string, FakeCommand> {
       } else writeTree(machine.disk, cwd, JSON.parse(readText(nas, file)!));
       return {};
     },
+    "systemd-run": pausedCopy,
     find: ([, path, ...tests], { disk }) => ({
       stdout: tests.includes("-empty") && namesIn(disk, path).length > 0 ? `${path}\n` : "",
     }),
@@ -76,6 +77,19 @@ export function fileCommands(nas: MemoryDisk): Record<string, FakeCommand> {
     findmnt: () => ({ exit: 1 }),
   };
 }
+
+/** The transient unit of a backup copies each directory to a numbered folder. Other transient units have no effect. */
+const pausedCopy: FakeCommand = (argv, { disk }) => {
+  if (!argv.some((word) => word.startsWith("--unit=khutulun-pause."))) return {};
+  const [folder] = optionValues(argv, "--working-directory");
+  const [input] = optionValues(argv, "--property=StandardInputData");
+  const [, line] = /pause\.sh (.*) < /.exec(atob(input))!;
+  line.split(" ").forEach((word, at) =>
+    writeTree(disk, `${folder}/${at}`, readTree(disk, word.replaceAll("'", "")))
+  );
+  writeText(disk, `${folder}/complete`, "");
+  return {};
+};
 
 /** Returns a borg whose archives have the files of their folders. */
 export function borgCommand(clock: FakeMachine["clock"]): FakeCommand {

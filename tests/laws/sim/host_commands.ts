@@ -36,7 +36,6 @@ export function hostCommands(parts: CommandParts): Record<string, FakeCommand> {
         "ip",
         "newuidmap",
         "setpriv",
-        "systemd-run",
         "iptables",
         "setfacl",
         "systemd-tmpfiles",

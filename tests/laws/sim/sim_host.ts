@@ -1,12 +1,14 @@
 /** Equips a simulated host like a lab host: Debian's paths, credentials, images and modelled programs. */
 import { HostTrust } from "../../../core/agent/features/security/trust/host_trust.ts";
 import { problem, ProblemError } from "../../../core/base/mod.ts";
+import { gateUnit, gateUnitName } from "../../../core/install/gate_unit.ts";
 import { render } from "../../../core/platform/jinja/render.ts";
 import type { Renderer } from "../../../core/ports/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
 import type { SimulatedHost } from "../../support/simulation/simulated_host.ts";
 import { shareFolder } from "../cases/values.ts";
 import { writeText } from "./disk.ts";
+import { unitFolder } from "./launch.ts";
 import { passwdText } from "./system_commands.ts";
 
 /** The real Jinja engine, without its thread, which virtual time cannot see. */
@@ -37,6 +39,9 @@ export function equip(host: SimulatedHost): void {
     },
   };
   writeText(host.machine.disk, "/etc/passwd", passwdText);
+  // The simulated agent has no unit, so the gate's condition names the gate itself.
+  const gate = `${unitFolder}/${gateUnitName}`;
+  writeText(host.machine.disk, gate, gateUnit(gate));
   showBoot(host, 1);
 }
 
@@ -50,7 +55,8 @@ export function showBoot(host: SimulatedHost, number: number): void {
   writeText(
     disk,
     "/proc/self/mountinfo",
-    `20 1 8:1 / / rw - ext4 /dev/sda1 rw\n30 20 0:30 / ${shareFolder} rw - nfs4 nas:/share rw\n`,
+    "20 1 8:1 / / rw - ext4 /dev/sda1 rw\n25 20 0:25 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n" +
+      `30 20 0:30 / ${shareFolder} rw - nfs4 nas:/share rw\n`,
   );
 }
 
