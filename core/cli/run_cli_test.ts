@@ -604,7 +604,14 @@ Deno.test("a command fails if its change has failed with a problem that the plan
   const { code, stderr } = await run("service restart hello", {
     services: {
       async *follow() {
-        yield { kind: "failed", message: "It has failed", done: 0, total: 1, problem: found };
+        yield {
+          at: "",
+          kind: "failed",
+          message: "It has failed",
+          done: 0,
+          total: 1,
+          problem: found,
+        };
       },
     },
   });

@@ -22,6 +22,7 @@ export type {
   DiskSpec,
   HeldDirectorySpec,
   HostDataSpec,
+  KeptDataSpec,
   KeptDirectorySpec,
   StaleFolderSpec,
 } from "./schemas/data.ts";
