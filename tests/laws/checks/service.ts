@@ -138,7 +138,9 @@ export class Service {
 }
 
 export function isRefusal(outcome: Outcome): boolean {
-  return failsWith(outcome, refusals);
+  // The same code also reports a copy that has failed.
+  const hasNoHost = outcome.stderr.includes("it cannot be placed on any other host");
+  return failsWith(outcome, hasNoHost ? [...refusals, "AGENT_MOVE"] : refusals);
 }
 
 function failsWith({ code, errors }: Outcome, codes: readonly string[]): boolean {
