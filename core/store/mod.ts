@@ -53,6 +53,7 @@ export {
   type ParentSpec,
   type RelocationSpec,
   type ServiceSpec,
+  type SubstitutePins,
   type UpdateSpec,
 } from "./schemas/services.ts";
 export type {

@@ -10,6 +10,8 @@ export interface ServiceSpec {
   readonly inputs: JsonObject;
   /** The digest of each plugin that the service is pinned to, by plugin name. */
   readonly plugins: Readonly<Record<string, string>>;
+  /** Absent if the template requests no substitution, and in requests of older versions. */
+  readonly substitutes?: SubstitutePins;
   /** Replica counts that override the template, by node template. */
   readonly scale?: Readonly<Record<string, number>>;
   /** The generation of the last request with `rebuild`. It is an input of all builds. */
@@ -42,6 +44,9 @@ export interface ServiceSpec {
   readonly asked: AskedSpec;
 }
 
+/** The digest of each registered template that substitutes for nodes of a service, by `NAMESPACE/NAME`. */
+export type SubstitutePins = Readonly<Record<string, string>>;
+
 /** The time (RFC 3339), author and origin of a request. */
 export interface AskedSpec {
   readonly at: string;
@@ -71,6 +76,8 @@ export interface AskedSpec {
   readonly secrets?: Readonly<Record<string, number>>;
   /** The earlier generation of each secret whose value this request replaces. */
   readonly replacedSecrets?: Readonly<Record<string, number>>;
+  /** The pins of the preceding request, if an older version has stored that request without pins. */
+  readonly earlierPins?: { readonly generation: number; readonly substitutes: SubstitutePins };
   /** The recent changes of each input that instances may change, oldest first. */
   readonly inputs?: Readonly<Record<string, readonly InputChange[]>>;
 }

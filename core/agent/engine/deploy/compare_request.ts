@@ -6,9 +6,11 @@ import * as z from "zod";
 import { type JsonObject, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import { packageDigest, type ServiceSpec, type Store } from "../../../store/mod.ts";
 import { type Infer, texts } from "../../runtime/api/schemas.ts";
+import { pinnedRefs } from "../../services/packages/substitutes.ts";
 import { entryOf, readUpload } from "../../services/packages/upload.ts";
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import { requireService } from "../../services/state/service_state.ts";
+import { pinnedRequest } from "../../services/state/substitute_pins.ts";
 import { findTemplate } from "./find_template.ts";
 import { proposedInputNames } from "./proposed_inputs.ts";
 import { deployBody } from "./requests.ts";
@@ -44,7 +46,8 @@ export async function compareRequest(
         .map(([name, value]) => [name, secret.includes(name) ? null : value]),
     );
   const isSame = {
-    template: await isSameTemplate(store, ref, template, asked.spec),
+    template: await isSameTemplate(store, ref, template, asked.spec) &&
+      await hasCurrentSubstitutes(store, pinnedRequest(state)!),
     inputs: sameJson(comparable(inputs), comparable(asked.spec.inputs)),
     scale: sameJson(scale, asked.spec.scale ?? {}),
   };
@@ -52,6 +55,16 @@ export async function compareRequest(
     differences: (["template", "inputs", "scale"] as const).filter((part) => !isSame[part]),
     uncompared: secret.filter((name) => Object.hasOwn(inputs, name)),
   };
+}
+
+async function hasCurrentSubstitutes(
+  { packages }: Store,
+  { substitutes }: ServiceSpec,
+): Promise<boolean> {
+  for (const ref of pinnedRefs(substitutes)) {
+    if ((await packages.current(ref))?.digest !== ref.digest) return false;
+  }
+  return true;
 }
 
 async function isSameTemplate(

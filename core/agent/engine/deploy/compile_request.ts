@@ -17,9 +17,10 @@ import {
   type Vertex,
 } from "../../../clout/mod.ts";
 import { withApplicableTargets, withStorage } from "../../../plan/mod.ts";
-import type { GraphSpec } from "../../../store/mod.ts";
+import type { GraphSpec, SubstitutePins } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
+import { mentions, pinsOf, type SubstituteFiles } from "../../services/packages/substitutes.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { withPackedImages } from "./packed_folders.ts";
@@ -33,6 +34,8 @@ export interface TemplateRequest {
   readonly entry: string;
   readonly inputs: JsonObject;
   readonly rebuilt?: number;
+  /** The substituting templates to keep. The default is the current version of each registered template. */
+  readonly substitutes?: SubstitutePins;
   /** A user has sent the template. Other changes, such as an upgrade, apply no new defaults. */
   readonly isDeploy?: boolean;
 }
@@ -47,24 +50,45 @@ export interface Compiled {
   readonly comparable: Clout | undefined;
   /** The built-in profiles that the graph was compiled with. */
   readonly profiles: GraphSpec["profiles"];
+  /** Absent if the template requests no substitution. */
+  readonly substitutes?: SubstitutePins;
   readonly problems: readonly Problem[];
 }
 
 /** Compiles a service's template. `deployed` is the graph that the result replaces, if any. */
 export async function compileRequest(
-  { language, profiles: catalog, store, substitutes }: EngineContext,
+  context: EngineContext,
   ref: ServiceRef,
-  { isDeploy, rebuilt, ...request }: TemplateRequest,
+  { substitutes: pins, ...request }: TemplateRequest,
+  deployed: GraphSpec | undefined,
+): Promise<Compiled> {
+  const compile = (candidates: readonly SubstituteFiles[]): Promise<Compiled> =>
+    compileWith(context, ref, { ...request, substitutes: candidates }, deployed);
+  if (!mentions(request.files, "substitute")) return await compile([]);
+  const pinned = await context.substitutes.pinned(ref.namespace, pins ?? {});
+  let compiled = pins && await compile(pinned);
+  // Another input value may create a node that no pinned template matches.
+  if (!compiled || compiled.problems.some(({ code }) => code === "TOSCA_SUBSTITUTE")) {
+    const others = (await context.substitutes.current(ref.namespace))
+      .filter(({ name }) => !pinned.some((each) => each.name === name));
+    compiled = await compile([...pinned, ...others]);
+  }
+  return { ...compiled, substitutes: compiled.clout && pinsOf(compiled.clout) };
+}
+
+async function compileWith(
+  { language, profiles: catalog, store }: EngineContext,
+  ref: ServiceRef,
+  { isDeploy, rebuilt, ...request }: Omit<TemplateRequest, "substitutes"> & {
+    readonly substitutes: readonly SubstituteFiles[];
+  },
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
   const { namespace } = ref;
   const earlierDefaults = isDeploy ? undefined : deployed?.clout;
-  const [{ current, digests: profiles, asRecorded }, substituteFiles] = await Promise.all([
-    catalog.forDeploy(namespace),
-    substitutes.of(namespace, request.files),
-  ]);
+  const { current, digests: profiles, asRecorded } = await catalog.forDeploy(namespace);
   const compile = async (profiles: readonly ProfileFiles[]) => {
-    const compiled = await language.compile({ ...request, profiles, substitutes: substituteFiles });
+    const compiled = await language.compile({ ...request, profiles });
     const completed = compiled.value && !hasErrors(compiled.problems) &&
       withStorage(withPrivateArtifacts(flatten(compiled.value), request.files, deployed?.clout));
     if (!completed) return { problems: compiled.problems };

@@ -24,6 +24,7 @@ import {
   requireService,
   type ServiceState,
 } from "../../services/state/service_state.ts";
+import { pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 import { restartChange, startChange, stopChange } from "./change_programs.ts";
@@ -343,7 +344,7 @@ export class Deployer {
       const isSame = isEquivalent
         ? isEquivalent(state.graph.spec.clout, draft.clout!)
         : isSamePlacement(draft.service.instances, state.instances) &&
-          sameJson(draft.settings, settingsOf(state.asked.spec)) &&
+          sameJson(draft.settings, settingsOf(pinnedRequest(state)!)) &&
           (wanted.spec === undefined ||
             isDeployed(state, { ...wanted.spec, inputs: draft.inputs }));
       if (isSame && !draft.secrets?.changes.length || dryRun) {

@@ -6,6 +6,7 @@ import { imageTraitOf } from "../../../plugin/mod.ts";
 import { type AskedSpec, skipDamaged } from "../../../store/mod.ts";
 import { indexKeyOf } from "../../services/items/artifact_names.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
+import { substituteFile } from "../../services/packages/substitutes.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { Draft } from "./draft.ts";
 
@@ -34,11 +35,11 @@ export async function describeRelease(
   const described = Object.keys(note).length > 0 ? { note } : {};
   if (!graph || !before || before.deleting) return described;
   // If the earlier template is unreadable, the deploy may be its repair. The history then shows the digests.
-  const oldFiles = await snapshots.artifactsOf(before.template).catch(() => undefined);
+  const oldFiles = await snapshots.artifactsOf(before.template)
+    .then((own) => snapshots.withSubstitutes(own, graph.spec.clout)).catch(() => undefined);
   if (oldFiles === undefined) return described;
-  const files = upload
-    ? snapshots.indexOf(template, upload)
-    : await snapshots.artifactsOf(template);
+  const own = upload ? snapshots.indexOf(template, upload) : await snapshots.artifactsOf(template);
+  const files = await snapshots.withSubstitutes(own, comparable!);
   const changed = changedNames(partsOf(graph.spec.clout, oldFiles), partsOf(comparable!, files));
   return { ...described, ...(Object.keys(changed).length > 0 && { changed }) };
 }
@@ -81,7 +82,8 @@ function partsOfNode(vertex: Vertex, files: ArtifactIndex): Parts {
   const artifacts = Object.groupBy(
     [...vertex.artifacts].map(([name, each]) => ({
       name,
-      json: json.artifacts![name],
+      // The path of a substituting template's file changes with every version of that template.
+      json: { ...json.artifacts![name], file: substituteFile(each.file)?.path ?? each.file },
       digest: files.get(indexKeyOf(name, each))?.digest,
     })),
     ({ name }) => Object.values(imageFiles).includes(name) ? "image" : "other",

@@ -27,6 +27,7 @@ import { entryOf, type PackageFiles, readUpload } from "../../services/packages/
 import { usedPlugins, withPluginsOfNewTypes } from "../../services/packages/used_plugins.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { isSamePins, pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { childServiceWarnings } from "./child_services.ts";
 import { type Compiled, compileRequest, type TemplateRequest } from "./compile_request.ts";
@@ -85,7 +86,10 @@ export interface PreparedDraft {
   readonly problems: readonly Problem[];
 }
 
-export type RequestSettings = Pick<ServiceSpec, "scale" | "update" | "rolledBack" | "rebuilt">;
+export type RequestSettings = Pick<
+  ServiceSpec,
+  "scale" | "update" | "rolledBack" | "rebuilt" | "substitutes"
+>;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
 export interface ServiceChange
@@ -161,6 +165,8 @@ export class Drafter {
       : state.asked?.spec.rebuilt;
     const update = request.turns ?? request.update;
     const isDeploy = request.template !== undefined;
+    const isScaling = request.scale && !isDeploy && !request.inputs;
+    const pins = isScaling ? pinnedRequest(state)?.substitutes : undefined;
     const compile = (inputs: JsonObject) =>
       this.#compile({ state, template, resolver: available }, {
         files,
@@ -168,18 +174,20 @@ export class Drafter {
         inputs,
         rebuilt,
         isDeploy,
+        substitutes: pins,
       });
     const { inputs, ...compiled } = await compileWithProposedInputs(
       state.asked?.spec,
       { given },
       compile,
     );
-    const { clout, comparable, profiles } = compiled;
+    const { clout, comparable, profiles, substitutes } = compiled;
     const resolver = clout ? usedPlugins(available, state, clout, catalog.builtIn) : available;
     const settings = {
       ...(Object.keys(scale).length > 0 && { scale }),
       ...(rebuilt && { rebuilt }),
       ...(update && { update }),
+      ...(substitutes && { substitutes }),
     };
     const parts = { state, template, upload, inputs, settings, resolver, comparable, profiles };
     const warnings = request.template && !known.source ? childServiceWarnings(state) : [];
@@ -188,7 +196,12 @@ export class Drafter {
       return { parts, problems: await withUpgradeHint(this.#context, { problems, profiles }) };
     }
     const templateArtifacts = snapshots.indexOf(template, files);
-    const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins, rebuilt });
+    const isAsBefore = hasSameSources(state, {
+      template,
+      inputs,
+      plugins: resolver.pins,
+      ...settings,
+    });
     await requireCreatedAccounts(this.#context.store, state, clout);
     const values = { ...request.secrets, ...await accountSecrets(this.#context, state.ref, clout) };
     const secrets = request.secrets || Object.keys(values).length > 0
@@ -207,7 +220,7 @@ export class Drafter {
     });
   }
 
-  /** Plans a change to a deployed service. Compiles only if the change has a different template, inputs or plugins. */
+  /** Plans a change to a deployed service. Compiles only if the change has different templates, inputs or plugins. */
   async draftChange(
     state: ServiceState,
     { isFailover, ...change }: ServiceChange = {},
@@ -218,7 +231,7 @@ export class Drafter {
   async prepareChange(state: ServiceState, redraft: ServiceChange = {}): Promise<PreparedDraft> {
     const { catalog, snapshots } = this.#context;
     const {
-      spec = state.asked!.spec,
+      spec = pinnedRequest(state)!,
       keepsProposedInputs,
       secrets,
       suppose,
@@ -230,15 +243,28 @@ export class Drafter {
     const deployed = state.graph?.spec;
     const compile = async (inputs: JsonObject): Promise<Compiled> => {
       const { files } = await this.#stored(template);
-      const request = { files, entry: template.entry, inputs, rebuilt };
+      const request = {
+        files,
+        entry: template.entry,
+        inputs,
+        rebuilt,
+        substitutes: spec.substitutes,
+      };
       return await this.#compile({ state, template, resolver: pinned }, request);
     };
     const keptFrom = keepsProposedInputs ? state.asked!.spec : undefined;
-    const { clout, comparable, profiles, problems, inputs } = hasSameSources(state, spec)
-      ? { ...deployed!, comparable: deployed!.clout, problems: [], inputs: spec.inputs }
-      : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
-    const isAsBefore = hasSameSources(state, { template, inputs, plugins, rebuilt });
-    const settings = settingsOf(spec);
+    const { clout, comparable, profiles, problems, inputs, substitutes } =
+      hasSameSources(state, spec)
+        ? {
+          ...deployed!,
+          comparable: deployed!.clout,
+          problems: [],
+          inputs: spec.inputs,
+          substitutes: spec.substitutes,
+        }
+        : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
+    const isAsBefore = hasSameSources(state, { ...spec, inputs, substitutes });
+    const settings = settingsOf({ ...spec, substitutes });
     const resolver = clout && !isAsBefore
       ? withPluginsOfNewTypes(pinned, await catalog.current(state.ref.namespace), state, clout)
       : pinned;
@@ -434,17 +460,18 @@ function uniqueProblems(problems: readonly Problem[]): readonly Problem[] {
   return [...new Map(problems.map((each) => [JSON.stringify(each), each])).values()];
 }
 
-/** Whether the deployed graph was compiled from the same template, inputs and plugins. Instance counts may differ. */
+/** Whether the deployed graph was compiled from the same templates, inputs and plugins. Instance counts may differ. */
 function hasSameSources(
-  { asked, graph }: ServiceState,
-  { template, inputs, plugins, rebuilt }: Pick<
+  state: ServiceState,
+  { template, inputs, plugins, rebuilt, substitutes }: Pick<
     ServiceSpec,
-    "template" | "inputs" | "plugins" | "rebuilt"
+    "template" | "inputs" | "plugins" | "rebuilt" | "substitutes"
   >,
 ): boolean {
+  const { asked, graph } = state;
   if (asked === undefined || graph?.spec.serviceGeneration !== asked.generation) return false;
-  const { spec } = asked;
-  return rebuilt === spec.rebuilt &&
+  const spec = pinnedRequest(state)!;
+  return rebuilt === spec.rebuilt && isSamePins(substitutes, spec.substitutes) &&
     sameJson([template, inputs, plugins], [spec.template, spec.inputs, spec.plugins]);
 }
 
@@ -468,12 +495,15 @@ function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef
   return { namespace, kind, name, digest };
 }
 
-export function settingsOf({ scale, update, rebuilt, rolledBack }: ServiceSpec): RequestSettings {
+export function settingsOf(
+  { scale, update, rebuilt, rolledBack, substitutes }: ServiceSpec,
+): RequestSettings {
   return {
     ...(scale && { scale }),
     ...(rebuilt && { rebuilt }),
     ...(update && { update }),
     ...(rolledBack && { rolledBack }),
+    ...(substitutes && { substitutes }),
   };
 }
 

@@ -19,6 +19,7 @@ import { requireService, type ServiceState } from "../../services/state/service_
 import { proposedInputNames } from "./proposed_inputs.ts";
 import type { GenerationView } from "./requests.ts";
 import {
+  readRequest,
   readRetainedRequests,
   requestGenerations,
   type RetainedRequest,
@@ -129,7 +130,7 @@ export async function hasUserRequestAfter(
 }
 
 /**
- * Returns the request that a rollback restores, with the plugins that it had. Without `to`, that is the newest request that differs
+ * Returns the request that a rollback restores, with the plugins and substituting templates that it had. Without `to`, that is the newest request that differs
  * from the current one and was not itself rolled back. Inputs that instances have set do not count as a difference.
  */
 export async function earlierSpec(
@@ -139,7 +140,7 @@ export async function earlierSpec(
 ): Promise<{ readonly generation: number; readonly spec: ServiceSpec }> {
   const service = formatServiceRef(state.ref);
   const current = currentGeneration(state);
-  const now = (await store.asked(state.ref).at(current))?.spec ?? state.asked!.spec;
+  const now = await readRequest(store, state, current) ?? state.asked!.spec;
   const proposed = proposedInputNames(now);
   const applied = to !== undefined ? [] : (await readRetainedRequests(store, state))
     .filter((each) => each.generation <= current && !each.isSupersededRollback);
@@ -148,7 +149,7 @@ export async function earlierSpec(
     : (await requestGenerations(store, state.ref)).filter((each) => each === to);
   const undone = undoneRequests(applied);
   for (const generation of candidates) {
-    const found = (await store.asked(state.ref).at(generation))?.spec;
+    const found = await readRequest(store, state, generation);
     if (found === undefined || found.deleting || undone.has(generation)) continue;
     const { rolledBack: _, ...spec } = found;
     const differs = changesOf(without(now, proposed), without(spec, proposed)).length > 0 ||
@@ -208,6 +209,13 @@ function changesOf(
     changes.push(`template ${before.template.name} → ${after.template.name}`);
   } else if (before.template.digest !== after.template.digest) {
     changes.push(`template ${short(before.template.digest)} → ${short(after.template.digest)}`);
+  }
+  // The pins of an older version's request may be unknown.
+  if (before.substitutes && after.substitutes) {
+    const show = (digest: Json): string => short(String(digest));
+    changes.push(
+      ...differences("substituting template", before.substitutes, after.substitutes, show),
+    );
   }
   changes.push(
     ...differences(

@@ -3,6 +3,7 @@ import type { Clout } from "../../../clout/mod.ts";
 import { decide, type Proposal } from "../../../mesh/mod.ts";
 import { readControls } from "../../../plan/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
+import { pinnedRequest } from "../../services/state/substitute_pins.ts";
 import { valueToJson } from "../../services/state/values.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { ChangeAges } from "./change_ages.ts";
@@ -41,9 +42,8 @@ export async function propose(
     });
     if ("problem" in decision) throw new ProposalRefused(decision);
     if (Object.keys(decision.change).length === 0) return undefined;
-    const { template, inputs, plugins, rebuilt, scale, asked } = state.asked!.spec;
-    const spec = { template, inputs: { ...inputs, ...decision.change }, plugins, asked };
-    return { spec: { ...spec, ...(scale && { scale }), ...(rebuilt && { rebuilt }) } };
+    const { update: _, rolledBack: __, ...spec } = pinnedRequest(state)!;
+    return { spec: { ...spec, inputs: { ...spec.inputs, ...decision.change } } };
   };
   // Compare compiled values, because different texts such as "60 s" and "1 m" can be equal.
   const isEquivalent = (before: Clout, after: Clout): boolean =>

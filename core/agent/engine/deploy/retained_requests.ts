@@ -1,6 +1,7 @@
 import type { ServiceRef } from "../../../base/mod.ts";
-import type { ServiceSpec, Store } from "../../../store/mod.ts";
+import { type ServiceSpec, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
+import { earlierPinsOf } from "../../services/state/substitute_pins.ts";
 
 export interface RetainedRequest {
   readonly generation: number;
@@ -9,18 +10,23 @@ export interface RetainedRequest {
   readonly isSupersededRollback: boolean;
 }
 
-/** Reads the requests of a service that have not been pruned, oldest first. */
+/** Reads the requests of a service that have not been pruned, oldest first. Adds the known pins to requests that have none. */
 export async function readRetainedRequests(
   store: Store,
-  { asked, ineffectiveRequest, ref }: ServiceState,
+  state: ServiceState,
 ): Promise<RetainedRequest[]> {
+  const { asked, ineffectiveRequest, ref } = state;
+  const recorded = [earlierPinsOf(state).earlierPins];
   const requests: RetainedRequest[] = [];
   const skipped = asked && ineffectiveRequest
     ? [{ first: asked.generation + 1, last: ineffectiveRequest.generation }]
     : [];
   for (const generation of await requestGenerations(store, ref)) {
-    const spec = (await store.asked(ref).at(generation))?.spec;
-    if (spec === undefined) continue; // pruned since it was listed
+    const stored = (await store.asked(ref).at(generation))?.spec;
+    if (stored === undefined) continue; // pruned since it was listed
+    const substitutes = recorded.find((each) => each?.generation === generation)?.substitutes;
+    const spec = { ...stored, ...(substitutes && { substitutes }) };
+    recorded.push(spec.asked.earlierPins);
     const isSkipped = skipped.some(({ first, last }) => generation >= first && generation <= last);
     // A deletion that was skipped may still have written its graph afterwards.
     requests.push({ generation, spec, isSupersededRollback: isSkipped && !spec.deleting });
@@ -28,6 +34,22 @@ export async function readRetainedRequests(
     if (basedOn !== undefined) skipped.push({ first: basedOn + 1, last: generation - 1 });
   }
   return requests.reverse();
+}
+
+/** Reads one request with its known pins. Returns `undefined` if the request has been pruned. */
+export async function readRequest(
+  store: Store,
+  state: ServiceState,
+  generation: number,
+): Promise<ServiceSpec | undefined> {
+  const spec = (await store.asked(state.ref).at(generation))?.spec;
+  if (spec === undefined || spec.substitutes) return spec;
+  // An unreadable successor must not prevent a rollback.
+  const next = await store.asked(state.ref).at(generation + 1).catch(skipDamaged);
+  const { earlierPins } = next?.spec.asked ?? earlierPinsOf(state);
+  return earlierPins?.generation === generation
+    ? { ...spec, substitutes: earlierPins.substitutes }
+    : spec;
 }
 
 /** Lists the generations of a service's requests, newest first. */

@@ -10,12 +10,14 @@ import type { ServiceSpec } from "../../../store/mod.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../services/state/rolled_back.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
+import { pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { parentRolledBack } from "./child_requests.ts";
 import type { Deployer } from "./deployer.ts";
 import { earlierSpec, hasUserRequestAfter } from "./history.ts";
 import { failStale, withProblems } from "./plan_view.ts";
 import type { DeployAnswer, RollbackOptions } from "./requests.ts";
+import { readRequest } from "./retained_requests.ts";
 import { askedNow } from "./write_draft.ts";
 import { keptSecretProblems, secretsBeforeUpdate, secretsOfRequest } from "./rollback_secrets.ts";
 
@@ -54,11 +56,11 @@ export async function rollBackFailedUpdate(
     if (hasNewerRequest && await waitForNewerGraph(context, ref, generation)) return undefined;
     const { previous } = graph.spec;
     if (previous !== undefined) {
-      const before = await store.asked(ref).at(previous);
+      const before = await readRequest(store, state, previous);
       // If no user has made a request since then, a proposed input value caused the failure and must be rolled back
       // too.
       const keepsProposedInputs = await hasUserRequestAfter(store, ref, previous);
-      const previousParent = before?.spec.asked.parent;
+      const previousParent = before?.asked.parent;
       const parent = parentRolledBack(asked.spec.asked.parent, previousParent, askedNow(context));
       const { change, unavailable: keptSecrets } = await secretsBeforeUpdate(
         context,
@@ -68,7 +70,7 @@ export async function rollBackFailedUpdate(
       const secrets = change.secrets.changes.map(({ name }) => name);
       if (secrets.length > 0) rolledBack = { ...rolledBack, secrets };
       if (keptSecrets.length > 0) rolledBack = { ...rolledBack, keptSecrets };
-      const spec = before && { ...before.spec, rolledBack };
+      const spec = before && { ...before, rolledBack };
       return spec &&
         {
           ...change,
@@ -82,7 +84,7 @@ export async function rollBackFailedUpdate(
     const revisions = notRestarted(state);
     if (revisions.size === 0) return undefined;
     rolledBack = { ...rolledBack, isRestart: true };
-    return { spec: { ...asked.spec, rolledBack }, revisions, updateAction: "release" };
+    return { spec: { ...pinnedRequest(state)!, rolledBack }, revisions, updateAction: "release" };
   }, { isRolledBack: true, confirm: true });
   if (!changed) return undefined;
 

@@ -3,6 +3,7 @@ import { type Clout, cloutToJson } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
 import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
+import { pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { Draft } from "./draft.ts";
 
 /** Whether two requests are equal, ignoring author and time. */
@@ -12,13 +13,16 @@ export function isSameRequest(before: ServiceSpec | undefined, now: ServiceSpec)
 }
 
 /** Whether the deployed graph was built from this request. A request can be stored without its graph. */
-export function isDeployed({ asked, graph }: ServiceState, request: ServiceSpec): boolean {
-  return graph?.spec.serviceGeneration === asked?.generation && isSameRequest(asked?.spec, request);
+export function isDeployed(state: ServiceState, request: ServiceSpec): boolean {
+  return state.graph?.spec.serviceGeneration === state.asked?.generation &&
+    isSameRequest(pinnedRequest(state), request);
 }
 
-/** Drops the author, the time and empty update settings. */
-function comparableRequest({ asked: _, update = {}, ...spec }: ServiceSpec): JsonObject {
-  return { ...spec, ...(Object.keys(update).length > 0 && { update }) } as unknown as JsonObject;
+/** Drops the author, the time and the difference between absent and empty settings. */
+function comparableRequest(
+  { asked: _, update = {}, substitutes = {}, ...spec }: ServiceSpec,
+): JsonObject {
+  return { ...spec, update, substitutes } as unknown as JsonObject;
 }
 
 /** Whether writing the draft would change nothing. */
@@ -35,7 +39,7 @@ export function isUpToDate({ state, service, comparable, ...draft }: Draft): boo
     ...(serviceProgress(state).phase === "ready" && { update: asked.spec.update }),
     asked: asked.spec.asked,
   };
-  return isSameRequest(asked.spec, spec) &&
+  return isSameRequest(pinnedRequest(state), spec) &&
     graph.spec.serviceGeneration === asked.generation &&
     service.changes.every(({ change }) => change === "unchanged") &&
     isSamePlacement(wanted(service.instances), wanted(state.instances)) &&

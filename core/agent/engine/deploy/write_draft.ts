@@ -22,6 +22,7 @@ import {
 } from "../../services/state/rolled_back.ts";
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
+import { earlierPinsOf, isSamePins, pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
 import { describeRelease } from "./describe_release.ts";
@@ -59,7 +60,8 @@ export async function writeDraft(
     ...draft.settings,
     asked: await buildRequestMetadata(context, draft, origin),
   };
-  const asked = isSameRequest(state.asked?.spec, spec) && !spec.asked.replacedSecrets
+  const before = pinnedRequest(state);
+  const asked = isSameRequest(before, spec) && !spec.asked.replacedSecrets
     ? state.asked!
     : await writeRequest(context, state, {
       ...spec,
@@ -68,6 +70,7 @@ export async function writeDraft(
   const { instances } = service;
   const planned = { state, clout: draft.clout!, instances, secrets: draft.secrets?.changes ?? [] };
   const hasNewTemplate = state.asked?.spec.template.digest !== spec.template.digest ||
+    !isSamePins(before?.substitutes, spec.substitutes) ||
     state.asked.generation !== state.graph?.spec.serviceGeneration;
   const taken = await takeClaims(context, state.ref, { instances, before: state.instances });
   let generation: number;
@@ -165,6 +168,7 @@ async function buildRequestMetadata(
   return {
     ...now,
     ...recordedSecrets(state.asked?.spec.asked, { clout, secrets }),
+    ...earlierPinsOf(state),
     ...(secretInputs.length > 0 && { secretInputs }),
     ...(why !== undefined && { why }),
     ...(isProposed && { isProposed }),

@@ -11,7 +11,7 @@ import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { leaderOrder, liveHosts } from "../../runtime/controllers/leader_order.ts";
 import { parseFolderIndex } from "./folder_index.ts";
-import { substitutesIn } from "./substitutes.ts";
+import { pinnedRefs, substitutesIn } from "./substitutes.ts";
 
 const hourMs = 60 * 60 * 1_000;
 const intervalMs = 6 * hourMs;
@@ -65,8 +65,10 @@ async function unusedVersions(store: Store): Promise<PackageRef[]> {
   for (const service of await store.services()) {
     const asked = store.asked(service);
     for (const generation of await asked.history()) {
-      const request = await asked.at(generation);
-      if (request) needed.add(keyOf(request.spec.template));
+      const spec = (await asked.at(generation))?.spec;
+      if (spec === undefined) continue;
+      const pinned = [spec.substitutes, spec.asked.earlierPins?.substitutes].flatMap(pinnedRefs);
+      for (const ref of [spec.template, ...pinned]) needed.add(keyOf(ref));
     }
     const graph = await store.graph(service).listed();
     for (const { ref } of graph ? substitutesIn(graph.spec.clout) : []) needed.add(keyOf(ref));

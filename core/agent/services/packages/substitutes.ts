@@ -1,11 +1,12 @@
-import { commonNamespace } from "../../../base/mod.ts";
+import { commonNamespace, fail, type JsonObject } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import type { PackageRef, Store } from "../../../store/mod.ts";
+import type { PackageRef, Store, SubstitutePins } from "../../../store/mod.ts";
 import { PackageCache } from "./package_cache.ts";
 import type { PackageFiles } from "./upload.ts";
 
 /** A registered template that may substitute for nodes of other templates. */
 export interface SubstituteFiles {
+  readonly name: string;
   /** The prefix of the template's artifact paths, such as `default/machine@sha256:…/`. */
   readonly prefix: string;
   readonly files: PackageFiles;
@@ -20,26 +21,63 @@ export class SubstituteCatalog {
     this.#cache = new PackageCache(store);
   }
 
-  /** Returns the candidate substitutes for a template. Reads nothing if the template requests no substitution. */
-  async of(namespace: string, template: PackageFiles): Promise<SubstituteFiles[]> {
-    if (!mentions(template, "substitute")) return [];
+  /** Returns the current version of each candidate. */
+  async current(namespace: string): Promise<SubstituteFiles[]> {
     const found = new Map<string, SubstituteFiles>();
     for (const each of new Set([namespace, commonNamespace])) {
-      for (const listed of await this.store.packages.list(each, "template")) {
-        const { name, digest, facts } = listed;
+      for (const { name, digest, facts } of await this.store.packages.list(each, "template")) {
         const where = { namespace: each, kind: "template", name } as const;
         if (found.has(name) || (await this.store.packages.current(where))?.digest !== digest) {
           continue;
         }
-        const ref = { ...where, digest };
-        const files = await this.#cache.read(ref, (all) => mentions(all, "substitution_mappings"));
-        const { entry } = facts;
-        if (typeof entry !== "string" || files.size === 0) continue;
-        found.set(name, { prefix: prefixOf(ref), files, entry });
+        const files = await this.#read({ ...where, digest }, facts);
+        if (files) found.set(name, files);
       }
     }
     return [...found.values()];
   }
+
+  /** Returns the pinned versions, in the same order as `current`. Fails if a version has been removed. */
+  async pinned(namespace: string, pins: SubstitutePins): Promise<SubstituteFiles[]> {
+    const found: SubstituteFiles[] = [];
+    const refs = pinnedRefs(pins);
+    for (const each of new Set([namespace, commonNamespace])) {
+      if (!refs.some((ref) => ref.namespace === each)) continue;
+      for (const { name, digest, facts } of await this.store.packages.list(each, "template")) {
+        const files = pins[`${each}/${name}`] === digest &&
+          await this.#read({ namespace: each, kind: "template", name, digest }, facts);
+        if (files) found.push(files);
+      }
+    }
+    const missing = refs.find((ref) => !found.some(({ prefix }) => prefix === prefixOf(ref)));
+    if (missing === undefined) return found;
+    fail("AGENT_PACKAGE_UNKNOWN", {
+      what:
+        `There is no template "${missing.name}" in namespace "${missing.namespace}" with the digest ${missing.digest}`,
+      why: "The request uses this version to substitute for a node",
+      fix: "Register the same version again, or deploy the service again",
+    });
+  }
+
+  async #read(ref: PackageRef, { entry }: JsonObject): Promise<SubstituteFiles | undefined> {
+    const files = await this.#cache.read(ref, (all) => mentions(all, "substitution_mappings"));
+    return typeof entry === "string" && files.size > 0
+      ? { name: ref.name, prefix: prefixOf(ref), files, entry }
+      : undefined;
+  }
+}
+
+export function pinsOf(clout: Clout): SubstitutePins {
+  return Object.fromEntries(
+    substitutesIn(clout).map(({ ref }) => [`${ref.namespace}/${ref.name}`, ref.digest]),
+  );
+}
+
+export function pinnedRefs(pins: SubstitutePins = {}): PackageRef[] {
+  return Object.entries(pins).map(([key, digest]) => {
+    const [namespace, name] = key.split("/");
+    return { namespace, kind: "template", name, digest };
+  });
 }
 
 /** Returns the packages that substitute for nodes of a graph, each with its path prefix. */
