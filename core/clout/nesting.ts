@@ -36,6 +36,18 @@ export class Nesting {
     return [...new Set(named.map((each) => this.#enclosing(each, prefix)))];
   }
 
+  /**
+   * Returns the name by which the template with `prefix` knows a node: the node's own name, or the name of the substituted node that
+   * contains it. Returns `undefined` for a node of an enclosing template.
+   */
+  localName(name: string, prefix: string): string | undefined {
+    const own = this.prefixOf(name);
+    if (own === prefix) return name.slice(prefix.length);
+    return own.startsWith(prefix)
+      ? this.localName(this.#substituted.get(own)!.name, prefix)
+      : undefined;
+  }
+
   #enclosing(vertex: Vertex, prefix: string): Vertex {
     const own = this.prefixOf(vertex.name);
     return own.length > prefix.length

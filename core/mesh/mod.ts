@@ -70,5 +70,6 @@ export {
   nameService,
 } from "./dns_names.ts";
 export { type KnownNames, type NameSubject, Zone } from "./dns_zone.ts";
+export { LocalNames } from "./local_names.ts";
 export type { Replica, ReplicasByNode, ServedSite, ServiceView, View, ViewedSelf } from "./view.ts";
 export { offeredSites } from "./offered_sites.ts";

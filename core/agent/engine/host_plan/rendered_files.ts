@@ -1,13 +1,12 @@
 import {
   assert,
   formatPosition,
-  type JsonObject,
   lowerFirst,
   LruCache,
   ProblemError,
   stableJson,
 } from "../../../base/mod.ts";
-import { type KnownService, type View, viewFrom } from "../../../mesh/mod.ts";
+import { type KnownService, viewFrom } from "../../../mesh/mod.ts";
 import { type Instance, servesSites, type Step } from "../../../plan/mod.ts";
 import type { HostFacts, ItemArtifact } from "../../../plugin/mod.ts";
 import type { Files, Renderer } from "../../../ports/mod.ts";
@@ -16,7 +15,7 @@ import { isRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { rereadsFiles } from "../../services/items/replica_clients.ts";
 import { knownService } from "../../services/items/known_service.ts";
-import type { ShownPaths } from "../../services/state/trusted_ends.ts";
+import { type TemplateSubject, valuesOf, valuesToTry } from "./template_values.ts";
 
 /** Rendered files, by their path on the host. */
 export type RenderedTexts = ReadonlyMap<string, RenderedText>;
@@ -118,7 +117,12 @@ export class RenderedFiles {
         ...heldBack(`no replica of ${closed} admits this host through its firewall yet`),
       };
     }
-    const values = valuesOf(viewFrom(service, instance), built.trusted?.shown);
+    const subject = {
+      clout: service.clout,
+      vertex: instance.vertex,
+      view: viewFrom(service, instance),
+      trusted: built.trusted?.shown,
+    };
     const artifacts: Record<string, ItemArtifact> = { ...item.artifacts };
     for (const [name, artifact] of Object.entries(item.artifacts)) {
       if (!isRendered(artifact)) continue;
@@ -130,7 +134,7 @@ export class RenderedFiles {
         };
       }
       try {
-        const text = await this.#textOf(artifact.path, values, unstored);
+        const text = await this.#textOf(artifact.path, subject, unstored);
         const digest = sha256(text);
         texts.set(artifact.hostPath, { digest, text, mode, ...(check && { check }) });
         artifacts[name] = { ...artifact, digest };
@@ -146,16 +150,22 @@ export class RenderedFiles {
 
   async #textOf(
     path: string,
-    values: JsonObject,
+    subject: TemplateSubject,
     unstored: ServiceSnapshot["unstored"],
   ): Promise<string> {
     // The path contains the package's digest, so it identifies the template's content.
-    const key = `${path} ${sha256(stableJson(values))}`;
+    const key = `${path} ${sha256(stableJson(valuesOf(subject)))}`;
     const known = this.#cache.get(key);
     if (known !== undefined) return known;
     const name = path.slice(path.lastIndexOf("/") + 1);
     const text = unstored?.get(path) ?? await this.#ports.stateFiles.readText(path);
-    const rendered = await this.#ports.renderer.render({ name, text }, values);
+    const { renderer } = this.#ports;
+    const [first, second] = valuesToTry(subject, text);
+    const rendered = await renderer.render({ name, text }, first).catch((error) => {
+      const isFault = error instanceof ProblemError && error.problem.code === "PLATFORM_TEMPLATE";
+      if (!isFault || second === undefined) throw error;
+      return renderer.render({ name, text }, second);
+    });
     // The file of a front with thousands of sites exceeds the limit, but takes seconds to render. One such file is cached.
     this.#cache.set(key, rendered, Math.min(rendered.length, cacheLimits.weightMax * 0.75));
     return rendered;
@@ -179,22 +189,6 @@ function unreadableTarget(
 ): string | undefined {
   const edges = clout.vertexes.get(vertex)?.edges ?? [];
   return edges.find(({ target }) => remote?.unreadable.has(target))?.target;
-}
-
-/**
- * Returns the values that a template can use. Omits the time, the generation and the instance's own attributes, which
- * would change the file on every render.
- */
-function valuesOf(
-  { asOf: _, generation: __, self, ...rest }: View,
-  trusted: ShownPaths | undefined,
-): JsonObject {
-  const { attributes: ___, ...ownFields } = self;
-  return {
-    ...rest,
-    self: { ...ownFields, ...(trusted?.own && { trusted: trusted.own }) },
-    ...(trusted && { trusted: trusted.to }),
-  } as unknown as JsonObject;
 }
 
 function heldBack(waitsFor: string): Pick<BuiltItem, "waitsFor" | "isFileHeldBack"> {

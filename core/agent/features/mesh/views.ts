@@ -6,7 +6,7 @@ import {
   type ServiceRef,
   stableJson,
 } from "../../../base/mod.ts";
-import { type View, viewFrom } from "../../../mesh/mod.ts";
+import { LocalNames, type View, viewFrom } from "../../../mesh/mod.ts";
 import { servesSites } from "../../../plan/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
@@ -95,7 +95,8 @@ export class Views {
     for (const [id, reported] of await this.#reports.of(state)) {
       attributes.set(id, { ...reported, ...attributes.get(id) });
     }
-    return viewFrom({ ...known, attributes }, found);
+    const view = viewFrom({ ...known, attributes }, found);
+    return new LocalNames(known.clout, found.vertex).view(view);
   }
 }
 
