@@ -82,7 +82,7 @@ export interface Substitution {
   >;
   /** Maps operations of the substituted node, such as `admin.backup`, to workflows of the inner service. */
   readonly operations?: ReadonlyMap<string, string>;
-  /** The inputs of the inner service, if it has workflows or triggers, which read the inputs when they run. */
+  /** The inputs of the inner service, if it has workflows, triggers, rendered files or sockets, which read the inputs at run time. */
   readonly inputs?: ValueMap;
 }
 

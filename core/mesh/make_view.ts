@@ -44,6 +44,8 @@ export interface KnownService extends ObservedService {
   /** When the state was read, RFC 3339. */
   readonly asOf: string;
   readonly inputs: JsonObject;
+  /** Returns the inputs of an instance's substituting template, which hide the service's inputs. */
+  readonly innerInputsOf?: (instance: Instance) => JsonObject;
   readonly propertiesOf: (instance: Instance) => JsonObject;
   /** The replicas of nodes in other services, by the id of the vertex that represents the node. */
   readonly elsewhere?: ReadonlyMap<string, ExternalReplicas>;
@@ -86,7 +88,8 @@ export function viewFrom(service: KnownService, instance: Instance): View {
   return {
     instance: instance.id,
     service: ref.service,
-    ...{ generation, asOf, inputs },
+    ...{ generation, asOf },
+    inputs: { ...inputs, ...service.innerInputsOf?.(instance) },
     self: {
       host: instance.host,
       address: addresses.get(instance.host) ?? "",

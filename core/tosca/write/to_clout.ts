@@ -129,7 +129,8 @@ function toSubstitution(
     ),
   );
   const { inputs, policies, workflows } = service.service;
-  const readsInputs = workflows !== undefined || policies.some(({ triggers }) => triggers);
+  const readsInputs = workflows !== undefined || policies.some(({ triggers }) => triggers) ||
+    service.vertexes.values().some(hasView);
   return {
     template,
     service,
@@ -141,6 +142,12 @@ function toSubstitution(
     ...(operations.size > 0 && { operations }),
     ...(readsInputs && inputs.size > 0 && { inputs }),
   };
+}
+
+/** Whether a node can read its template's inputs from a rendered file or from its socket. */
+function hasView({ artifacts, properties }: Vertex): boolean {
+  return properties.get("mesh") === true ||
+    artifacts.values().some(({ types }) => types.includes("org.khutulun:1.0::RenderedFile"));
 }
 
 function toCapability(capability: GraphCapability): Capability {

@@ -1,4 +1,7 @@
+import type { JsonObject } from "../../../base/mod.ts";
+import { Nesting } from "../../../clout/mod.ts";
 import type { KnownService, ObservedService } from "../../../mesh/mod.ts";
+import { type Instance, readControls } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
 import { isSuccessor } from "../state/handovers.ts";
 import {
@@ -51,6 +54,20 @@ export function knownService(
     sites: snapshot.front?.found?.sites,
     generation: state.graph?.generation ?? 0,
     inputs: Object.fromEntries(inputs),
+    innerInputsOf: (instance) => innerInputsOf(snapshot, host, instance),
     propertiesOf: (instance) => new ItemValues(snapshot, host).see(instance).properties,
   };
+}
+
+/** Omits the inputs that the instance may change, because a proposal changes the service's input of that name. */
+function innerInputsOf(snapshot: ServiceSnapshot, host: HostFacts, instance: Instance): JsonObject {
+  const { clout } = snapshot;
+  const name = clout.vertexes.get(instance.vertex)?.name ?? "";
+  const nesting = new Nesting(clout);
+  const inputs = nesting.inputsOf(nesting.prefixOf(name));
+  if (inputs === clout.service.inputs) return {};
+  const controlled = readControls(clout).filter(({ templates }) => templates.includes(name))
+    .flatMap((each) => each.inputs).filter((input) => clout.service.inputs.has(input));
+  const own = new Map([...inputs].filter(([input]) => !controlled.includes(input)));
+  return new ItemValues(snapshot, host).evaluate(own, instance).json;
 }
