@@ -1,5 +1,5 @@
 /** `Offer` policies, and the `Account` nodes with which other services use them. */
-import { type Clout, hasType, type Vertex } from "../../clout/mod.ts";
+import { type Clout, hasType, Nesting, type Vertex } from "../../clout/mod.ts";
 
 export interface OfferedAccount {
   readonly name: string;
@@ -17,7 +17,17 @@ export function offeredAccounts(clout: Clout | undefined): OfferedAccount[] {
   const offers =
     clout?.service.policies.filter((each) => hasType(each, "org.khutulun:1.1::Offer")) ?? [];
   return offers.flatMap(({ name, properties, targets: [node] }) => {
-    const [url, passwords = new Map([[name, undefined]]), grants] = ["url", "passwords", "grants"]
+    // In a substituting template, the default account has both the policy's qualified name and its local name.
+    const local = name.slice(new Nesting(clout!).prefixOf(name).length);
+    const isUnique = !offers.some((each) =>
+      each.name !== name && `.${each.name}`.endsWith(`.${local}`)
+    );
+    const names = isUnique ? [name, local] : [name];
+    const [url, passwords = new Map(names.map((each) => [each, undefined])), grants] = [
+      "url",
+      "passwords",
+      "grants",
+    ]
       .map((key) => properties.get(key) ?? undefined);
     if (node === undefined || typeof url !== "string" || !(passwords instanceof Map)) return [];
     const createdBy = properties.get("created_by");
