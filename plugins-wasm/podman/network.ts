@@ -49,7 +49,7 @@ export function addNetworks(options: Options, item: Item): void {
   }
   addHosts(options, item);
   if (!hasNames) {
-    if (given.length > 0) {
+    if (given.length > localAliases(nodeNameOf(item.id), given).length) {
       panic(
         `${item.id}: aliases are not supported on a network across hosts`,
         "Remove the aliases: containers that require this container reach it by its node name",
@@ -115,9 +115,23 @@ function addHosts(options: Options, item: Item): void {
       if (address.length == 0 || known.includes(host)) continue;
       known.push(host);
       options.add("", "--add-host", host);
+      const given = wanted[i].other.at("properties").textsOr("aliases", []);
+      const aliases = localAliases(nodeOf(wanted[i]), given);
+      for (let k = 0; k < aliases.length; k++) {
+        options.add("", "--add-host", `${aliases[k]}:${address}`);
+      }
       break;
     }
   }
+}
+
+/** Returns the aliases that are a node's name in its substituting template: `web` for the node `app.web`. */
+function localAliases(node: string, aliases: string[]): string[] {
+  const found: string[] = [];
+  for (let i = 0; i < aliases.length; i++) {
+    if (node.endsWith(`.${aliases[i]}`)) found.push(aliases[i]);
+  }
+  return found;
 }
 
 /** Returns an item's addresses on cross-host networks. Empty until the address claim is granted. */

@@ -16,7 +16,12 @@ import {
   secretInputValues,
   type Vertex,
 } from "../../../clout/mod.ts";
-import { withApplicableTargets, withStorage } from "../../../plan/mod.ts";
+import {
+  withApplicableTargets,
+  withInnerAliases,
+  withQualifiedReferences,
+  withStorage,
+} from "../../../plan/mod.ts";
 import type { GraphSpec, SubstitutePins } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
@@ -92,7 +97,8 @@ async function compileWith(
     const completed = compiled.value && !hasErrors(compiled.problems) &&
       withStorage(withPrivateArtifacts(flatten(compiled.value), request.files, deployed?.clout));
     if (!completed) return { problems: compiled.problems };
-    const packed = withPackedImages(withApplicableTargets(completed.value), request.files);
+    const named = withInnerAliases(withQualifiedReferences(completed.value), earlierDefaults);
+    const packed = withPackedImages(withApplicableTargets(named), request.files);
     const redactor = new Redactor(secretInputValues([compiled.value]));
     const problems = [
       ...compiled.problems,
