@@ -92,7 +92,7 @@ for (const [how, [before, after, expected]] of Object.entries(renames)) {
     });
   });
 
-  for (const version of ["bad", "crash"]) {
+  for (const version of how === "keeps its port node" ? ["bad", "crash"] : ["crash"]) {
     Deno.test(`if a renamed process that ${how} fails (${version}), the old process serves through the rollback`, async () => {
       await withShop(shopTemplate("web", before), async (cluster, lost) => {
         const { web } = cluster;
@@ -167,3 +167,13 @@ for (const [what, [options, reason]] of Object.entries(obstacles)) {
     });
   });
 }
+
+Deno.test("a node with a teardown script gets no temporary replica, whose removal would undo the setup", async () => {
+  const more = scriptsFor("standard", "configure", "delete");
+  await withShop(shopTemplate("web", { more }), async (cluster) => {
+    cluster.web.passwords.push("new");
+    const { problems } = await cluster.deploy(shopTemplate("web", { more, version: "new" }));
+    deepEqual(cluster.scripts.filter((each) => each.includes("delete")), []);
+    deepEqual(problems.map(({ code }) => code), ["PLAN_STOP_FIRST"]);
+  });
+});

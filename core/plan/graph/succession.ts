@@ -15,7 +15,6 @@ import { followsOf, isExistingUnit, isProgram } from "./node_kinds.ts";
 import { type ServiceSite, sitesIn } from "./sites.ts";
 
 const reservesType = "org.khutulun:1.0::Reserves";
-const networkType = "org.khutulun:1.0::Network";
 
 /** The properties by which two directory or network nodes can name the same resource of a host. */
 const identifyingProperties = ["path", "name", "subnet"];
@@ -65,18 +64,25 @@ export class Succession {
         ? this.#usersOf(node).filter(({ name }) => this.remains(name))
         : [];
       for (const client of clients) successors.push(...this.#newTargetsOf(client, members));
-      return { successors: namesOf(successors), clients: namesOf(clients) };
+      return {
+        successors: namesOf(successors).filter((each) => this.remains(each)),
+        clients: namesOf(clients),
+      };
     });
   }
 
   /** Whether a remaining node depends on a removed node, directly or through other removed nodes. */
   isNeeded(node: string): boolean {
-    if (this.#membersOf(node).some((each) => scheduleOf(each) !== undefined)) return false;
-    const { clients, successors } = this.dependentsOf(node);
-    return clients.length + successors.length > 0 ||
-      this.#usersOf(node, dependencyType).some(({ name }) =>
-        !this.remains(name) && this.isNeeded(name)
-      );
+    const removed = new Set([node]);
+    for (const each of removed) {
+      if (this.#membersOf(each).some((vertex) => scheduleOf(vertex) !== undefined)) continue;
+      const { clients, successors } = this.dependentsOf(each);
+      if (clients.length + successors.length > 0) return true;
+      for (const { name } of this.#usersOf(each, dependencyType)) {
+        if (!this.remains(name)) removed.add(name);
+      }
+    }
+    return false;
   }
 
   /** Returns why a removed node cannot run beside the new graph, or `undefined` if it can. */
@@ -156,7 +162,7 @@ export class Succession {
   #isReachable(node: string): boolean {
     return this.#membersOf(node).some((each) =>
       targetsOf(this.#before, each, reservesType).length > 0 ||
-      targetsOf(this.#before, each).some((target) => hasType(target, networkType))
+      targetsOf(this.#before, each).some(isNetwork)
     );
   }
 
@@ -172,6 +178,10 @@ export class Succession {
     const vertex = this.#before.vertexes.values().find(({ name }) => name === node);
     return vertex ? withNested(this.#before, outermost(this.#before, vertex).name) : [];
   }
+}
+
+function isNetwork({ metadata }: Vertex): boolean {
+  return metadata.get("khutulun.hosts") === "one";
 }
 
 function targetsOf({ vertexes }: Clout, { edges }: Vertex, type?: string): Vertex[] {
