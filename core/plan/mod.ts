@@ -185,6 +185,5 @@ export { kernelArchitecture } from "./graph/machines.ts";
 export { spansHosts } from "./policies/single_host.ts";
 export type { HostShare } from "./placement/inventory.ts";
 export { mayBeOnShare } from "./policies/shared_directories.ts";
-export { withInnerAliases } from "./graph/inner_aliases.ts";
 export { withQualifiedReferences } from "./graph/inner_references.ts";
 export { withApplicableTargets } from "./policies/substituted_targets.ts";

@@ -16,18 +16,14 @@ import {
   secretInputValues,
   type Vertex,
 } from "../../../clout/mod.ts";
-import {
-  withApplicableTargets,
-  withInnerAliases,
-  withQualifiedReferences,
-  withStorage,
-} from "../../../plan/mod.ts";
+import { withApplicableTargets, withQualifiedReferences, withStorage } from "../../../plan/mod.ts";
 import type { GraphSpec, SubstitutePins } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
 import { mentions, pinsOf, type SubstituteFiles } from "../../services/packages/substitutes.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { withInnerAliases } from "./inner_aliases.ts";
 import { withPackedImages } from "./packed_folders.ts";
 import { withIsolatedNetworks, withRebuild } from "./request_values.ts";
 import { withAccounts } from "./accounts.ts";

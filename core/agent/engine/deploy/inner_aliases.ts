@@ -1,8 +1,6 @@
 /** Gives each container or pod of a substituting template its local name as an alias, so that `app.web` also resolves as `web`. */
-import { type Clout, hasType, Nesting, type Value, type Vertex } from "../../clout/mod.ts";
-
-const networkType = "org.khutulun:1.0::Network";
-const memberTypes = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Pod"];
+import { type Clout, Nesting, type Value, type Vertex } from "../../../clout/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
 
 /** @param kept A graph whose containers must not restart. If an older version has deployed a node without the alias, it gets none. */
 export function withInnerAliases(clout: Clout, kept: Clout | undefined): Clout {
@@ -33,11 +31,11 @@ function missingAliases(clout: Clout): Map<string, string> {
       local: vertex.name.slice(nesting.prefixOf(vertex.name).length),
       networks: new Set(
         vertex.edges.map(({ target }) => clout.vertexes.get(target))
-          .flatMap((each) => each && hasType(each, networkType) ? each.name : []),
+          .flatMap((each) => each && hasTrait(each, "offersIsolation") ? each.name : []),
       ),
     }))
     .filter(({ vertex, networks }) =>
-      networks.size > 0 && memberTypes.some((type) => hasType(vertex, type))
+      networks.size > 0 && (hasTrait(vertex, "mountsFiles") || hasTrait(vertex, "groupsWorkloads"))
     );
   const missing = members.filter(({ vertex, local, networks }) =>
     local !== vertex.name && aliasesOf(vertex)?.includes(local) === false &&
