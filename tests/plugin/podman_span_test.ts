@@ -121,6 +121,23 @@ Deno.test("a pod on a cross-host network gets host entries for the nodes that it
   });
 });
 
+Deno.test("on a cross-host network, a node of a substituting template also has its local name", async () => {
+  await withPodman({}, async (host) => {
+    const attributes = { network_addresses: { back: "10.78.0.9" } };
+    const db = { id: "app.db-0", attributes, properties: { aliases: ["db"] } };
+    await host.apply("podman", "reconcile", [web({
+      id: "app.web-0",
+      name: "khutulun.shop.web-0",
+      properties: { image: "localhost/web:1", aliases: ["web"] },
+      relations: [web().relations[0], relation({ types: [type("Dependency")], other: db })],
+    })]);
+    assert.match(
+      host.machine.disk.texts()[container],
+      /--add-host\W+app\.db:10\.78\.0\.9.*--add-host\W+db:10\.78\.0\.9/s,
+    );
+  });
+});
+
 Deno.test("an invalid or unsupported cross-host network is rejected before any change", async () => {
   const refuse = async (
     options: Parameters<typeof withPodman>[0],

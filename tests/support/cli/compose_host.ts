@@ -58,6 +58,7 @@ export class ComposeHost {
   static async with(
     test: (host: ComposeHost, faults: Faults) => Promise<void>,
     program: Program = defaultProgram,
+    surroundings: Pick<SimulatedHost["surroundings"], "commands" | "renderer"> = {},
   ): Promise<void> {
     await IncludedPluginsHost.with(async (seeded) => {
       const host = await seeded(program);
@@ -66,6 +67,7 @@ export class ComposeHost {
       const succeed = () => ({});
       host.surroundings = {
         ...host.surroundings,
+        ...surroundings,
         commands: {
           ...host.surroundings.commands,
           ...fakeLoopbackRules("iptables", host.surroundings.commands?.sh).commands,
@@ -77,6 +79,7 @@ export class ComposeHost {
             disk.change(argv.at(-1)!, { uid, gid });
             return {};
           },
+          ...surroundings.commands,
         },
       };
       host.language = toscaLanguage();
