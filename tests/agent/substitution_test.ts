@@ -1,5 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { type Agent, toscaLanguage } from "../../core/agent/mod.ts";
+import { privateFilesName } from "../../core/base/mod.ts";
 import { SimulatedHost, uploadOf } from "../support/simulation/simulated_host.ts";
 import { traces } from "../support/simulation/simulated_service.ts";
 import { readTree } from "../tosca/files.ts";
@@ -133,6 +134,23 @@ Deno.test("deploy() runs the nodes of a substituting template, and a delete remo
   deepEqual(host.machine.running(), []);
   await life.stop();
   deepEqual(traces(host), before);
+});
+
+Deno.test("deploy() keeps a private file of a substituting template private on the host", async () => {
+  const { host, life, handlers, where } = await shopHost();
+  const files = {
+    "machine.yaml": machine,
+    "serve.sh": "#!/bin/sh\n",
+    [privateFilesName]: "serve.sh\n",
+  };
+  await host.clock.run(
+    handlers.packages.register("template", uploadOf(files), { ...where, name: "machine" }),
+  );
+  const upload = uploadOf({ "shop.yaml": shop });
+  const answer = await host.clock.run(handlers.services.deploy({ ref, template: { upload } }));
+  equal(await host.clock.run(follow(life.agent, answer.generation)), "settled");
+  equal(host.machine.disk.stat(host.machine.running()[0].argv[1])?.mode, 0o700);
+  await life.stop();
 });
 
 Deno.test("deploy() fails with TOSCA_SUBSTITUTE if no template substitutes for an abstract node", async () => {

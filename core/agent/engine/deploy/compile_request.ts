@@ -20,7 +20,12 @@ import { withApplicableTargets, withQualifiedReferences, withStorage } from "../
 import type { GraphSpec, SubstitutePins } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
-import { mentions, pinsOf, type SubstituteFiles } from "../../services/packages/substitutes.ts";
+import {
+  mentions,
+  pinsOf,
+  substituteFile,
+  type SubstituteFiles,
+} from "../../services/packages/substitutes.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { withInnerAliases } from "./inner_aliases.ts";
@@ -39,6 +44,10 @@ export interface TemplateRequest {
   readonly substitutes?: SubstitutePins;
   /** A user has sent the template. Other changes, such as an upgrade, apply no new defaults. */
   readonly isDeploy?: boolean;
+}
+
+interface ResolvedRequest extends Omit<TemplateRequest, "substitutes"> {
+  readonly substitutes: readonly SubstituteFiles[];
 }
 
 export interface Compiled {
@@ -80,9 +89,7 @@ export async function compileRequest(
 async function compileWith(
   { language, profiles: catalog, store }: EngineContext,
   ref: ServiceRef,
-  { isDeploy, rebuilt, ...request }: Omit<TemplateRequest, "substitutes"> & {
-    readonly substitutes: readonly SubstituteFiles[];
-  },
+  { isDeploy, rebuilt, ...request }: ResolvedRequest,
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
   const { namespace } = ref;
@@ -91,7 +98,9 @@ async function compileWith(
   const compile = async (profiles: readonly ProfileFiles[]) => {
     const compiled = await language.compile({ ...request, profiles });
     const completed = compiled.value && !hasErrors(compiled.problems) &&
-      withStorage(withPrivateArtifacts(flatten(compiled.value), request.files, deployed?.clout));
+      withStorage(
+        withPrivateArtifacts(flatten(compiled.value), { ...request, isDeploy }, deployed?.clout),
+      );
     if (!completed) return { problems: compiled.problems };
     const named = withInnerAliases(withQualifiedReferences(completed.value), earlierDefaults);
     const packed = withPackedImages(withApplicableTargets(named), request.files);
@@ -142,10 +151,15 @@ function templateWarnings({ service }: Clout): Problem[] {
  */
 function withPrivateArtifacts(
   clout: Clout,
-  files: PackageFiles,
+  { files, substitutes, isDeploy }: ResolvedRequest,
   current: Clout | undefined,
 ): Clout {
-  const listed = new Set(new TextDecoder().decode(files.get(privateFilesName)?.bytes).split("\n"));
+  const listed = new Map(
+    [{ prefix: "", files }, ...substitutes].flatMap(({ prefix, files }) =>
+      new TextDecoder().decode(files.get(privateFilesName)?.bytes).split("\n")
+        .map((path) => [prefix + path, files.get(path)] as const)
+    ),
+  );
   const modeOf = (vertex: Vertex, name: string, artifact: Artifact): string | undefined => {
     if (artifact.properties.has("mode") || isRendered(artifact) || isUnpacked(artifact)) return;
     const isProcess = hasType(vertex, `${profile}Process`);
@@ -154,16 +168,21 @@ function withPrivateArtifacts(
     const isMounted = mounted instanceof Map && [...mounted.values()].includes(name);
     const variableFiles = vertex.properties.get("environment_files");
     const isForPodman = !isMounted && Array.isArray(variableFiles) && variableFiles.includes(name);
+    const before = current?.vertexes.get(vertex.id)?.artifacts.get(name);
+    const wasPrivate = before !== undefined && hasType(before, privateType);
+    // Older versions ignored the list of a substituting template, and only a deploy may restart the program.
+    if (
+      !isDeploy && !wasPrivate && before?.file === artifact.file && substituteFile(artifact.file)
+    ) return;
     if ((isProcess || isForPodman) && listed.has(artifact.file)) {
       // A command may run any artifact that is not known to be data.
       const command = vertex.properties.get("command");
-      const isProgram = files.get(artifact.file)?.executable ||
+      const isProgram = listed.get(artifact.file)?.executable ||
         hasType(artifact, `${profile}Script`) ||
         (Array.isArray(command) && typeof command[0] !== "string");
       return isProgram ? "0700" : "0600";
     }
-    const before = current?.vertexes.get(vertex.id)?.artifacts.get(name);
-    return before && hasType(before, privateType) ? "0755" : undefined;
+    return wasPrivate ? "0755" : undefined;
   };
   const vertexes = [...clout.vertexes].map(([id, vertex]): [string, Vertex] => {
     const artifacts = [...vertex.artifacts].map(([name, artifact]): [string, Artifact] => {
