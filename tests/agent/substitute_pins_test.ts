@@ -79,7 +79,11 @@ for (const isOlder of [false, true]) {
       if (isOlder) await dropPins(cli, store);
       match((await cli.succeed("service plan shop shop")).stdout, /No changes/);
       await register(cli, "two");
+      const container = () =>
+        cli.host.machine.running().find(({ unit }) => unit?.includes("files"))!.pid;
+      const pid = container();
       await cli.succeed("service deploy shop shop");
+      equal(container(), pid);
       deepEqual(versions(cli), ["two"]);
       const { stdout } = await cli.succeed("service history shop -o json");
       match(stdout, /substituting template default\/store: \w{12} → \w{12}/);
