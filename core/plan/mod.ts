@@ -84,7 +84,7 @@ export {
 export { insideEdges, isInside, outermost } from "./graph/inside.ts";
 export { hashText } from "./placement/hash.ts";
 export { followsOf, isProgram, isWorkload } from "./graph/node_kinds.ts";
-export { minimumReplicas } from "./instances/instantiate.ts";
+export { lacksReplicas, minimumReplicas } from "./instances/instantiate.ts";
 export {
   type HeldClaim,
   type HostInventory,
@@ -185,4 +185,5 @@ export { kernelArchitecture } from "./graph/machines.ts";
 export { spansHosts } from "./policies/single_host.ts";
 export type { HostShare } from "./placement/inventory.ts";
 export { mayBeOnShare } from "./policies/shared_directories.ts";
+export { withQualifiedReferences } from "./graph/inner_references.ts";
 export { withApplicableTargets } from "./policies/substituted_targets.ts";

@@ -25,7 +25,13 @@ import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
 import type { MoveHandler } from "../../data/moves/move_handler.ts";
 import { servicesWithEachHostChange } from "./desired_state.ts";
-import { checkDrainKeepsData, replanServices, servicesOn, servicesToDrain } from "./drain.ts";
+import {
+  checkDrainKeepsData,
+  replanServices,
+  servicesLackingReplicas,
+  servicesOn,
+  servicesToDrain,
+} from "./drain.ts";
 import { findHost, listHosts } from "./list_hosts.ts";
 import { heartbeatChanges } from "../enrollment/host_identity.ts";
 import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
@@ -85,6 +91,10 @@ export class HostHandler {
         ...now,
       });
       await replanServices(this.kernel.deployer, due, { host: id });
+      if (change.cordoned === false) {
+        const lacking = (await servicesLackingReplicas(this.kernel)).map(({ ref }) => ref);
+        await replanServices(this.kernel.deployer, lacking, { host: id });
+      }
     }
     return { changed, host: await this.#find(id), services };
   }
@@ -92,7 +102,12 @@ export class HostHandler {
   async #plan(host: HostView, change: HostChange) {
     const before = (await this.kernel.store.wanted(host.id).newest())?.spec ?? defaultDesiredState;
     const desired = applyChange(before, change);
-    return await planHostChange(this.kernel, { host, desired, data: change.data });
+    return await planHostChange(this.kernel, {
+      host,
+      desired,
+      data: change.data,
+      isUncordon: change.cordoned === false,
+    });
   }
 
   /**
@@ -104,6 +119,7 @@ export class HostHandler {
   ): Promise<HostAnswer["services"][number]> {
     if (data === undefined) return placed;
     const problems: Problem[] = [];
+    const moves: string[] = [];
     for (const each of placed.problems) {
       const instance = each.code === "PLAN_DATA_STAYS" ? each.where?.subject : undefined;
       if (instance === undefined) problems.push(each);
@@ -111,11 +127,17 @@ export class HostHandler {
       else {
         const moved = await this.parts.move(placed.ref, { instance }).catch((error) => ({
           problems: [toProblem(error, `move ${instance}`)],
+          plan: undefined,
         }));
+        moves.push(
+          ...moved.plan?.service.instances.flatMap((each) =>
+            each.id === instance && each.moves ? [String(each.moves.id)] : []
+          ) ?? [],
+        );
         problems.push(...moved.problems.filter(({ severity }) => severity === "error"));
       }
     }
-    return { ...placed, problems };
+    return { ...placed, problems, ...(moves.length > 0 && { moves }) };
   }
 
   /** Marks a host as permanently lost. Fails while the host's heartbeat changes, even if gossip reports it dead. */
