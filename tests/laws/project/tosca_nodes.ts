@@ -129,7 +129,8 @@ export class ToscaNodes {
       isOneOf(watchTypes, links[to].type) && !properties.reload_signal ? "all" : "to";
     const lines = Object.keys(links).filter((to) => links[to].lookup === "file")
       .map((to) => `${to}${each(`${listOf(to)}["${this.name(to)}"]`)}`);
-    const sites = `{% for site in sites %}\n# {{ site.name }}${each("site.to")}{% endfor %}\n`;
+    const replicas = properties.reload_signal ? each("site.to") : "\n";
+    const sites = `{% for site in sites %}\n# {{ site.name }}${replicas}{% endfor %}\n`;
     return [...lines, ...properties.serves_sites ? [sites] : []].join("");
   }
 

@@ -14,6 +14,8 @@ import {
   packageCommands,
 } from "./system_commands.ts";
 
+const reloadMs = 20;
+
 export interface CommandParts {
   readonly programs: HostPrograms;
   readonly nas: MemoryDisk;
@@ -56,10 +58,13 @@ export function hostCommands(parts: CommandParts): Record<string, FakeCommand> {
     }),
     systemctl: (argv, machine) => {
       const result = machine.systemd!.run(argv);
-      if (argv[1] === "reload" && result.exit === 0) {
+      if (argv[1] !== "reload" || result.exit !== 0) return result;
+      // The agent recognises a finished reload by the time of the unit's last change.
+      const end = (): void => {
+        machine.systemd!.run(argv);
         argv.slice(2).forEach((unit) => programs.reload(unit));
-      }
-      return result;
+      };
+      return { lasts: { forMs: reloadMs, end } };
     },
   };
 }
