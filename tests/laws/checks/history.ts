@@ -15,7 +15,8 @@ function mask(text: string): string {
     /\b\d+\.\d+\.\d+\.\d+\b/g,
     "ADDRESS",
   ).replaceAll(/\b2\d{4}\b/g, "PORT")
-    .replaceAll(/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST").replaceAll(/-\d+b?\b/g, "-N").replaceAll(
+    .replaceAll(/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST").replaceAll(/(-|\\x2d)\d+b?\b/g, "-N")
+    .replaceAll(
       /\bh[123]\b/g,
       "HOST",
     );
