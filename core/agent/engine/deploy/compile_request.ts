@@ -16,12 +16,19 @@ import {
   secretInputValues,
   type Vertex,
 } from "../../../clout/mod.ts";
-import { withApplicableTargets, withStorage } from "../../../plan/mod.ts";
-import type { GraphSpec } from "../../../store/mod.ts";
+import { withApplicableTargets, withQualifiedReferences, withStorage } from "../../../plan/mod.ts";
+import type { GraphSpec, SubstitutePins } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
+import {
+  mentions,
+  pinsOf,
+  substituteFile,
+  type SubstituteFiles,
+} from "../../services/packages/substitutes.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { withInnerAliases } from "./inner_aliases.ts";
 import { withPackedImages } from "./packed_folders.ts";
 import { withIsolatedNetworks, withRebuild } from "./request_values.ts";
 import { withAccounts } from "./accounts.ts";
@@ -33,8 +40,14 @@ export interface TemplateRequest {
   readonly entry: string;
   readonly inputs: JsonObject;
   readonly rebuilt?: number;
+  /** The substituting templates to keep. The default is the current version of each registered template. */
+  readonly substitutes?: SubstitutePins;
   /** A user has sent the template. Other changes, such as an upgrade, apply no new defaults. */
   readonly isDeploy?: boolean;
+}
+
+interface ResolvedRequest extends Omit<TemplateRequest, "substitutes"> {
+  readonly substitutes: readonly SubstituteFiles[];
 }
 
 export interface Compiled {
@@ -47,28 +60,50 @@ export interface Compiled {
   readonly comparable: Clout | undefined;
   /** The built-in profiles that the graph was compiled with. */
   readonly profiles: GraphSpec["profiles"];
+  /** Absent if the template requests no substitution. */
+  readonly substitutes?: SubstitutePins;
   readonly problems: readonly Problem[];
 }
 
 /** Compiles a service's template. `deployed` is the graph that the result replaces, if any. */
 export async function compileRequest(
-  { language, profiles: catalog, store, substitutes }: EngineContext,
+  context: EngineContext,
   ref: ServiceRef,
-  { isDeploy, rebuilt, ...request }: TemplateRequest,
+  { substitutes: pins, ...request }: TemplateRequest,
+  deployed: GraphSpec | undefined,
+): Promise<Compiled> {
+  const compile = (candidates: readonly SubstituteFiles[]): Promise<Compiled> =>
+    compileWith(context, ref, { ...request, substitutes: candidates }, deployed);
+  if (!mentions(request.files, "substitute")) return await compile([]);
+  const pinned = await context.substitutes.pinned(ref.namespace, pins ?? {});
+  let compiled = pins && await compile(pinned);
+  // Another input value may create a node that no pinned template matches.
+  if (!compiled || compiled.problems.some(({ code }) => code === "TOSCA_SUBSTITUTE")) {
+    const others = (await context.substitutes.current(ref.namespace))
+      .filter(({ name }) => !pinned.some((each) => each.name === name));
+    compiled = await compile([...pinned, ...others]);
+  }
+  return { ...compiled, substitutes: compiled.clout && pinsOf(compiled.clout) };
+}
+
+async function compileWith(
+  { language, profiles: catalog, store }: EngineContext,
+  ref: ServiceRef,
+  { isDeploy, rebuilt, ...request }: ResolvedRequest,
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
   const { namespace } = ref;
   const earlierDefaults = isDeploy ? undefined : deployed?.clout;
-  const [{ current, digests: profiles, asRecorded }, substituteFiles] = await Promise.all([
-    catalog.forDeploy(namespace),
-    substitutes.of(namespace, request.files),
-  ]);
+  const { current, digests: profiles, asRecorded } = await catalog.forDeploy(namespace);
   const compile = async (profiles: readonly ProfileFiles[]) => {
-    const compiled = await language.compile({ ...request, profiles, substitutes: substituteFiles });
+    const compiled = await language.compile({ ...request, profiles });
     const completed = compiled.value && !hasErrors(compiled.problems) &&
-      withStorage(withPrivateArtifacts(flatten(compiled.value), request.files, deployed?.clout));
+      withStorage(
+        withPrivateArtifacts(flatten(compiled.value), { ...request, isDeploy }, deployed?.clout),
+      );
     if (!completed) return { problems: compiled.problems };
-    const packed = withPackedImages(withApplicableTargets(completed.value), request.files);
+    const named = withInnerAliases(withQualifiedReferences(completed.value), earlierDefaults);
+    const packed = withPackedImages(withApplicableTargets(named), request.files);
     const redactor = new Redactor(secretInputValues([compiled.value]));
     const problems = [
       ...compiled.problems,
@@ -116,10 +151,15 @@ function templateWarnings({ service }: Clout): Problem[] {
  */
 function withPrivateArtifacts(
   clout: Clout,
-  files: PackageFiles,
+  { files, substitutes, isDeploy }: ResolvedRequest,
   current: Clout | undefined,
 ): Clout {
-  const listed = new Set(new TextDecoder().decode(files.get(privateFilesName)?.bytes).split("\n"));
+  const listed = new Map(
+    [{ prefix: "", files }, ...substitutes].flatMap(({ prefix, files }) =>
+      new TextDecoder().decode(files.get(privateFilesName)?.bytes).split("\n")
+        .map((path) => [prefix + path, files.get(path)] as const)
+    ),
+  );
   const modeOf = (vertex: Vertex, name: string, artifact: Artifact): string | undefined => {
     if (artifact.properties.has("mode") || isRendered(artifact) || isUnpacked(artifact)) return;
     const isProcess = hasType(vertex, `${profile}Process`);
@@ -128,16 +168,21 @@ function withPrivateArtifacts(
     const isMounted = mounted instanceof Map && [...mounted.values()].includes(name);
     const variableFiles = vertex.properties.get("environment_files");
     const isForPodman = !isMounted && Array.isArray(variableFiles) && variableFiles.includes(name);
+    const before = current?.vertexes.get(vertex.id)?.artifacts.get(name);
+    const wasPrivate = before !== undefined && hasType(before, privateType);
+    // Older versions ignored the list of a substituting template, and only a deploy may restart the program.
+    if (
+      !isDeploy && !wasPrivate && before?.file === artifact.file && substituteFile(artifact.file)
+    ) return;
     if ((isProcess || isForPodman) && listed.has(artifact.file)) {
       // A command may run any artifact that is not known to be data.
       const command = vertex.properties.get("command");
-      const isProgram = files.get(artifact.file)?.executable ||
+      const isProgram = listed.get(artifact.file)?.executable ||
         hasType(artifact, `${profile}Script`) ||
         (Array.isArray(command) && typeof command[0] !== "string");
       return isProgram ? "0700" : "0600";
     }
-    const before = current?.vertexes.get(vertex.id)?.artifacts.get(name);
-    return before && hasType(before, privateType) ? "0755" : undefined;
+    return wasPrivate ? "0755" : undefined;
   };
   const vertexes = [...clout.vertexes].map(([id, vertex]): [string, Vertex] => {
     const artifacts = [...vertex.artifacts].map(([name, artifact]): [string, Artifact] => {
