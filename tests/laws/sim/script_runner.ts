@@ -7,21 +7,33 @@ const scriptMs = 100;
 
 /** Returns the model of `once OPERATION MARK SCRIPT UNDONE…`. `nas` has the shared marks. */
 export function onceCommand(nas: MemoryDisk): FakeCommand {
-  return ([path, operation, version, script, ...undone], { disk }, { env = {} }) => {
+  /** The runner locks its folder, so a second call waits for the first. These are the times at which the locks end. */
+  const lockedUntilMs = new Map<string, number>();
+  return ([path, operation, version, script, ...undone], { clock, disk }, { env = {} }) => {
     const folder = path.slice(0, path.lastIndexOf("/"));
-    if (readText(disk, `${folder}/${operation}.done`)?.split("\n")[0] === version) return {};
+    const isDone = (): boolean =>
+      readText(disk, `${folder}/${operation}.done`)?.split("\n")[0] === version;
+    const waitMs = Math.max(0, (lockedUntilMs.get(folder) ?? 0) - clock.monotonicMs());
+    if (waitMs === 0 && isDone()) return {};
     const text = readText(disk, `${folder}/${script.slice(2)}`);
     if (text === undefined) return { exit: 127, stderr: `${script}: not found\n` };
-    for (const each of undone) disk.removeAll(`${folder}/${each}.done`);
-    writeText(disk, `${folder}/${operation}.out`, "");
+    const begin = (): void => {
+      for (const each of undone) disk.removeAll(`${folder}/${each}.done`);
+      writeText(disk, `${folder}/${operation}.out`, "");
+    };
+    if (waitMs === 0) begin();
     const end = (): void => {
+      if (waitMs > 0 && (isDone() || !disk.find(folder))) return;
+      if (waitMs > 0) begin();
       applyScript(env.MARK.startsWith(markFolders.shared) ? nas : disk, text, {
         ...env,
         PWD: folder,
       });
       if (disk.find(folder)) writeText(disk, `${folder}/${operation}.done`, `${version}\n`);
     };
-    return { lasts: { forMs: env.ACTION === "clear" ? teardownSeconds * 1_000 : scriptMs, end } };
+    const forMs = waitMs + (env.ACTION === "clear" ? teardownSeconds * 1_000 : scriptMs);
+    lockedUntilMs.set(folder, clock.monotonicMs() + forMs);
+    return { lasts: { forMs, end } };
   };
 }
 
