@@ -82,6 +82,7 @@ for (const isOlder of [false, true]) {
       const container = () =>
         cli.host.machine.running().find(({ unit }) => unit?.includes("files"))!.pid;
       const pid = container();
+      match((await cli.succeed("service plan shop shop")).stdout, /app\.files-0 +unchanged/);
       await cli.succeed("service deploy shop shop");
       equal(container(), pid);
       deepEqual(versions(cli), ["two"]);

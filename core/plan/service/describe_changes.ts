@@ -29,6 +29,17 @@ export function describeChanges(
   ];
 }
 
+/**
+ * Whether only the version in the path of a substituting template's file differs, as in `default/store@sha256:…/run.sh`. The hosts'
+ * steps show whether the content has changed, as for the files of any template.
+ */
+function isSameFile({ from = null, to = null, path: [part] }: Change): boolean {
+  const withoutVersions = (json: Json): string =>
+    stableJson(json).replaceAll(/("[^"/]+\/[^"/]+)@sha256:[0-9a-f]{64}\//g, "$1/");
+  return ["artifacts", "interfaces", "edges"].includes(part) && from !== null &&
+    withoutVersions(from) === withoutVersions(to);
+}
+
 function describeVertex(vertex: VertexDifference | undefined, redactor: Redactor): string[] {
   if (!vertex) return [];
   const changedPaths = new Set(vertex.changes.map(({ path }) => path.join("/")));
@@ -38,7 +49,7 @@ function describeVertex(vertex: VertexDifference | undefined, redactor: Redactor
     const isMirrored = part === "attributes" && changedPaths.has(["properties", ...rest].join("/"));
     // The list of template-defined names is derived from the types, so its changes are not reported.
     const isOwnMark = part === "own" || (part === "edges" && rest[1] === "own");
-    return !isMirrored && !isOwnMark && !isBaseTypeGained(change);
+    return !isMirrored && !isOwnMark && !isBaseTypeGained(change) && !isSameFile(change);
   }).map((change) => describeChange(redactor.json(change)));
   return vertex.edgeOrder ? [...changes, "its requirements are in another order"] : changes;
 }
