@@ -27,6 +27,17 @@ async function withUnit(program?: Program) {
   return { clock, machine, files, processes, run, show };
 }
 
+Deno.test("FakeSystemd reads an unquoted value with a dot from an environment file", async () => {
+  const { files, machine, run } = await withUnit();
+  await files.writeNew("/etc/web.env", "SUFFIX=.withheld\n");
+  await files.writeNew(
+    "/etc/systemd/system/api.service",
+    "[Service]\nExecStart=/usr/bin/serve\nEnvironmentFile=/etc/web.env\n",
+  );
+  await run("systemctl start api");
+  assert.deepEqual(machine.running()[0].env, { SUFFIX: ".withheld" });
+});
+
 Deno.test("FakeSystemd starts the command in the unit file and reports the unit's state", async () => {
   const { machine, run, show } = await withUnit();
   assert.equal(await show("ActiveState"), "ActiveState=inactive");
