@@ -14,7 +14,7 @@ function mask(text: string): string {
   return text.replaceAll(/(?<=localhost\/khutulun\S+):\S+/g, "").replaceAll(
     /\b\d+\.\d+\.\d+\.\d+\b/g,
     "ADDRESS",
-  ).replaceAll(/\b2\d{4}\b/g, "PORT")
+  ).replaceAll(/(?<=mac=)[\da-f:]{17}/g, "ADDRESS").replaceAll(/\b2\d{4}\b/g, "PORT")
     .replaceAll(/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST").replaceAll(/-\d+b?\b/g, "-N").replaceAll(
       /\bh[123]\b/g,
       "HOST",
