@@ -17,6 +17,8 @@ const program: Program = (_argv, { PASSWORD, PORT }) =>
 export class ScriptedCluster {
   /** The starts and ends of scripts, such as `begin delete backup-0`. */
   readonly scripts: string[] = [];
+  /** The time at which each folder's lock becomes free, by the host's disk. */
+  readonly #locks = new Map<object, Map<string, number>>();
   web!: WebCluster;
 
   static async with(hosts: number, work: (cluster: ScriptedCluster) => Promise<void>) {
@@ -28,7 +30,7 @@ export class ScriptedCluster {
     }, program);
   }
 
-  /** Simulates the script runner. Teardown scripts are slow. */
+  /** Simulates the script runner. Teardown scripts are slow, and the scripts of one folder run one at a time. */
   readonly #once: FakeCommand = ([path, operation, mark, _script, ...undone], { disk }) => {
     const folder = path.replace(/\/once$/, "");
     const name = `${operation} ${/\.([a-z]+-\d+)/.exec(folder)![1]}`;
@@ -36,16 +38,23 @@ export class ScriptedCluster {
       disk.removeAll(`${folder}/${file}`);
       disk.writeNew(`${folder}/${file}`, new TextEncoder().encode(text), 0o644);
     };
-    for (const each of undone) disk.removeAll(`${folder}/${each}.done`);
-    write(`${operation}.out`, "");
-    this.scripts.push(`begin ${name}`);
+    const begin = (): void => {
+      for (const each of undone) disk.removeAll(`${folder}/${each}.done`);
+      write(`${operation}.out`, "");
+      this.scripts.push(`begin ${name}`);
+    };
+    const locks = this.#locks.getOrInsert(disk, new Map());
+    const nowMs = this.web.cluster.clock.monotonicMs();
+    const waitMs = Math.max(0, (locks.get(folder) ?? 0) - nowMs);
+    const forMs = waitMs + (/^(stop|delete|remove_)/.test(operation) ? teardownMs : setupMs);
+    locks.set(folder, nowMs + forMs);
+    if (waitMs === 0) begin();
     const end = (): void => {
+      if (waitMs > 0) begin();
       write(`${operation}.done`, `${mark}\n`);
       this.scripts.push(`end ${name}`);
     };
-    return {
-      lasts: { forMs: /^(stop|delete|remove_)/.test(operation) ? teardownMs : setupMs, end },
-    };
+    return { lasts: { forMs, end } };
   };
 
   async request(template: string, service = "shop"): Promise<DeployAnswer> {
