@@ -188,8 +188,15 @@ export interface AuditFilter {
 
 /** The result of an attempt to take a claim. */
 export type ClaimResult =
-  /** `isNew` is true if the claim was free before. `holder` is the current holder. */
-  | { readonly taken: true; readonly isNew: boolean; readonly holder: ClaimHolder }
+  | {
+    readonly taken: true;
+    /** The claim was free before. */
+    readonly isNew: boolean;
+    /** Another instance of the service held the claim before. */
+    readonly isHandedOver?: true;
+    /** The current holder. */
+    readonly holder: ClaimHolder;
+  }
   | { readonly taken: false; readonly by: ClaimHolder };
 
 export interface ClaimOptions {
@@ -200,6 +207,8 @@ export interface ClaimOptions {
    * of the same instance is therefore left unchanged, whatever its epoch.
    */
   readonly isHostDown?: boolean;
+  /** The claim may pass from another instance of the same service. It is never free in between. */
+  readonly allowsHandover?: boolean;
 }
 
 /** The claims on one host. Each claim is a file that is created atomically by link(2). */

@@ -168,6 +168,22 @@ for (const [what, [options, reason]] of Object.entries(obstacles)) {
   });
 }
 
+Deno.test("a renamed port node takes over its fixed number, and returns it in a rollback", async () => {
+  const port = "port: 8080";
+  await withShop(shopTemplate("web", { port }), async (cluster) => {
+    const { web } = cluster;
+    const holder = (): string | undefined =>
+      Object.entries(web.cluster.shared.texts("/hosts"))
+        .find(([path]) => path.endsWith("/claims/tcp/8080"))?.[1].match(/instance: (\S+)/)?.[1];
+    await cluster.deploy(shopTemplate("app", { port, portNode: "www" }));
+    deepEqual([cluster.running(), holder()], [["app-0 on bravo", "proxy-0 on alpha"], "www-0"]);
+    const { generation } = await cluster.request(shopTemplate("web", { port, version: "crash" }));
+    equal((await web.follow("shop", generation)).at(-1)?.problem?.code, "AGENT_ROLLED_BACK");
+    await web.cluster.clock.advance(30_000);
+    deepEqual([cluster.running(), holder()], [["app-0 on bravo", "proxy-0 on alpha"], "www-0"]);
+  });
+});
+
 Deno.test("a node with a teardown script gets no temporary replica, whose removal would undo the setup", async () => {
   const more = scriptsFor("standard", "configure", "delete");
   await withShop(shopTemplate("web", { more }), async (cluster) => {

@@ -1,4 +1,4 @@
-import { compareStrings, type JsonObject, LruCache } from "../../base/mod.ts";
+import { compareStrings, type JsonObject, LruCache, type ServiceRef } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
 import { type StoreContext, uniqueName } from "../files/context.ts";
 import {
@@ -109,7 +109,8 @@ export class LinkedClaims implements Claims {
     return by && isSameInstance(by, holder) && by.epoch >= holder.epoch ? by : undefined;
   }
 
-  async #take(claim: ClaimFile, { isPlaced, isHostDown }: ClaimOptions): Promise<ClaimResult> {
+  async #take(claim: ClaimFile, options: ClaimOptions): Promise<ClaimResult> {
+    const { allowsHandover, isHostDown, isPlaced } = options;
     const path = this.#path(claim.kind, claim.key);
     const { holder } = claim;
     let by = holder;
@@ -118,7 +119,12 @@ export class LinkedClaims implements Claims {
       const text = await readIfThere(this.#context, path);
       if (text === undefined) continue; // The claim was released concurrently.
       by = parseClaim(text, path).holder;
-      if (!isSameInstance(by, holder)) return { taken: false, by };
+      if (!isSameInstance(by, holder)) {
+        if (!allowsHandover || !isSameService(by, holder)) return { taken: false, by };
+        if (isHostDown) return { taken: true, isNew: false, holder: by };
+        await replaceFile(this.#context, path, textOf(claim));
+        return { taken: true, isNew: false, isHandedOver: true, holder };
+      }
       if (isHostDown || by.epoch > holder.epoch || (by.epoch === holder.epoch && isPlaced)) {
         return { taken: true, isNew: false, holder: by };
       }
@@ -187,7 +193,11 @@ function covers(who: ClaimOwner & { readonly attempt?: string }, holder: ClaimHo
 }
 
 function isSameInstance(a: Omit<ClaimOwner, "epoch">, b: Omit<ClaimOwner, "epoch">): boolean {
-  return a.namespace === b.namespace && a.service === b.service && a.instance === b.instance;
+  return isSameService(a, b) && a.instance === b.instance;
+}
+
+function isSameService(a: ServiceRef, b: ServiceRef): boolean {
+  return a.namespace === b.namespace && a.service === b.service;
 }
 
 function textOf({ kind, key, holder }: ClaimFile): string {

@@ -39,6 +39,20 @@ Deno.test("take() grants a claim to one holder, is idempotent for that holder, a
   assert.deepEqual(state.temporaryFiles(), []);
 });
 
+Deno.test("take() hands a claim over only within a service, and the former holder cannot release it", async () => {
+  const state = await MemoryState.seeded();
+  await state.clock.run((async () => {
+    const those = claims(state.life().options);
+    const take = (wanted: ReturnType<typeof holder>) =>
+      those.take("tcp", "9001", wanted, { allowsHandover: true });
+    await take(holder("web-0"));
+    assert.equal(outcomeOf(await take({ ...holder("app-0"), service: "other" })), "held by web-0");
+    assert.equal(outcomeOf(await take(holder("app-0"))), "had");
+    assert.equal(await those.free("tcp", "9001", holder("web-0")), false);
+    assert.equal(await those.free("tcp", "9001", holder("app-0")), true);
+  })());
+});
+
 Deno.test("a claim taken in a later epoch cannot be released for an earlier epoch", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {

@@ -11,6 +11,8 @@ import { instancesOf, type ServiceState } from "../state/service_state.ts";
 export interface TakenClaim extends Pick<Claim, "kind" | "key"> {
   readonly host: string;
   readonly holder: ClaimHolder;
+  /** Another instance of the service held the claim, and may still use it. */
+  readonly isHandedOver?: boolean;
 }
 
 /** A claim, with the instance that has or had the claim. */
@@ -52,16 +54,25 @@ export async function freeReplacedClaims(
   return true;
 }
 
-/** Frees the claims of a failed deploy, unless the current graph has them or another attempt has taken them over. */
+/**
+ * Frees the new claims of a failed deploy, unless another attempt has taken them over. A claim that the current graph has goes to its
+ * instance in that graph instead, so that the removal of that instance frees the claim.
+ */
 export async function freeTakenClaims(
   { store }: AgentContext,
   ref: ServiceRef,
   taken: readonly TakenClaim[],
 ): Promise<void> {
-  const placed = claimNames(instancesOf(await store.graph(ref).newest()));
-  for (const { host, kind, key, holder } of taken) {
-    if (placed.has(nameOf(host, { kind, key }))) continue;
-    await store.claims(host).free(kind, key, holder);
+  const instances = instancesOf(await store.graph(ref).newest());
+  for (const { host, kind, key, holder, isHandedOver } of taken) {
+    const users = instances.filter((each) => claimNames([each]).has(nameOf(host, { kind, key })));
+    const user = users.find(({ want }) => want !== "absent") ?? users.at(0);
+    if (user === undefined) {
+      if (!isHandedOver) await store.claims(host).free(kind, key, holder);
+    } else if (slotOf(user) !== holder.instance) {
+      const owner = { ...ref, instance: slotOf(user), epoch: user.epoch, at: holder.at };
+      await store.claims(host).take(kind, key, owner, { allowsHandover: true });
+    }
   }
 }
 

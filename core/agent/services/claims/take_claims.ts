@@ -19,8 +19,10 @@ import {
 } from "./free_claims.ts";
 
 /**
- * Takes all claims of a plan or none, and returns the new claims. `before` holds the instances of the current graph.
+ * Takes all claims of a plan or none, and returns the claims that `freeTakenClaims` must undo if the deploy fails. `before` holds the
+ * instances of the current graph.
  *
+ * Placement decides which instance of a service gets a claim, so a claim passes between those instances, as in a rename.
  * A claim of another attempt at the same deploy is taken over. Neither attempt frees that claim; the claim review does.
  */
 export async function takeClaims(
@@ -40,6 +42,7 @@ export async function takeClaims(
       const options = {
         isPlaced: placed.has(nameOf(host, { kind, key })),
         isHostDown: isAway(membership.liveness(host)),
+        allowsHandover: true,
       };
       const result = await store.claims(host).take(kind, key, { ...wanted, at }, options)
         .catch(async (error) => {
@@ -53,7 +56,8 @@ export async function takeClaims(
           });
         });
       if (result.taken) {
-        if (result.isNew) taken.push({ kind, key, host, holder: result.holder });
+        const { holder, isHandedOver, isNew } = result;
+        if (isNew || isHandedOver) taken.push({ kind, key, host, holder, isHandedOver });
         continue;
       }
       await freeTakenClaims(context, ref, taken);
