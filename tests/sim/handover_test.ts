@@ -193,3 +193,24 @@ Deno.test("a node with a teardown script gets no temporary replica, whose remova
     deepEqual(problems.map(({ code }) => code), ["PLAN_STOP_FIRST"]);
   });
 });
+
+for (const host of ["bravo", "charlie"]) {
+  Deno.test(`a renamed process serves its site while its client's grant moves to ${host}`, async () => {
+    const scripts = scriptsFor("configure", "add_source", "remove_source");
+    const granted = (name: string, hosts: string): string =>
+      shopTemplate(name, {
+        hosts,
+        nodes: [`user: { type: Process, properties: { command: [client] },
+      requirements: [{ connection: { node: ${name}, relationship: { type: Connection, ${scripts} } } }] }`],
+      });
+    await withShop(granted("web", "bravo"), async (cluster, lost) => {
+      const count = cluster.scripts.length;
+      const { problems } = await cluster.deploy(granted("app", host));
+      deepEqual([problems, lost()], [[], []]);
+      deepEqual(
+        cluster.scripts.slice(count),
+        ["remove_source", "add_source"].flatMap((it) => [`begin ${it} user-0`, `end ${it} user-0`]),
+      );
+    });
+  });
+}

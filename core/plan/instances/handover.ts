@@ -13,7 +13,12 @@ export interface Handover {
   readonly uses: readonly string[];
   /** The program or one of its relationships has a teardown script. */
   readonly hasTeardown?: true;
-  /** The ids of the instances that start only after the program's removal, because of a claim or a teardown script. */
+  /** Only the relationships of remaining clients have teardown scripts. Those scripts run while the program serves. */
+  readonly outlastsTeardown?: true;
+  /**
+   * The ids of the instances that start only after the program's removal, because of a claim or a teardown script. If the program keeps
+   * serving, they wait only for the teardown.
+   */
   readonly precedes: readonly string[];
 }
 

@@ -6,7 +6,7 @@
  * 2. After placement, each tombstone gets its `Handover`. It keeps serving (`handsOver`), unless a new instance has to wait for it.
  */
 import { awaitedNames, hasErrors, type Problem, problem } from "../../base/mod.ts";
-import { type Clout, CloutIndex, hasType, type Vertex } from "../../clout/mod.ts";
+import { type Clout, CloutIndex, type Edge, hasType, type Vertex } from "../../clout/mod.ts";
 import { dependencyType } from "../graph/dependency_order.ts";
 import { outermost } from "../graph/inside.ts";
 import { followsOf, isProgram } from "../graph/node_kinds.ts";
@@ -170,7 +170,7 @@ class HandoverPlanner {
       const precedes = [...new Set([...heirs.map(({ id }) => id), ...setups])];
       const isNeeded = program ? this.#isNeeded(program) : tombstone.handsOver;
       const why = (program && this.#obstacleOf(program)) ??
-        setups.map((id) =>
+        (known.outlastsTeardown ? [] : setups).map((id) =>
           `Its teardown scripts must end before the setup scripts of "${id}" begin`
         ).at(0) ??
         heirs.map(({ id, port }) => `"${id}" takes over its port ${port.number}`).at(0);
@@ -215,15 +215,19 @@ class HandoverPlanner {
     const outer = root === vertex ? program : used.find((each) => each.vertex === root.id);
     const ports = [...new Set([program, outer ?? program])].flatMap((each) => this.#portsOf(each));
     const aliases = vertex.properties.get("aliases");
-    const incoming = [...clout.vertexes.values()].flatMap(({ edges }) => edges)
-      .filter(({ target }) => clout.vertexes.get(target)?.name === vertex.name);
+    const isTornDown = (edge: Edge): boolean =>
+      clout.vertexes.get(edge.target)?.name === vertex.name && hasTeardown(edge);
+    const sources = [...clout.vertexes.values()].filter(({ edges }) => edges.some(isTornDown));
+    const mustStop = [vertex, ...vertex.edges].some(hasTeardown) ||
+      sources.some(({ name }) => !this.#succession.remains(name));
     return {
       ...this.#succession.dependentsOf(vertex.name),
       ports,
       ...(Array.isArray(aliases) &&
         { aliases: aliases.filter((each) => typeof each === "string") }),
       uses: used.map((each) => this.#newIds.get(each) ?? each.id),
-      ...([vertex, ...vertex.edges, ...incoming].some(hasTeardown) && { hasTeardown: true }),
+      ...((mustStop || sources.length > 0) && { hasTeardown: true }),
+      ...(!mustStop && sources.length > 0 && { outlastsTeardown: true }),
       precedes: [],
     };
   }
@@ -298,7 +302,10 @@ class HandoverPlanner {
 function describeOrder(change: InstanceChange, tombstones: readonly Instance[]): string[] {
   const first = tombstones.filter(({ handover }) => handover!.precedes.includes(change.id));
   if (first.length > 0) {
-    return [`it starts after the removal of ${awaitedNames(first.map(({ id }) => id)).join(", ")}`];
+    const event = first.every(({ handsOver }) => handsOver)
+      ? "the teardown of the relationships to"
+      : "the removal of";
+    return [`it starts after ${event} ${awaitedNames(first.map(({ id }) => id)).join(", ")}`];
   }
   const { handover, handsOver } = tombstones.find((each) => isSamePlace(each, change)) ?? {};
   if (!handsOver) return [];

@@ -25,7 +25,8 @@ export interface ObservedSpec {
   readonly ending?: readonly string[];
   /**
    * The draining replicas, on any host, to which no instance on this host sends work any more. The entry for a replica of another
-   * service starts with that service's name: `shop/web-2@81234`.
+   * service starts with that service's name: `shop/web-2@81234`. The entry `web-2@teardown` reports that the relationships to a removed
+   * program on this host are torn down.
    */
   readonly letGo?: readonly string[];
   /** The latest image build of each node on this host. Only shown to users. */

@@ -5,7 +5,9 @@ import { followersOf, succeeds } from "../../services/state/handovers.ts";
 export function handoversOn(local: readonly Instance[]): Handovers {
   const programs = local.filter(({ handover }) => handover);
   const serving = programs.filter(({ handsOver }) => handsOver);
-  const first = programs.filter(({ handover }) => handover!.precedes.length > 0);
+  const first = programs.filter(({ handover, handsOver }) =>
+    !handsOver && handover!.precedes.length > 0
+  );
   return {
     serving: idsOf(serving.flatMap((each) => [each, ...followersOf(local, each)])),
     successors: idsOf(local.filter((each) => serving.some((program) => succeeds(each, program)))),

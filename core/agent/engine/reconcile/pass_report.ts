@@ -40,7 +40,7 @@ export async function reportPass(
   const findings = await collectFindings(pass);
   // The result of an interrupted health check is meaningless. The next pass writes the status.
   if (signal.aborted) return { problems: [] };
-  const { removed, finish } = await finishTombstones(pass, pending);
+  const { removed, tornDown, finish } = await finishTombstones(pass, pending);
   const ledgerProblem = await updateLedger(pass);
   const at = formatRfc3339(clock.nowMs());
   const { requeueAfterMs, ...draining } = pass.drainer.settle({
@@ -48,6 +48,7 @@ export async function reportPass(
     isOutdated: (id) => records.has(id, "outdated"),
   }, (id) => records.of(id).held?.code === "WAIT_USED");
   pass.requeueAfter(requeueAfterMs);
+  if (tornDown.length > 0) draining.letGo = [...draining.letGo ?? [], ...tornDown];
   recordLoadedSites(pass, pending);
   const hostFacts = { boot: pass.boot, ...pass.slots.field, ...pass.builds() };
   const current = { acted, hostFacts, items, findings, removed, at, holds, draining };

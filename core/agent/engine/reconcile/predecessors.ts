@@ -2,11 +2,14 @@
  * Delays the start of instances until the removed programs that precede them (`Handover.precedes`) are gone. A plan orders its own steps,
  * so an instance is held only if the removal happens on another host, or is held itself. The pass does not wait, because the other host may
  * be waiting for this host's status.
+ *
+ * If a program keeps serving, the instances wait only for the teardown of the relationships to that program.
  */
 import { problem } from "../../../base/mod.ts";
 import type { HostPlan, Instance } from "../../../plan/mod.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
+import { teardownAcknowledgement } from "../../services/state/handovers.ts";
 import { isRemoved } from "../../services/state/service_state.ts";
 import { isPartOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
@@ -28,21 +31,25 @@ export function holdForPredecessors(pass: PassState, planned: Planned): boolean 
   const starting = planned.items.filter(({ item }) => started.has(item.id));
   const waits = new Map<string, string>();
   for (const program of pass.subject.state.instances) {
-    if (!program.handover?.precedes.length || !isRemovedLater(pass, program, planned)) continue;
+    if (!program.handover?.precedes.length) continue;
+    const isPending = program.handsOver
+      ? isTornDownLater(pass, program)
+      : isRemovedLater(pass, program, planned);
+    if (!isPending) continue;
+    const event = program.handsOver ? "the teardown of the relationships to" : "the removal of";
     for (const { item } of starting) {
       if (program.handover.precedes.some((id) => isPartOf(item.id, id))) {
-        waits.set(item.id, program.id);
+        waits.set(item.id, `It waits for ${event} ${program.id}`);
       }
     }
   }
   // The start gate of a local dependent would block the pass.
-  for (const [id, program] of waits) {
+  for (const [id, what] of waits) {
     for (const { item, needs } of starting) {
-      if (needs.includes(id)) waits.getOrInsert(item.id, program);
+      if (needs.includes(id)) waits.getOrInsert(item.id, what);
     }
   }
-  for (const [id, program] of waits) {
-    const what = `It waits for the removal of ${program}`;
+  for (const [id, what] of waits) {
     Object.assign(pass.records.of(id), {
       held: { code: "WAIT_USED", why: what },
       awaitsDependency: true,
@@ -51,6 +58,14 @@ export function holdForPredecessors(pass: PassState, planned: Planned): boolean 
     pass.requeueAfter(removalPollMs);
   }
   return waits.size > 0;
+}
+
+/** Whether the teardown of a relationship to a serving program is pending and is not part of the plan. */
+function isTornDownLater({ context, subject }: PassState, program: Instance): boolean {
+  const { state } = subject;
+  if (program.host === context.host) return subject.hasLeavingScripts === true;
+  if (isAway(context.membership.liveness(program.host)) || isRemoved(state, program)) return false;
+  return !state.observed.get(program.host)?.letGo?.includes(teardownAcknowledgement(program));
 }
 
 /** Whether the removal of a program, or the teardown of one of its relationships, is pending and is not part of the plan. */

@@ -5,6 +5,7 @@ import { freeRemovedClaims } from "../../services/claims/free_claims.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { isOfScripts } from "../../services/state/edge_scripts.ts";
+import { teardownAcknowledgement } from "../../services/state/handovers.ts";
 import { instancesOf, isRemoved } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { isPartOf } from "./item_records.ts";
@@ -21,6 +22,8 @@ export async function finishTombstones(
   pending: readonly Step[],
 ): Promise<{
   readonly removed: ObservedSpec["removed"];
+  /** The acknowledgements for the removed programs that still serve, and whose relationships are torn down. */
+  readonly tornDown: readonly string[];
   /**
    * Releases claims, and completes the service's deletion if all instances are gone. Returns true if it was deleted.
    */
@@ -64,6 +67,9 @@ export async function finishTombstones(
   }
   return {
     removed: gone.map(({ id, epoch }) => ({ id, epoch })),
+    tornDown: local.filter((each) =>
+      !isTearingDown && each.handsOver && each.handover?.precedes.length && !gone.includes(each)
+    ).map(teardownAcknowledgement),
     async finish(written) {
       await freeRemovedClaims(context, state.ref, gone);
       if (await isBeingDeleted(context.store, state)) {

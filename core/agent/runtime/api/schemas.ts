@@ -112,6 +112,7 @@ const handoverSchema = z.strictObject(
     aliases: z.array(z.string()).optional(),
     uses: z.array(z.string()),
     hasTeardown: z.literal(true).optional(),
+    outlastsTeardown: z.literal(true).optional(),
     precedes: z.array(z.string()),
   } satisfies ShapeOf<Handover>,
 );

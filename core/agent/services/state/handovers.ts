@@ -28,6 +28,11 @@ export function isSuccessor(state: ServiceState, instance: Instance): boolean {
   );
 }
 
+/** Returns the entry in `ObservedSpec.letGo` by which a serving program's host reports the teardown of the relationships to it. */
+export function teardownAcknowledgement({ id }: Instance): string {
+  return `${id}@teardown`;
+}
+
 /** Returns the tombstones on a host that must stay for now, by id, each with the reason. */
 export function keptForHandover(state: ServiceState, host: string): Map<string, string> {
   const pending = pendingHandovers(state);
