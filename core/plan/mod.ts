@@ -10,7 +10,7 @@
  * - `schedules/`: systemd calendar expressions for jobs and backups.
  * - `runtime/`: decisions for running services, such as failover, rolling updates and workflow progress.
  */
-export { markDowntime } from "./service/downtime.ts";
+export { markDowntime, markInterruptions } from "./service/downtime.ts";
 export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./policies/backups.ts";
 export { withCertificateChanges } from "./service/certificate_changes.ts";
 export {
@@ -130,6 +130,7 @@ export type { Handovers, Released, Replaced } from "./steps/removal_order.ts";
 export type {
   HostPlan,
   InstanceChange,
+  Interruption,
   PluginBinding,
   RestoredData,
   ServicePlan,

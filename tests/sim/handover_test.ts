@@ -1,5 +1,6 @@
 /** A renamed node hands its sites, ports and clients over to its successor. */
 import { deepEqual, equal, match } from "node:assert/strict";
+import { formatPlan } from "../../core/cli/render/plan.ts";
 import { ScriptedCluster, scriptsFor, templateOf } from "../support/simulation/scripted_cluster.ts";
 import { routesOn, siteFrontTemplate } from "../support/simulation/site_cluster.ts";
 import { refOf } from "../support/simulation/web_cluster.ts";
@@ -214,3 +215,30 @@ for (const host of ["bravo", "charlie"]) {
     });
   });
 }
+
+Deno.test("the plan names the clients that cannot reach a replica while it restarts", async () => {
+  const client = (name: string, requirement: string, artifacts = ""): string =>
+    `${name}: { type: Process, properties: { command: [client] }, requirements: [{ ${requirement} }], ${artifacts} }`;
+  const all = "connection: { node: web, relationship: Connections }";
+  const nodes = [
+    client("direct", "connection: web"),
+    client("watcher", "watch: web"),
+    client("follower", "dependency: web"),
+    client("static", all, "artifacts: { backends: { type: RenderedFile, file: backends.j2 } }"),
+  ];
+  await withShop(shopTemplate("web", { nodes }), async (cluster) => {
+    const { plan } = await cluster.request(shopTemplate("web", { nodes, version: "crash" }));
+    const interrupted = plan!.service.changes.flatMap(({ id, interrupts = [] }) =>
+      interrupts.map(({ cause, client }) => `${client} ${id} ${cause}`)
+    );
+    deepEqual(interrupted, [
+      "direct web-0 address",
+      "static web-0 no-reload",
+      "watcher web-0 address",
+    ]);
+    match(
+      formatPlan(plan!, (_, text) => text),
+      /static cannot reach web-0 while .* no reload_signal/,
+    );
+  });
+});

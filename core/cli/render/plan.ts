@@ -76,7 +76,7 @@ export function formatChanges(changes: readonly Change[], paint: Paint): string[
   });
 }
 
-/** Warns about downtime: nodes whose only instance, or all of whose instances, restart or move. */
+/** Warns about downtime: nodes whose only instance, or all of whose instances, restart or move, and clients that cannot be drained. */
 function formatDowntime(changes: readonly Change[], paint: Paint): string[] {
   const lines = changes.filter(({ away }) => away === "only").map(({ id, change }) =>
     `${id} is the only instance: it is down while it ${change === "move" ? "moves" : "restarts"}`
@@ -85,6 +85,17 @@ function formatDowntime(changes: readonly Change[], paint: Paint): string[] {
   const nodes = Map.groupBy(together, (id) => id.slice(0, id.lastIndexOf("-")));
   for (const [node, ids] of nodes) {
     lines.push(`All ${ids.length} instances of ${node} restart at once: ${node} is down meanwhile`);
+  }
+  const interruptions = changes.flatMap(({ away, id, interrupts = [] }) =>
+    away ? [] : interrupts.map((each) => ({ ...each, id }))
+  );
+  for (const [client, all] of Map.groupBy(interruptions, ({ client }) => client)) {
+    for (const [cause, replicas] of Map.groupBy(all, ({ cause }) => cause)) {
+      const ids = awaitedNames(replicas.map(({ id }) => id)).join(", ");
+      const when = replicas.length === 1 ? "the replica restarts" : "each replica restarts";
+      const why = cause === "address" ? "keeps the replica's address" : "has no reload_signal";
+      lines.push(`${client} cannot reach ${ids} while ${when}: ${client} ${why}`);
+    }
   }
   return lines.length === 0 ? [] : ["", ...lines.map((line) => `  ${paint("yellow", line)}`)];
 }

@@ -1,5 +1,5 @@
 /** The law "make before break": decides which lost requests break it. */
-import type { Nodes, Packaging } from "../cases/model.ts";
+import type { Node, Nodes, Packaging } from "../cases/model.ts";
 import {
   carriesRequests,
   enclosingOf,
@@ -17,37 +17,55 @@ import { Violation } from "./session.ts";
 
 interface Plan {
   readonly service?: {
-    readonly changes: readonly { readonly id: string; readonly away?: string }[];
+    readonly changes: readonly {
+      readonly id: string;
+      readonly away?: string;
+      readonly interrupts?: readonly { readonly client: string }[];
+    }[];
   };
   readonly problems?: readonly { readonly code: string; readonly what: string }[];
 }
 
-/** Returns the ids of the nodes whose downtime a plan announces. */
+/** The downtime that a plan announces. */
+export interface Announced {
+  /** The ids of the nodes that are down for all clients. */
+  readonly nodes: ReadonlySet<string>;
+  /** The interrupted connections, each as `CLIENT SERVER` with the ids of both nodes. */
+  readonly connections: ReadonlySet<string>;
+}
+
 export function announcedDowntime(
   planJson: string,
   versions: readonly Nodes[],
   packaging: Packaging,
-): Set<string> {
+): Announced {
   const { service, problems = [] }: Plan = planJson.startsWith("{") ? JSON.parse(planJson) : {};
+  const changes = (service?.changes ?? []).map((each) => ({
+    ...each,
+    node: each.id.replace(/-\d+$/, ""),
+  }));
   const words = [
-    ...(service?.changes ?? []).filter(({ away }) => away).map(({ id }) => id.replace(/-\d+$/, "")),
+    ...changes.filter(({ away }) => away).map(({ node }) => node),
     ...problems.filter(({ code }) => code === "PLAN_STOP_FIRST").flatMap(({ what }) =>
       what.split(/[ ",]/)
     ),
   ];
-  return new Set(
-    versions.flatMap((nodes) =>
-      Object.keys(nodes).filter((id) => words.includes(qualifiedNameOf(nodes, id, packaging)))
-        .map((id) => outermostOf(nodes, id))
-    ),
+  const idsNamed = (nodes: Nodes, ...names: readonly string[]): string[] =>
+    Object.keys(nodes).filter((id) => names.includes(qualifiedNameOf(nodes, id, packaging)));
+  const serversNamed = (...names: readonly string[]): string[] =>
+    versions.flatMap((nodes) => idsNamed(nodes, ...names).map((id) => outermostOf(nodes, id)));
+  const connections = changes.flatMap(({ interrupts = [], node }) =>
+    versions.flatMap((nodes) => idsNamed(nodes, ...interrupts.map(({ client }) => client)))
+      .flatMap((client) => serversNamed(node).map((server) => `${client} ${server}`))
   );
+  return { nodes: new Set(serversNamed(...words)), connections: new Set(connections) };
 }
 
 export function checkRequests(
   lost: readonly LostRequest[],
   before: Nodes,
   after: Nodes,
-  announced: ReadonlySet<string>,
+  announced: Announced,
 ): void {
   const counted = lost.filter(({ from, to }) => {
     const servers = [before, after].map((nodes) =>
@@ -59,9 +77,12 @@ export function checkRequests(
     if (![before, after].every((nodes, at) => exists(nodes) && isChecked(nodes, servers[at]!))) {
       return false;
     }
-    return !servers.some((server) =>
-      announced.has(server!) && hasReasonForDowntime(before, after, server!)
-    );
+    const isInterrupted = announced.connections.has(`${from} ${to}`) &&
+      [before, after].some((nodes) => keepsAddresses(nodes[from], to));
+    return !isInterrupted &&
+      !servers.some((server) =>
+        announced.nodes.has(server!) && hasReasonForDowntime(before, after, server!)
+      );
   });
   if (counted.length === 0) return;
   const [{ from, to, why }] = counted;
@@ -72,6 +93,14 @@ export function checkRequests(
     kind,
     `${counted.length} requests were lost, first from ${from} to ${to}: ${why}`,
   );
+}
+
+/** Only a load balancer with a reload signal, and a client that resolves a name, can leave out a replica while it restarts. */
+function keepsAddresses({ links, properties }: Node, server: string): boolean {
+  const { lookup, type } = links[server];
+  const isDrained = lookup === "file" && /Connections|Watch/.test(type) &&
+    "reload_signal" in properties;
+  return lookup !== "name" && !isDrained;
 }
 
 /** The manual promises an update without downtime only for a node whose health check shows that it listens. */

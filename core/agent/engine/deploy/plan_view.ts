@@ -12,11 +12,13 @@ import {
   type HostPlan,
   type InstanceChange,
   markDowntime,
+  markInterruptions,
   planDigest,
   readUpdateRules,
   withCertificateChanges,
   withImpliedChanges,
 } from "../../../plan/mod.ts";
+import { whyNotDrained } from "../../services/items/replica_clients.ts";
 import { phaseOf, type ServiceState } from "../../services/state/service_state.ts";
 import { type Draft, emptyPlan } from "./draft.ts";
 import type {
@@ -77,14 +79,21 @@ function changesOf(
   const serving = state.instances.filter((each) =>
     each.want === "running" && ["ready", "degraded"].includes(phaseOf(state, each))
   );
-  const marked = markDowntime({
+  const graphs = { before: state.graph?.spec.clout, clout };
+  const known = {
     clout,
-    rules: readUpdateRules(clout, settings?.update),
     serving,
-    ...withCertificateChanges({ ...service, changes }, { before: state.graph?.spec.clout, clout }),
     hosts,
+    ...withCertificateChanges({ ...service, changes }, graphs),
+  };
+  const marked = markDowntime({ ...known, rules: readUpdateRules(clout, settings?.update) });
+  return markInterruptions({
+    ...known,
+    changes: withUpdateOrder(marked, { service, restarting }),
+    restarting: new Set([...known.restarting ?? [], ...restarting ?? []]),
+    instances: service.instances,
+    whyNotDrained,
   });
-  return withUpdateOrder(marked, { service, restarting });
 }
 
 /** Returns the answer to a request that changes nothing. Throws if a saved plan expects changes. */

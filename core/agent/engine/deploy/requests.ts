@@ -82,6 +82,10 @@ const servicePlan: z.ZodType<ServicePlan> = z.strictObject({
     host: z.string(),
     reasons: texts,
     away: z.enum(["only", "together"]).optional(),
+    interrupts: z.array(z.strictObject({
+      client: z.string(),
+      cause: z.enum(["address", "no-reload"]),
+    })).optional(),
   })),
   problems,
 }).meta({ id: "ServicePlan" });

@@ -4,6 +4,7 @@ import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   externalNodeOf,
   type Instance,
+  type Interruption,
   nodesServedBy,
   partsOfInstanceId,
   relativeName,
@@ -37,6 +38,13 @@ export function hasReplicaClients({ vertexes }: Clout): boolean {
 export function isLoadBalancer(vertex: Vertex): boolean {
   return servesSites(vertex) ||
     [...vertex.artifacts.values()].some(isRendered) && vertex.edges.some(sendsToAllReplicas);
+}
+
+/** Returns why a client keeps sending requests over a relationship to a replica that restarts, or `undefined` if it does not. */
+export function whyNotDrained(client: Vertex, edge: Edge): Interruption["cause"] | undefined {
+  if (!exposesReplicas(edge)) return undefined;
+  if (!targetsAllReplicas(edge) || !client.artifacts.values().some(isRendered)) return "address";
+  return client.properties.has("reload_signal") ? undefined : "no-reload";
 }
 
 function sendsToAllReplicas(edge: Edge): boolean {
