@@ -24,6 +24,7 @@ import {
   requireService,
   type ServiceState,
 } from "../../services/state/service_state.ts";
+import { pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 import { restartChange, startChange, stopChange } from "./change_programs.ts";
@@ -228,6 +229,10 @@ export class Deployer {
       return await deleteOnce(this.#context, this.#drafter, before, options);
     });
     if (!before) return answer;
+    if (options.volumes) {
+      const warnings = await this.#context.deployHooks.run("purgeUnusedData", ref, options);
+      answer = withProblems(answer, warnings.flat());
+    }
     if (options.dryRun) {
       const children = mayHaveChildren(before) ? await childrenOf(this.#context, ref) : [];
       return withProblems(answer, childDeletionWarnings(children));
@@ -343,7 +348,7 @@ export class Deployer {
       const isSame = isEquivalent
         ? isEquivalent(state.graph.spec.clout, draft.clout!)
         : isSamePlacement(draft.service.instances, state.instances) &&
-          sameJson(draft.settings, settingsOf(state.asked.spec)) &&
+          sameJson(draft.settings, settingsOf(pinnedRequest(state)!)) &&
           (wanted.spec === undefined ||
             isDeployed(state, { ...wanted.spec, inputs: draft.inputs }));
       if (isSame && !draft.secrets?.changes.length || dryRun) {
