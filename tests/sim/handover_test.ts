@@ -1,5 +1,6 @@
 /** A renamed node hands its sites, ports and clients over to its successor. */
 import { deepEqual, equal, match } from "node:assert/strict";
+import { formatPlan } from "../../core/cli/render/plan.ts";
 import { ScriptedCluster, scriptsFor, templateOf } from "../support/simulation/scripted_cluster.ts";
 import { routesOn, siteFrontTemplate } from "../support/simulation/site_cluster.ts";
 import { refOf } from "../support/simulation/web_cluster.ts";
@@ -168,6 +169,22 @@ for (const [what, [options, reason]] of Object.entries(obstacles)) {
   });
 }
 
+Deno.test("a renamed port node takes over its fixed number, and returns it in a rollback", async () => {
+  const port = "port: 8080";
+  await withShop(shopTemplate("web", { port }), async (cluster) => {
+    const { web } = cluster;
+    const holder = (): string | undefined =>
+      Object.entries(web.cluster.shared.texts("/hosts"))
+        .find(([path]) => path.endsWith("/claims/tcp/8080"))?.[1].match(/instance: (\S+)/)?.[1];
+    await cluster.deploy(shopTemplate("app", { port, portNode: "www" }));
+    deepEqual([cluster.running(), holder()], [["app-0 on bravo", "proxy-0 on alpha"], "www-0"]);
+    const { generation } = await cluster.request(shopTemplate("web", { port, version: "crash" }));
+    equal((await web.follow("shop", generation)).at(-1)?.problem?.code, "AGENT_ROLLED_BACK");
+    await web.cluster.clock.advance(30_000);
+    deepEqual([cluster.running(), holder()], [["app-0 on bravo", "proxy-0 on alpha"], "www-0"]);
+  });
+});
+
 Deno.test("a node with a teardown script gets no temporary replica, whose removal would undo the setup", async () => {
   const more = scriptsFor("standard", "configure", "delete");
   await withShop(shopTemplate("web", { more }), async (cluster) => {
@@ -175,5 +192,53 @@ Deno.test("a node with a teardown script gets no temporary replica, whose remova
     const { problems } = await cluster.deploy(shopTemplate("web", { more, version: "new" }));
     deepEqual(cluster.scripts.filter((each) => each.includes("delete")), []);
     deepEqual(problems.map(({ code }) => code), ["PLAN_STOP_FIRST"]);
+  });
+});
+
+for (const host of ["bravo", "charlie"]) {
+  Deno.test(`a renamed process serves its site while its client's grant moves to ${host}`, async () => {
+    const scripts = scriptsFor("configure", "add_source", "remove_source");
+    const granted = (name: string, hosts: string): string =>
+      shopTemplate(name, {
+        hosts,
+        nodes: [`user: { type: Process, properties: { command: [client] },
+      requirements: [{ connection: { node: ${name}, relationship: { type: Connection, ${scripts} } } }] }`],
+      });
+    await withShop(granted("web", "bravo"), async (cluster, lost) => {
+      const count = cluster.scripts.length;
+      const { problems } = await cluster.deploy(granted("app", host));
+      deepEqual([problems, lost()], [[], []]);
+      deepEqual(
+        cluster.scripts.slice(count),
+        ["remove_source", "add_source"].flatMap((it) => [`begin ${it} user-0`, `end ${it} user-0`]),
+      );
+    });
+  });
+}
+
+Deno.test("the plan names the clients that cannot reach a replica while it restarts", async () => {
+  const client = (name: string, requirement: string, artifacts = ""): string =>
+    `${name}: { type: Process, properties: { command: [client] }, requirements: [{ ${requirement} }], ${artifacts} }`;
+  const all = "connection: { node: web, relationship: Connections }";
+  const nodes = [
+    client("direct", "connection: web"),
+    client("watcher", "watch: web"),
+    client("follower", "dependency: web"),
+    client("static", all, "artifacts: { backends: { type: RenderedFile, file: backends.j2 } }"),
+  ];
+  await withShop(shopTemplate("web", { nodes }), async (cluster) => {
+    const { plan } = await cluster.request(shopTemplate("web", { nodes, version: "crash" }));
+    const interrupted = plan!.service.changes.flatMap(({ id, interrupts = [] }) =>
+      interrupts.map(({ cause, client }) => `${client} ${id} ${cause}`)
+    );
+    deepEqual(interrupted, [
+      "direct web-0 address",
+      "static web-0 no-reload",
+      "watcher web-0 address",
+    ]);
+    match(
+      formatPlan(plan!, (_, text) => text),
+      /static cannot reach web-0 while .* no reload_signal/,
+    );
   });
 });

@@ -9,25 +9,20 @@ const comparedKinds = ["unit", "network", "table", "mount"];
 const ignoredLines =
   /^(#|(After|Before|Wants|Requires|PartOf|BindsTo|Description|RestartSec|EnvironmentFile|X-[\w-]+)=|ExecStartPre=)/;
 
-/** Masks hosts, automatic ports, replica indexes image tags and digests. */
-function mask(text: string): string {
-  return text.replaceAll(/(?<=localhost\/khutulun\S+):\S+/g, "").replaceAll(
-    /\b\d+\.\d+\.\d+\.\d+\b/g,
-    "ADDRESS",
-  ).replaceAll(/\b2\d{4}\b/g, "PORT")
-    .replaceAll(/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST").replaceAll(/(-|\\x2d)\d+b?\b/g, "-N")
-    .replaceAll(
-      /\bh[123]\b/g,
-      "HOST",
-    );
-}
+/** Image tags, addresses, automatic ports, digests, replica indexes and hosts. */
+const masks: readonly (readonly [RegExp, string])[] = [
+  [/(?<=localhost\/khutulun\S+):\S+/g, ""],
+  [/\b\d+\.\d+\.\d+\.\d+\b|(?<=mac=)[\da-f:]{17}/g, "ADDRESS"],
+  // A port's rules list the hosts of its clients, other than its own host.
+  [/ip saddr \{[^}]*\} accept; */g, ""],
+  [/\b2\d{4}\b/g, "PORT"],
+  [/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST"],
+  [/(-|\\x2d)\d+b?\b/g, "-N"],
+  [/\bh[123]\b/g, "HOST"],
+];
 
-/** A unit needs the folder of start scripts if a dependency with a health check shares its host. */
-function withoutStartScripts(text: string): string {
-  return text.replace(
-    /^RequiresMountsFor=(.*?) ?\S+\/boot\n/m,
-    (_, others) => others && `RequiresMountsFor=${others}\n`,
-  );
+function mask(text: string): string {
+  return masks.reduce((masked, [pattern, word]) => masked.replaceAll(pattern, word), text);
 }
 
 function factsOf(resources: readonly Resource[]): Set<string> {
