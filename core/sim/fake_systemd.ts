@@ -8,6 +8,7 @@ import { unitProperties } from "./fake_unit_properties.ts";
 import { FakeUnits, type LoadedUnit, uptimeMs } from "./fake_units.ts";
 import type { MachineCore } from "./machine_core.ts";
 import { parseUnit } from "./unit_file.ts";
+import { splitUnitNames } from "./unit_values.ts";
 
 export interface FakeSystemdOptions {
   readonly manager: "system" | "user";
@@ -210,12 +211,30 @@ export class FakeSystemd {
     }
     // As in real systemd, a unit that is waiting for an automatic restart keeps its restart count.
     if (unit.state !== "activating") unit.restarts = 0;
-    if (verb !== "start") this.#jobs.stop(unit);
-    if (verb !== "stop") this.#jobs.queue(unit);
+    const dependents = verb === "start" ? [] : this.#activeDependents(unit);
+    if (verb !== "start") {
+      for (const each of [...dependents.toReversed(), unit]) this.#jobs.stop(each);
+    }
+    if (verb !== "stop") { for (const each of [unit, ...dependents]) this.#jobs.queue(each); }
     this.#jobs.dispatch();
     return unit.isOverLimit && verb !== "stop"
       ? failed(1, `Job for ${name} failed: start request repeated too quickly.`)
       : ok("");
+  }
+
+  /** Returns the running units to which an explicit stop or restart of a unit propagates. */
+  #activeDependents(unit: LoadedUnit): LoadedUnit[] {
+    const found = new Set([unit]);
+    for (const { name } of found) {
+      for (const each of this.#units.all()) {
+        const names = ["Requisite", "PartOf", "BindsTo"].flatMap((key) =>
+          each.file.unit.get(key) ?? []
+        );
+        const isRunning = each.state === "active" || each.state === "activating";
+        if (isRunning && names.flatMap(splitUnitNames).includes(name)) found.add(each);
+      }
+    }
+    return [...found].slice(1);
   }
 
   /** Simulates `systemctl reload`. The program's reaction to the reload is not simulated. */
