@@ -65,9 +65,9 @@ export function hostCommands(parts: CommandParts): Record<string, FakeCommand> {
   };
 }
 
-/** A VXLAN device has the peers that its unit has added, until a command changes them. */
+/** A VXLAN device exists while its unit is active, and has the peers that the unit has added, until a command changes them. */
 function bridgeCommand({ machine }: HostPrograms): FakeCommand {
-  const peers = new Map<string, Set<string>>();
+  const devices = new Map<string, { readonly unit: string; readonly peers: Set<string> }>();
   const deviceOf = (argv: readonly string[]): string => argv[argv.indexOf("dev") + 1];
   machine.onStart(({ unit }) => {
     const added = unitCommands(machine, unit, "ExecStartPost").filter(([name]) =>
@@ -76,9 +76,18 @@ function bridgeCommand({ machine }: HostPrograms): FakeCommand {
     const device = unitCommands(machine, unit, "ExecStart").flat().find((word) =>
       word.startsWith("vxlan-")
     );
-    if (device) peers.set(device, new Set(added.map((argv) => argv.at(-1)!)));
+    const peers = new Set(added.map((argv) => argv.at(-1)!));
+    if (device) devices.set(device, { unit: unit!, peers });
   });
-  return (argv, ...rest) => fakeBridge(peers.get(deviceOf(argv)) ?? new Set())(argv, ...rest);
+  return (argv, ...rest) => {
+    const device = devices.get(deviceOf(argv));
+    if (!device || !machine.systemd!.active().includes(device.unit)) {
+      return { exit: 1, stderr: `Cannot find device "${deviceOf(argv)}"\n` };
+    }
+    // `fakeBridge` treats a device without peers as missing.
+    if (argv[2] === "show" && device.peers.size === 0) return {};
+    return fakeBridge(device.peers)(argv, ...rest);
+  };
 }
 
 function podmanCommand(parts: CommandParts): FakeCommand {
