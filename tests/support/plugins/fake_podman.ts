@@ -1,11 +1,14 @@
 /** A model of podman's images, volumes and networks, driven by its argument vectors. */
 import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
+import { overlaps } from "../../../core/plan/mod.ts";
 
 export class FakePodman {
   /** The tags of the local images. */
   readonly images = new Set<string>();
   readonly volumes = new Set<string>();
   readonly networks = new Set<string>();
+  /** The subnets that were requested for networks, by name. */
+  readonly #subnets = new Map<string, string | undefined>();
   /** Networks that another container still uses. */
   readonly networksInUse = new Set<string>();
   /** The output of `podman container inspect` for containers that Khutulun did not create, by name. */
@@ -216,9 +219,10 @@ export class FakePodman {
       case "network exists":
         return there(this.networks);
       case "network create":
-        if (this.networks.has(name)) return { exit: 125 };
-        this.networks.add(name);
-        return {};
+        return this.#createNetwork(
+          name,
+          argv.find((word) => word.startsWith("--subnet="))?.slice(9),
+        );
       case "pod rm":
         return { exit: 1 }; // The container's unit has already removed it.
       case "network rm":
@@ -285,6 +289,19 @@ export class FakePodman {
 
   #contentOf(name: string): string {
     return this.contents.get(name) ?? name;
+  }
+
+  #createNetwork(name: string, subnet: string | undefined): ReturnType<FakeCommand> {
+    if (this.networks.has(name)) return { exit: 125 };
+    if (
+      subnet && [...this.networks].some((each) => overlaps(subnet, this.#subnets.get(each) ?? ""))
+    ) {
+      const stderr = `Error: subnet ${subnet} is already used on the host or by another config\n`;
+      return { exit: 125, stderr };
+    }
+    this.networks.add(name);
+    this.#subnets.set(name, subnet);
+    return {};
   }
 }
 
