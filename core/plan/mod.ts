@@ -180,6 +180,7 @@ export { isAbout, isPlacementFailure } from "./placement/placement_problems.ts";
 export type { PlacementNeeds } from "./placement/make_units.ts";
 export { hostZone, toLocal } from "./schedules/time_zone.ts";
 export { withStorage } from "./graph/storage.ts";
+export { overlaps } from "./placement/subnets.ts";
 export { isElastic, subnetClaim } from "./policies/elastic_networks.ts";
 export { kernelArchitecture } from "./graph/machines.ts";
 export { spansHosts } from "./policies/single_host.ts";

@@ -4,7 +4,7 @@ import type { Edit, Nodes } from "../cases/model.ts";
 import { holdsData } from "../cases/queries.ts";
 import { serversOfSites } from "./declared.ts";
 import { announcedDowntime, checkRequests } from "./requests.ts";
-import { isRefusal, type Service } from "./service.ts";
+import type { Service } from "./service.ts";
 import { failureOf, Violation } from "./session.ts";
 
 /** Returns whether the edit was deployed. It may be invalid after a refusal of an earlier edit, or be refused itself. */
@@ -18,7 +18,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
   await underLoad(service, deploy, after, async () => {
     const outcome = await service.change(deploy);
     const keepsData = !outcome.isConfirmed && !changesContent(before, after);
-    if (edit.breaks && !isRefusal(outcome)) {
+    if (edit.breaks && !service.isRefusal(outcome)) {
       if (outcome.code === 0) {
         throw new Violation(
           "operations",

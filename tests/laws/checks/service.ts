@@ -1,6 +1,6 @@
 /** The deployed service of a case: its commands, and the check that the hosts match its declared values. */
 import type { Case, Nodes } from "../cases/model.ts";
-import { holdsData, isJob, replicasOf } from "../cases/queries.ts";
+import { holdsData, idsOf, isJob, replicasOf } from "../cases/queries.ts";
 import { existingOf } from "../project/companions.ts";
 import { composeFiles } from "../project/compose.ts";
 import { qualifiedNameOf, serviceName } from "../project/names.ts";
@@ -25,6 +25,8 @@ export class Service {
   current: Nodes = {};
   /** The observation of the last successful check. */
   seen: Observation = { programs: [], jobs: [], marks: [] };
+  /** The nodes of the last written template. */
+  #written: Nodes = {};
 
   constructor(readonly session: Session, readonly generated: Case) {}
 
@@ -40,6 +42,7 @@ export class Service {
   async write(nodes: Nodes): Promise<string[]> {
     const { session, generated: { format, packaging } } = this;
     const isCompose = format === "compose";
+    this.#written = nodes;
     await session.writeFolder(
       serviceName,
       (isCompose ? composeFiles : toscaFiles)(nodes, packaging),
@@ -75,9 +78,17 @@ export class Service {
   /** Returns whether a command has succeeded. Throws unless a failure is a refusal that has changed nothing. */
   async isAccepted(args: readonly string[], outcome: Outcome, law: Law): Promise<boolean> {
     if (outcome.code === 0) return true;
-    if (!isRefusal(outcome)) throw failureOf(args, outcome, law);
+    if (!this.isRefusal(outcome)) throw failureOf(args, outcome, law);
     await this.checkUnchanged();
     return false;
+  }
+
+  /** Like the function `isRefusal`, but also accepts the refusal of an edit that podman cannot apply to a network. */
+  isRefusal(outcome: Outcome): boolean {
+    const forNetwork = changesFixedNetwork(this.declared, this.#written)
+      ? ["PLAN_NETWORK_FIXED"]
+      : [];
+    return failsWith(outcome, [...refusals, ...forNetwork]);
   }
 
   async checkUnchanged(): Promise<void> {
@@ -139,6 +150,18 @@ export class Service {
 
 export function isRefusal(outcome: Outcome): boolean {
   return failsWith(outcome, refusals);
+}
+
+/** Whether a network changes a fixed property without a rename, or is replaced by a network with the same subnet. */
+function changesFixedNetwork(before: Nodes, after: Nodes): boolean {
+  return idsOf(before, "Network").filter((id) => id in after).some((id) => {
+    const [old, now] = [before[id], after[id]];
+    const changes = (name: string): boolean => old.properties[name] !== now.properties[name];
+    const keepsSubnet = "subnet" in old.properties && !changes("subnet");
+    if ((old.renames ?? 0) !== (now.renames ?? 0)) return keepsSubnet;
+    return ["subnet", "internal", "across_hosts"].some(changes) ||
+      keepsSubnet && changes("elastic") && "elastic" in old.properties;
+  });
 }
 
 function failsWith({ code, errors }: Outcome, codes: readonly string[]): boolean {

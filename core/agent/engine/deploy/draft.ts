@@ -39,6 +39,7 @@ import {
 import { planOnSuitableHosts } from "./host_requirements.ts";
 import { takeInventory } from "./inventory.ts";
 import { withLocalClients } from "./local_clients.ts";
+import { networkChangeProblems } from "./network_changes.ts";
 import { withPackageFiles } from "./package_files.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import {
@@ -281,7 +282,9 @@ export class Drafter {
     const { isAsBefore = false } = graph.change;
     const secrets = parts.secrets?.changes ?? [];
     const draft = { ...graph, instances, secrets, isAsBefore, isRequested };
-    return (await this.#context.deployHooks.run("validate", draft)).flat();
+    const found = (await this.#context.deployHooks.run("validate", draft)).flat();
+    if (instances === undefined || isAsBefore) return found;
+    return [...found, ...networkChangeProblems(graph.state, graph.clout, instances)];
   }
 
   async #graph(

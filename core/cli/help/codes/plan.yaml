@@ -109,6 +109,15 @@ PLAN_STAYS:
     or relax the template's requirements. The agent keeps retrying the move. See deploy/placement.md
     in the manual.
 
+PLAN_NETWORK_FIXED:
+  cause: >-
+    The change would modify `subnet`, `internal` or `across_hosts` of an existing container network,
+    or would create a network whose subnet overlaps that of an existing network of the service.
+    Podman can do neither. Nothing was changed.
+  fix: >-
+    Rename the network, so that a new network replaces it. If the network has a `subnet`, also
+    choose another subnet. See deploy/connections.md in the manual.
+
 PLAN_NETWORK_SPANS:
   cause: >-
     The containers of an elastic network will run on more than one host. The hosts then exchange
