@@ -32,6 +32,7 @@ export interface Executor {
     gate: "start" | "stop",
     items: readonly string[],
     signal: AbortSignal,
+    step: Step,
   ) => Promise<Problem | undefined>;
   /** Called when a step starts and when it ends. */
   readonly report: (step: Step, outcome: StepOutcome | { readonly kind: "begun" }) => void;
@@ -115,7 +116,7 @@ class Execution {
       return;
     }
     tracked.stage = "gated";
-    const opened = this.#executor.gate(step.gate, awaits, this.#signal).catch((error) =>
+    const opened = this.#executor.gate(step.gate, awaits, this.#signal, step).catch((error) =>
       toProblem(error, `wait for ${awaits.join(", ")}`)
     );
     void opened.then((held) => {

@@ -399,9 +399,19 @@ export function waitsOf(items: readonly BuiltItem[]): Wait[] {
     items.filter(({ item }) => item.want !== "running").map(({ item }) => item.id),
   );
   const dependents = new Map<string, string[]>();
-  for (const { item, needs } of items) {
+  // A pod's client also waits for the members that make the pod healthy.
+  const members = Map.groupBy(
+    items.filter(({ item, pod }) => pod?.sharesCheck && item.want === "running"),
+    ({ pod }) => pod!.id,
+  );
+  for (const { item, needs, pod } of items) {
     if (needs.length > 0 && !stopping.has(item.id)) {
-      waits.push({ item: item.id, gate: "start", for: needs });
+      const serving = needs.flatMap((id) => id !== pod?.id && members.get(id) || []);
+      waits.push({
+        item: item.id,
+        gate: "start",
+        for: [...needs, ...serving.map(({ item }) => item.id)],
+      });
     }
     for (const need of needs) {
       if (stopping.has(item.id)) dependents.set(need, [...dependents.get(need) ?? [], item.id]);

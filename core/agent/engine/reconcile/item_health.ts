@@ -1,3 +1,4 @@
+import { partsOfInstanceId } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import {
   type CheckResult,
@@ -38,7 +39,16 @@ export class ItemHealth {
   /** Returns the health check of an instance. Relationships have no health checks. */
   checkOf(item: string): HealthCheck | undefined {
     if (this.itemOf(item)?.item.kind !== "instance") return undefined;
-    return this.#checks.get(item.slice(0, item.lastIndexOf("-")));
+    const owner = this.ownerOfCheck(item);
+    const check = this.#checks.get(partsOfInstanceId(owner).node);
+    // The restart of an unhealthy pod restarts its members.
+    return owner === item || !check ? check : { ...check, restartAfter: undefined };
+  }
+
+  /** Returns the instance whose check applies to an item: the item itself, or the pod of a member that has no check. */
+  ownerOfCheck(item: string): string {
+    const pod = this.itemOf(item)?.pod;
+    return pod?.sharesCheck && !this.#checks.has(partsOfInstanceId(item).node) ? pod.id : item;
   }
 
   /** Runs an item's check. Returns `undefined` if the item has no check. */
@@ -108,7 +118,7 @@ export class ItemHealth {
   }
 
   #newestCheck(item: string): CheckRunner | undefined {
-    const [check, built] = [this.checkOf(item), this.itemOf(item)];
+    const [check, built] = [this.checkOf(item), this.itemOf(this.ownerOfCheck(item))];
     if (check === undefined || built === undefined) return undefined;
     const { containerChecks, pauses, planner, probes, processes, redactors } = this.context;
     const { ref, resolver } = this.subject.snapshot;

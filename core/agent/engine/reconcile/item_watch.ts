@@ -145,14 +145,21 @@ export class ItemWatch {
     return this.#steps + this.#memory.unitChangeCount;
   }
 
+  /** @param uncheckedPod A pod whose health check the wait ignores, because a member of the pod has yet to start. */
   wait(
     gate: "start" | "stop",
     items: readonly string[],
     signal: AbortSignal,
+    uncheckedPod?: string,
   ): Promise<Problem | undefined> {
     const observe = (ids: readonly string[]) =>
       gate === "start" ? this.#observeForStart(ids) : this.observe(ids);
-    return waitFor(gate, items, { ...this.#options(), observe }, signal);
+    const options = this.#options();
+    const check: ReadinessOptions["check"] = (item, signal) =>
+      uncheckedPod !== undefined && this.health.ownerOfCheck(item) === uncheckedPod
+        ? Promise.resolve(undefined)
+        : options.check(item, signal);
+    return waitFor(gate, items, { ...options, observe, check }, signal);
   }
 
   /**

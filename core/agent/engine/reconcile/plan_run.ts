@@ -72,7 +72,8 @@ export function runPlan(
     isNewest: (item) => hasNewestData(state, context.host, item),
     explain: (step, error) =>
       (isReload(step) ? explainFailedReload : explainFailedStart)(pass, step, error),
-    gate: (gate, items, signal) => watch.wait(gate, items, signal),
+    gate: (gate, items, signal, { item }) =>
+      watch.wait(gate, items, signal, pass.item(item)?.pod?.id),
     report: (step, outcome) => {
       const { item, key } = step;
       forgetSettled(pass, item);
@@ -185,7 +186,9 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
       pass.wasUpToDate(id) && !reopened.has(id);
     if (records.has(id, "restartedAfterChecks") || hadExited) records.of(id).isRestarting = true;
   }
-  await Promise.all(started.map(({ id }) => awaitReady(pass, id)));
+  await Promise.all(
+    started.map(({ id }) => awaitReady(pass, id, incompletePod(pass, id, started))),
+  );
   // This pass observes and plans the started items again, so their unit changes need no further pass, unless an item is blocked.
   const isPlannedAgain = [...outcomes.values()].some(({ kind }) => kind === "done");
   if (isPlannedAgain && !records.hasAny("problem", "held", "outdated")) {
@@ -218,8 +221,22 @@ export async function releaseRemoved(pass: PassState, plan: HostPlan, result: Ex
   await own.ledger.set(ref, removed);
 }
 
-async function awaitReady(pass: PassState, id: string): Promise<void> {
-  const failure = await pass.watch.wait("start", [id], pass.signal);
+/** Returns an item's pod, or the item itself if it is a pod, if a member of that pod does not run and starts in a later round. */
+function incompletePod(
+  { items, records }: PassState,
+  id: string,
+  started: readonly { readonly id: string }[],
+): string | undefined {
+  const own = items.find(({ item }) => item.id === id)?.pod?.id ?? id;
+  const isIncomplete = items.some(({ item, pod }) =>
+    pod?.id === own && item.want === "running" && item.properties.job === undefined &&
+    records.of(item.id).observation?.phase !== "ready" && !started.some(({ id }) => id === item.id)
+  );
+  return isIncomplete ? own : undefined;
+}
+
+async function awaitReady(pass: PassState, id: string, uncheckedPod?: string): Promise<void> {
+  const failure = await pass.watch.wait("start", [id], pass.signal, uncheckedPod);
   const record = pass.records.of(id);
   if (record.isRestarting) {
     record.isRestarting = false;

@@ -28,6 +28,8 @@ export interface BuiltItem {
   readonly plugin: PinnedPlugin;
   /** Items on any host that must be ready before this item starts. */
   readonly needs: readonly string[];
+  /** The pod in which the instance runs, and whether the instance is ready only if that pod is healthy. */
+  readonly pod?: { readonly id: string; readonly sharesCheck: boolean };
   /** The instance's mesh socket, if it has one. */
   readonly socket?: MeshSocket;
   /** The certificates and keys that the instance needs. */

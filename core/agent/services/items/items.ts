@@ -4,6 +4,7 @@ import {
   isInside,
   isVisibleTo,
   isWorkload,
+  partsOfInstanceId,
   type ResourceId,
   ruledProperties,
   runsAtDeploy,
@@ -21,12 +22,14 @@ import {
 } from "../../../plugin/mod.ts";
 import { confineItems } from "../confinement/confined_items.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
+import { podOf, sharesPodCheck } from "../state/pods.ts";
 import { literalValuesFile, valuesFile } from "../state/secret_values.ts";
 import { secretPath, secretsOf, secretValuesOf } from "../state/secrets_read.ts";
 import { trustedDirectory } from "../state/trusted_ends.ts";
 import { isSandboxed, runAsOf, withRunAs } from "../users/run_as.ts";
 import type { BuiltItem, Obstacle, ServiceSnapshot } from "./built_item.ts";
 import { edgeItems } from "./edge_items.ts";
+import { readHealthChecks } from "./health.ts";
 import { tlsMountProperties, tlsNeedsOf, tlsObstacle } from "./tls_needs.ts";
 import {
   ItemValues,
@@ -135,6 +138,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
     item,
     plugin,
     needs: needsOf(known, instance),
+    ...membership(known, instance),
     ...(socket && { socket }),
     ...(trusted && { trusted }),
     remoteUsers: remoteUsersOf(known, instance),
@@ -149,6 +153,15 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
     ...(snapshot.serviceUser && runAsOf(item) && instance.want !== "absent" &&
       outdatedPlugin(plugin.manifest)),
   }];
+}
+
+function membership({ snapshot }: ItemValues, instance: Instance): Pick<BuiltItem, "pod"> {
+  const { clout } = snapshot;
+  const pod = podOf(snapshot, instance);
+  if (pod === undefined) return {};
+  const sharesCheck = readHealthChecks(clout).has(partsOfInstanceId(pod.id).node) &&
+    sharesPodCheck(clout, clout.vertexes.get(instance.vertex)!);
+  return { pod: { id: pod.id, sharesCheck } };
 }
 
 /** The first version of the built-in plugins ignores the safe defaults of the profile 1.1. */

@@ -12,6 +12,7 @@ import {
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
+import { podOf } from "../state/pods.ts";
 import { isDraining, type ServiceState, servingPhaseOf } from "../state/service_state.ts";
 import { isOrdering } from "../state/wiring.ts";
 import { isRendered } from "./artifact_names.ts";
@@ -51,6 +52,17 @@ function sendsToAllReplicas(edge: Edge): boolean {
  * client is restarted for a replica that merely restarts.
  */
 export function clientsOfReplica(
+  replica: Instance,
+  owner: PlacedService,
+  consumer: PlacedService,
+  host: Pick<HostFacts, "systemd">,
+): Instance[] {
+  const clients = directClientsOf(replica, owner, consumer, host);
+  const pod = podOf(owner, replica);
+  return pod ? [...new Set([...clients, ...directClientsOf(pod, owner, consumer, host)])] : clients;
+}
+
+function directClientsOf(
   replica: Instance,
   owner: PlacedService,
   consumer: PlacedService,

@@ -22,6 +22,7 @@ import type { Membership } from "../../runtime/members/membership.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 import { instanceOfDrainEntry, withCurrentIds, withoutEarlierBoot } from "./current_status.ts";
 import { isOfScripts } from "./edge_scripts.ts";
+import { podOf } from "./pods.ts";
 
 /** The stored state of one service: request, graph and host statuses. The views in this folder derive from it. */
 export interface ServiceState {
@@ -305,8 +306,19 @@ export function whyOutdated(state: ServiceState, instance: Instance): string | u
 }
 
 /** Whether an instance is being drained before a stop or restart. */
-export function isDraining({ observed }: ServiceState, { id, host }: Instance): boolean {
-  return observed.get(host)?.ending?.some((each) => instanceOfDrainEntry(each) === id) ?? false;
+export function isDraining(
+  { graph, instances, observed }: ServiceState,
+  { id, host, index }: Instance,
+): boolean {
+  const draining = observed.get(host)?.ending?.map(instanceOfDrainEntry) ?? [];
+  if (draining.length === 0) return false;
+  // A pod drains together with each of its members.
+  return draining.includes(id) ||
+    graph !== undefined &&
+      instances.some((each) =>
+        each.host === host && each.index === index && draining.includes(each.id) &&
+        podOf({ clout: graph.spec.clout, instances }, each)?.id === id
+      );
 }
 
 /** Whether the current update has changed an instance that has not passed the minimum-uptime check yet. */

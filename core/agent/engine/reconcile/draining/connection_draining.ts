@@ -40,6 +40,7 @@ import {
   frontName,
   frontsOfReplica,
 } from "../../../services/sites/fronts.ts";
+import { podOf } from "../../../services/state/pods.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execute.ts";
@@ -176,7 +177,7 @@ export class ConnectionDrainer {
     const withinMs = Math.min(this.#leftMs(replica), connectionWaitMaxMs);
     const idle = this.#idleWaits.get(replica.id) ??
       waitForConnectionsToClose(
-        replicaPorts(this.#state, replica),
+        replicaPorts(this.#state, podOf(placedServiceOf(this.#state), replica) ?? replica),
         this.#context,
         withinMs,
         signal,
@@ -320,7 +321,12 @@ export class ConnectionDrainer {
   #clientsOf(replica: Instance): Client[] {
     const owner = placedServiceOf(this.#state);
     const hasOthers = hasOthersServing(this.currentState, replica);
-    const fronts = frontsOfReplica(replica, owner, this.#fronts, hasOthers);
+    const fronts = frontsOfReplica(
+      podOf(owner, replica) ?? replica,
+      owner,
+      this.#fronts,
+      hasOthers,
+    );
     const networks = hasOthers ? networksListing(this.#state, replica) : [];
     const connected = [this.#state, ...this.#consumers].flatMap((service) =>
       clientsOfReplica(replica, owner, placedServiceOf(service), this.#context.planner.host)

@@ -123,7 +123,9 @@ export class StartFiles {
     const surrounding = new Map<string, SurroundingSteps>();
     for (const built of prepared) {
       const { secrets, awaited, mounts } = preparationOf(built, items, checks);
-      const commands = await Promise.all(awaited.map(async ({ built, check }) => {
+      // A pod is healthy only after its members have started. The script stays, because its removal would restart the member.
+      const others = awaited.filter((each) => each.built.item.id !== built.pod?.id);
+      const commands = await Promise.all(others.map(async ({ built, check }) => {
         const command = await commandOf(check, built, enter).catch((error) => {
           // A script without the check would be wrong, unless the plugin can never run the check.
           if (error instanceof ProblemError && temporaryCodes.includes(error.problem.code)) {

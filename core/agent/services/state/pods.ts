@@ -1,0 +1,48 @@
+/**
+ * A pod has the ports and the health check, but its members answer on those ports. So a member does not wait for the health of its
+ * own pod, is ready only when the pod is healthy, and drains the pod before it stops.
+ */
+import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
+import { dependencyType, type Instance, outermost, scheduleOf } from "../../../plan/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
+
+/** Returns the instance of the pod in which an instance runs, or `undefined` if the instance is not in a pod. */
+export function podOf(
+  { clout, instances }: { readonly clout: Clout; readonly instances: readonly Instance[] },
+  member: Instance,
+): Instance | undefined {
+  const vertex = clout.vertexes.get(member.vertex);
+  const pod = vertex && outermost(clout, vertex);
+  if (pod === undefined || pod === vertex || !hasTrait(pod, "groupsWorkloads")) return undefined;
+  return instances.find(({ host, index, vertex }) =>
+    vertex === pod.id && host === member.host && index === member.index
+  );
+}
+
+/**
+ * Whether a member can wait for its pod's health without a deadlock. Any long-running member may be the one that passes the check,
+ * so no such member may depend on this member. Nor may this member depend on a client of the pod, which waits for this member.
+ */
+export function sharesPodCheck(clout: Clout, member: Vertex): boolean {
+  if (scheduleOf(member) !== undefined) return false;
+  const pod = outermost(clout, member);
+  const isInPod = (vertex: Vertex): boolean => outermost(clout, vertex) === pod;
+  const isAwaited = clout.vertexes.values().some((each) =>
+    isInPod(each) && scheduleOf(each) === undefined && dependenciesOf(clout, each).has(member)
+  );
+  return !isAwaited && !dependenciesOf(clout, member).values()
+    .some((each) => !isInPod(each) && dependenciesOf(clout, each).has(pod));
+}
+
+/** Returns a node's transitive dependencies. */
+function dependenciesOf({ vertexes }: Clout, start: Vertex): ReadonlySet<Vertex> {
+  const found = new Set([start]);
+  for (const { edges } of found) {
+    for (const edge of edges) {
+      const target = vertexes.get(edge.target);
+      if (target && hasType(edge, dependencyType)) found.add(target);
+    }
+  }
+  found.delete(start);
+  return found;
+}
