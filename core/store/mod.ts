@@ -22,6 +22,7 @@ export type {
   DiskSpec,
   HeldDirectorySpec,
   HostDataSpec,
+  KeptDataSpec,
   KeptDirectorySpec,
   StaleFolderSpec,
 } from "./schemas/data.ts";
@@ -53,6 +54,7 @@ export {
   type ParentSpec,
   type RelocationSpec,
   type ServiceSpec,
+  type SubstitutePins,
   type UpdateSpec,
 } from "./schemas/services.ts";
 export type {

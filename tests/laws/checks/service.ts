@@ -149,7 +149,9 @@ export class Service {
 }
 
 export function isRefusal(outcome: Outcome): boolean {
-  return failsWith(outcome, refusals);
+  // The same code also reports a copy that has failed.
+  const hasNoHost = outcome.stderr.includes("it cannot be placed on any other host");
+  return failsWith(outcome, hasNoHost ? [...refusals, "AGENT_MOVE"] : refusals);
 }
 
 /** Whether a network changes a fixed property without a rename, or is replaced by a network with the same subnet. */
