@@ -36,7 +36,7 @@ export function parseUnit(text: string): UnitFile {
 
 /** Returns the assignments of an `EnvironmentFile=` whose values are words or in double quotes, each as `NAME=value`. */
 export function parseEnvironmentFile(text: string): string[] {
-  return [...text.matchAll(/^(\w+)=(?:"((?:[^"\\]|\\.)*)"|(\w*))$/gms)]
+  return [...text.matchAll(/^(\w+)=(?:"((?:[^"\\]|\\.)*)"|([\w.]*))$/gms)]
     .map(([, name, quoted, value = quoted]) => `${name}=${value.replaceAll(/\\(["\\$`])/g, "$1")}`);
 }
 
