@@ -9,12 +9,12 @@ const comparedKinds = ["unit", "network", "table", "mount"];
 const ignoredLines =
   /^(#|(After|Before|Wants|Requires|PartOf|BindsTo|Description|RestartSec|EnvironmentFile|X-[\w-]+)=|ExecStartPre=)/;
 
-/** Masks hosts, automatic ports, replica indexes image tags and digests. */
+/** Masks hosts, addresses, automatic ports, replica indexes, image tags and digests. */
 function mask(text: string): string {
   return text.replaceAll(/(?<=localhost\/khutulun\S+):\S+/g, "").replaceAll(
     /\b\d+\.\d+\.\d+\.\d+\b/g,
     "ADDRESS",
-  ).replaceAll(/\b2\d{4}\b/g, "PORT")
+  ).replaceAll(/(?<=mac=)[\da-f:]+/g, "ADDRESS").replaceAll(/\b2\d{4}\b/g, "PORT")
     .replaceAll(/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST").replaceAll(/-\d+b?\b/g, "-N").replaceAll(
       /\bh[123]\b/g,
       "HOST",
@@ -33,6 +33,8 @@ function factsOf(resources: readonly Resource[]): Set<string> {
   return new Set(
     // Witnesses check the variables. A file of variables may also count the renewals of certificates.
     resources.filter(({ kind, name }) => comparedKinds.includes(kind) && !name.endsWith(".env"))
+      // An elastic network has a unit only while its containers are on several hosts.
+      .filter(({ text = "" }) => !/type vxlan[^]*\.elastic/.test(text))
       .flatMap(({ kind, name, text = "" }) =>
         [
           "",
