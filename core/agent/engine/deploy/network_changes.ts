@@ -31,15 +31,25 @@ export function networkChangeProblems(
       .filter(({ instance }) => observedHere(state, instance)?.phase === "ready"),
     ({ instance }) => instance.host,
   );
+  const before = state.graph.spec.clout;
+  // If all members are removed too, the old network is gone before the new members start.
+  const keepsMembers = ({ vertex }: HostNetwork): boolean =>
+    before.vertexes.values().some(({ edges, id }) =>
+      clout.vertexes.has(id) && edges.some(({ target }) => target === vertex.id)
+    );
   const problems = new Map<string, Problem>();
   for (const next of networksOf(clout, planned)) {
-    const found = findProblem(next, existing.get(next.instance.host) ?? []);
+    const found = findProblem(next, existing.get(next.instance.host) ?? [], keepsMembers);
     if (found) problems.getOrInsert(next.vertex.name, found);
   }
   return [...problems.values()];
 }
 
-function findProblem(next: HostNetwork, existing: readonly HostNetwork[]): Problem | undefined {
+function findProblem(
+  next: HostNetwork,
+  existing: readonly HostNetwork[],
+  keepsMembers: (network: HostNetwork) => boolean,
+): Problem | undefined {
   const { instance, subnet, vertex: { name, properties, source } } = next;
   const where = { subject: instance.id, ...(source && { position: source }) };
   const same = existing.find((each) =>
@@ -47,7 +57,7 @@ function findProblem(next: HostNetwork, existing: readonly HostNetwork[]): Probl
   );
   const overlapping = existing.find((each) =>
     subnet !== undefined && each.subnet !== undefined &&
-    (subnet === each.subnet || overlaps(subnet, each.subnet))
+    (subnet === each.subnet || overlaps(subnet, each.subnet)) && keepsMembers(each)
   );
   if (same) {
     const changed = fixedProperties.filter((each) => same[each] !== next[each]);
