@@ -82,7 +82,10 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   const changed = [...itemsChanged(planned.plan.steps, planned.items)];
   const onHold = new Set(changed.filter((id) => keepsOldVersion(pass, id)));
   const changing = new Set(changed.filter((id) => isReady(id) || onHold.has(id)));
-  const forTurn = await pass.rollingUpdate.waitingForTurn(changing, isReady, pass.signal);
+  const forTurn = new Map([
+    ...[...pass.networkWaits].filter(([id]) => changing.has(id)),
+    ...await pass.rollingUpdate.waitingForTurn(changing, isReady, pass.signal),
+  ]);
   // Only a new generation ends a hold, so a hold needs no polling.
   if (forTurn.size > 0 || serving.size > 0) pass.isWaitingForTurn = true;
   const waiting = new Map([...forTurn, ...[...onHold].map((id) => [id, heldReason] as const)]);

@@ -26,6 +26,7 @@ import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
 import type { PassHooks, PathOf } from "../hooks.ts";
 import { ConnectionDrainer } from "./draining/connection_draining.ts";
+import { waitingForNetworkMove } from "./draining/network_moves.ts";
 import { FencedInstances } from "./fenced_instances.ts";
 import { PredictedAttributes } from "./predicted_attributes.ts";
 import { isPartOf, isUnknown, ItemRecords, reasonOf } from "./item_records.ts";
@@ -51,6 +52,7 @@ export class PassState {
   readonly predicted: PredictedAttributes;
   #builds: ObservedSpec["builds"];
   #failed: ReadonlySet<string> | undefined;
+  #networkWaits: ReadonlyMap<string, WaitReason> | undefined;
   #flapDamper: FlapDamper | undefined;
   #remoteReplicas: ServiceSnapshot["elsewhere"];
   /** The service's items on this host, as of the latest snapshot. */
@@ -130,6 +132,11 @@ export class PassState {
     // Watch the units before observing them, because a program may exit between the observation and the end of the
     // pass.
     this.memory.unitNames = this.memory.unitNames.union(this.names());
+  }
+
+  /** The instances that stay on their old container network for now. Read it after the first `update`, which predicts attributes. */
+  get networkWaits(): ReadonlyMap<string, WaitReason> {
+    return this.#networkWaits ??= waitingForNetworkMove(this.subject.state, this.attributes);
   }
 
   /** Returns the names of the items' units. */

@@ -89,6 +89,8 @@ function whyUnfinished(
 ): string | undefined {
   const { context: { host }, records, subject: { state } } = pass;
   if (dependency.onHold || !hasPendingChange(state, dependency)) return undefined;
+  // The dependency may be waiting for its clients to move to a new network.
+  if (pass.networkWaits.has(dependency.id)) return undefined;
   const isJob = isOnceJob(state.graph!.spec.clout, dependency);
   if (dependency.host === host) {
     if (turns === "all" && !isJob) {

@@ -1,0 +1,112 @@
+/**
+ * Orders an update that moves clients and servers from one container network to another. A container resolves only the names on its
+ * own networks, so a server needs a replica on each network until its clients have moved:
+ *
+ * 1. A client waits until a replica of each of its servers is ready on the new network.
+ * 2. A server's last replica on the old network waits until its clients have moved.
+ *
+ * A server is a node with several replicas. Its clients are the nodes that require it. Names need no relationship, so each node
+ * with one replica counts as a client too. If a server requires its client, directly or not, no order helps, and neither waits.
+ */
+import type { JsonObject, WaitReason } from "../../../../base/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import { type Instance, outermost, scheduleOf } from "../../../../plan/mod.ts";
+import { resolvesNames } from "../../../services/items/network_members.ts";
+import {
+  observedHere,
+  type ServiceState,
+  servingPhaseOf,
+} from "../../../services/state/service_state.ts";
+
+/** The ready replicas of one node that requires a network. */
+interface Replicas {
+  readonly name: string;
+  readonly count: number;
+  readonly moved: readonly Instance[];
+  /** The replicas that will leave another network when they join this network. */
+  readonly unmoved: readonly Instance[];
+}
+
+/** Returns the instances on all hosts that must stay on their old network for now. `attributes` has the networks' names. */
+export function waitingForNetworkMove(
+  state: ServiceState,
+  attributes: ReadonlyMap<string, JsonObject>,
+): ReadonlyMap<string, WaitReason> {
+  const { clout } = state.graph!.spec;
+  const waiting = new Map<string, WaitReason>();
+  for (const network of clout.vertexes.values().filter(resolvesNames)) {
+    const nodes = replicasOn(state, attributes, network.id).filter(({ unmoved }) =>
+      unmoved.length > 0
+    );
+    for (const server of nodes.filter(({ count }) => count > 1)) {
+      for (const client of nodes.filter((each) => isClient(clout, each, server))) {
+        const [instances, why] = server.moved.length === 0
+          ? [client.unmoved, `a replica of ${server.name} is ready on network "${network.name}"`]
+          : [server.unmoved.slice(-1), `${client.name} has moved to network "${network.name}"`];
+        for (const { id } of instances) {
+          waiting.set(id, { code: "WAIT_TURN", why: `it keeps running until ${why}` });
+        }
+      }
+    }
+  }
+  return waiting;
+}
+
+function replicasOn(
+  state: ServiceState,
+  attributes: ReadonlyMap<string, JsonObject>,
+  network: string,
+): Replicas[] {
+  const { vertexes } = state.graph!.spec.clout;
+  const running = state.instances.filter(({ want }) => want === "running");
+  const parts = running.filter(({ vertex }) =>
+    vertexes.get(vertex)?.metadata.get("khutulun.hosts") === "one"
+  );
+  const nameOn = (host: string, vertex: string): unknown => {
+    const part = parts.find((each) => each.host === host && each.vertex === vertex);
+    return part && attributes.get(part.id)?.network_name;
+  };
+  const sideOf = (instance: Instance): "moved" | "unmoved" | "neither" => {
+    const { joined } = observedHere(state, instance)?.attributes ?? {};
+    if (!Array.isArray(joined) || servingPhaseOf(state, instance) !== "ready") return "neither";
+    const name = nameOn(instance.host, network);
+    if (joined.some((each) => each === name)) return "moved";
+    const wanted = vertexes.get(instance.vertex)!.edges.map(({ target }) =>
+      nameOn(instance.host, target)
+    );
+    return !instance.onHold && joined.some((each) => !wanted.includes(each))
+      ? "unmoved"
+      : "neither";
+  };
+  const members = running.filter(({ vertex }) => {
+    const node = vertexes.get(vertex);
+    return node?.edges.some(({ target }) => target === network) && scheduleOf(node) === undefined;
+  });
+  return [...Map.groupBy(members, ({ vertex }) => vertexes.get(vertex)!.name)].map(
+    ([name, replicas]) => {
+      const sorted = replicas.toSorted((one, other) => one.index - other.index);
+      const { moved = [], unmoved = [] } = Object.groupBy(sorted, sideOf);
+      return { name, count: replicas.length, moved, unmoved };
+    },
+  );
+}
+
+function isClient(clout: Clout, client: Replicas, server: Replicas): boolean {
+  if (client === server || requiredBy(clout, server.name).has(client.name)) return false;
+  return client.count === 1 || requiredBy(clout, client.name).has(server.name);
+}
+
+/** Returns a node and the nodes that it requires, directly or not. A pod stands for its members. */
+function requiredBy(clout: Clout, node: string): ReadonlySet<string> {
+  const found = new Set([node]);
+  for (const name of found) {
+    for (const vertex of clout.vertexes.values()) {
+      if (outermost(clout, vertex).name !== name) continue;
+      for (const { target } of vertex.edges) {
+        const required = clout.vertexes.get(target);
+        if (required) found.add(outermost(clout, required).name);
+      }
+    }
+  }
+  return found;
+}
