@@ -192,3 +192,25 @@ for (const order of ["start-first", "stop-first"]) {
     await web.cluster.close();
   });
 }
+
+Deno.test("a name leads only to healthy replicas while a renamed node takes it over as an alias", async () => {
+  const { web, resolve, callers } = await deployed(1, { order: "start-first", replicas: 1 });
+  const renamed = template({ order: "start-first", replicas: 1 })
+    .replace(
+      "node_types:",
+      `node_types:
+  Named: { derived_from: Process, properties: { aliases: { type: list, entry_schema: string } } }`,
+    )
+    .replace(
+      "web:\n      type: Process\n      properties:",
+      "api:\n      type: Named\n      properties:\n        aliases: [ web ]",
+    )
+    .replaceAll("targets: [ web ]", "targets: [ api ]");
+  const lost = web.watchRequests(() => {
+    const endpoints = callers().flatMap(resolve);
+    return endpoints.length > 0 ? endpoints : ["unknown name"];
+  });
+  deepEqual((await web.deploy("shop", renamed)).at(-1)?.kind, "settled");
+  deepEqual([lost, web.servers().size], [[], 1]);
+  await web.cluster.close();
+});

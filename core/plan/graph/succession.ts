@@ -1,6 +1,6 @@
 /**
- * Compares two graphs to find the nodes that take over from a removed node. Names play no part: a successor gets a site, a fixed port
- * or a client's requirement from the removed node.
+ * Compares two graphs to find the nodes that take over from a removed node. A successor gets a site, a fixed port, a DNS name or a
+ * client's requirement from the removed node.
  */
 import { formatSite, sameJson } from "../../base/mod.ts";
 import { type Clout, type Edge, hasType, valueMapToJson, type Vertex } from "../../clout/mod.ts";
@@ -60,6 +60,7 @@ export class Succession {
       const members = this.#membersOf(node);
       const ports = members.flatMap((each) => targetsOf(this.#before, each, reservesType));
       const successors = ports.flatMap((port) => this.#successorsOfPort(port));
+      successors.push(...members.flatMap((each) => this.#successorsOfNames(each)));
       const clients = this.#isReachable(node)
         ? this.#usersOf(node).filter(({ name }) => this.remains(name))
         : [];
@@ -142,6 +143,17 @@ export class Succession {
     );
   }
 
+  /** Returns the nodes that newly answer to a DNS name of a removed node, on one of its networks. */
+  #successorsOfNames(removed: Vertex): Vertex[] {
+    const networks = targetsOf(this.#before, removed).filter(isNetwork).map(({ id }) => id);
+    if (networks.length === 0) return [];
+    return [...this.#after.vertexes.values()].filter((each) => {
+      const gained = dnsNamesOf(each).difference(dnsNamesOf(this.#before.vertexes.get(each.id)));
+      return each.edges.some(({ target }) => networks.includes(target)) &&
+        !gained.isDisjointFrom(dnsNamesOf(removed));
+    });
+  }
+
   /** Pairs the programs that a client loses with the programs that it gains, in the order of its requirements. */
   #newTargetsOf(client: Vertex, members: readonly Vertex[]): Vertex[] {
     const old = programEdges(this.#before, client);
@@ -178,6 +190,11 @@ export class Succession {
     const vertex = this.#before.vertexes.values().find(({ name }) => name === node);
     return vertex ? withNested(this.#before, outermost(this.#before, vertex).name) : [];
   }
+}
+
+function dnsNamesOf(vertex: Vertex | undefined): ReadonlySet<unknown> {
+  const aliases = vertex?.properties.get("aliases");
+  return new Set(vertex ? [vertex.name, ...Array.isArray(aliases) ? aliases : []] : []);
 }
 
 function isNetwork({ metadata }: Vertex): boolean {

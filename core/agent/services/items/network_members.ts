@@ -96,12 +96,15 @@ export function networksListing(state: ServiceState, replica: Instance): Instanc
   const service = { clout: state.graph!.spec.clout, instances: state.instances, state };
   const { vertexes } = service.clout;
   const vertex = vertexes.get(replica.vertex);
-  if (vertex === undefined || scheduleOf(vertex) !== undefined) return [];
-  const root = outermost(service.clout, vertex);
-  const member = state.instances.find((each) => each.vertex === root.id && isBeside(each, replica));
+  if (vertex ? scheduleOf(vertex) !== undefined : !replica.handover) return [];
+  const root = vertex && outermost(service.clout, vertex);
+  const member = state.instances.find((each) =>
+    each.vertex === root?.id && isBeside(each, replica)
+  );
   return state.instances.filter((part) =>
     part.host === replica.host && resolvesNames(vertexes.get(part.vertex)) &&
-    (root.edges.some(({ target }) => target === part.vertex) ||
+    (root?.edges.some(({ target }) => target === part.vertex) ||
+      replica.handover?.uses.includes(part.id) ||
       member !== undefined && hasJoined(state, member, part))
   ).flatMap((part) => hasSubnet(part) ? partsOf(service, part.vertex) : [part])
     .filter(({ host, want }) => want === "running" && !state.away.has(host));

@@ -25,19 +25,24 @@ export function networkProperties(values: ItemValues, network: Instance): JsonOb
     each.host !== network.host && hasSubnet(each) && hasSubnet(network)
   );
   const members = membersOf(snapshot, [network, ...reachableParts(values, network, others)]);
-  const replicasOf = Map.groupBy(members, ({ instance }) => instance.vertex);
-  const isServed = ({ instance }: Member) =>
-    replicasOf.get(instance.vertex)!.some(({ serves }) => serves);
+  const heirOf = (instance: Instance) => heirOfNames(values, instance, members);
+  const groupOf = (instance: Instance) => (heirOf(instance) ?? instance).vertex;
+  const groups = Map.groupBy(members, ({ instance }) => groupOf(instance));
+  const replicasOf = (instance: Instance) => groups.get(groupOf(instance))!;
+  const namesOf = (instance: Instance) => [
+    ...new Set([instance, heirOf(instance) ?? instance].flatMap((each) => aliasesOf(values, each))),
+  ];
+  const isServed = ({ instance }: Member) => replicasOf(instance).some(({ serves }) => serves);
   // A stopped replica is left out, so that it has its names if someone starts its unit without the agent.
   const isStopped = (instance: Instance) =>
     instance.want === "stopped" && snapshot.state &&
     phaseOf(snapshot.state, instance) === "stopped";
   const replicas = members.filter(({ instance, part }) =>
-    part === network && replicasOf.get(instance.vertex)!.length > 1 && !isStopped(instance) &&
+    part === network && replicasOf(instance).length > 1 && !isStopped(instance) &&
     scheduleOf(snapshot.clout.vertexes.get(instance.vertex)) === undefined
   ).map((member) => ({
     name: snapshot.nameOf(slotOf(member.instance)),
-    aliases: aliasesOf(values, member.instance),
+    aliases: namesOf(member.instance),
     isListed: member.serves || !isServed(member),
   }));
   const local: JsonObject = replicas.length > 0 ? { replicas } : {};
@@ -49,10 +54,10 @@ export function networkProperties(values: ItemValues, network: Instance): JsonOb
     if (part === network || claim === undefined || !isWanted && !instance.handsOver) return [];
     // Fail open if no replica is known to run, because a report can arrive after the first query.
     const isFallback = runs ||
-      isWanted && !hasExited && !replicasOf.get(instance.vertex)!.some(({ runs }) => runs);
+      isWanted && !hasExited && !replicasOf(instance).some(({ runs }) => runs);
     return [{
       name: snapshot.nameOf(instance.id),
-      aliases: aliasesOf(values, instance),
+      aliases: namesOf(instance),
       part: part.id,
       number: Number(claim.key),
       isWanted,
@@ -77,6 +82,20 @@ function reachableParts(
     part.want !== "absent" ||
     hasOverlay && !(state && observedHere(state, part)?.attributes.has_overlay === false)
   );
+}
+
+/** Returns a successor that shares a name with a removed node's program. The program counts as a replica of that successor. */
+function heirOfNames(
+  values: ItemValues,
+  program: Instance,
+  members: readonly Member[],
+): Instance | undefined {
+  const { handover } = program;
+  return handover &&
+    members.map(({ instance }) => instance).find((each) =>
+      each.want === "running" && handover.successors.includes(partsOfInstanceId(each.id).node) &&
+      aliasesOf(values, each).some((name) => aliasesOf(values, program).includes(name))
+    );
 }
 
 function aliasesOf(values: ItemValues, instance: Instance): JsonObject[string][] {
