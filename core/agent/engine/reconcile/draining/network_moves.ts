@@ -59,13 +59,10 @@ function replicasOn(
 ): Replicas[] {
   const { vertexes } = state.graph!.spec.clout;
   const running = state.instances.filter(({ want }) => want === "running");
-  const parts = running.filter(({ vertex }) =>
-    vertexes.get(vertex)?.metadata.get("khutulun.hosts") === "one"
+  const names = new Map(
+    running.map(({ host, id, vertex }) => [`${host} ${vertex}`, attributes.get(id)?.network_name]),
   );
-  const nameOn = (host: string, vertex: string): unknown => {
-    const part = parts.find((each) => each.host === host && each.vertex === vertex);
-    return part && attributes.get(part.id)?.network_name;
-  };
+  const nameOn = (host: string, vertex: string): unknown => names.get(`${host} ${vertex}`);
   const sideOf = (instance: Instance): "moved" | "unmoved" | "neither" => {
     const { joined } = observedHere(state, instance)?.attributes ?? {};
     if (!Array.isArray(joined) || servingPhaseOf(state, instance) !== "ready") return "neither";
