@@ -54,6 +54,14 @@ Deno.test("a pod's site loses no request while the pod or its container is updat
   );
 });
 
+Deno.test("a container in a pod gets certificate files", async () => {
+  await play({
+    n0: node("Pod"),
+    n1: node("Container", { links: { n0: link("Inside"), n2: link("Presents") } }),
+    n2: node("Certificate", { properties: { names: ["a.example.net"] } }),
+  });
+});
+
 function connected(network: object, server = {}) {
   return {
     n0: node("Network", { properties: network }),

@@ -132,7 +132,7 @@ export function whyNoFiles({ types, edges }: Vertex): string | undefined {
   if (hasTrait({ types }, "groupsWorkloads")) {
     return "a Pod cannot have certificate files: give them to its containers";
   }
-  return edges.some(isInside)
+  return edges.some(isInside) && !hasTrait({ types }, "mountsFiles")
     ? "a program inside a container cannot have certificate files: give them to the container"
     : undefined;
 }
