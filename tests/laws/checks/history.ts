@@ -25,6 +25,14 @@ function mask(text: string): string {
   return masks.reduce((masked, [pattern, word]) => masked.replaceAll(pattern, word), text);
 }
 
+/** A unit needs the folder of start scripts if a dependency with a health check shares its host. */
+function withoutStartScripts(text: string): string {
+  return text.replace(
+    /^RequiresMountsFor=(.*?) ?\S+\/boot\n/m,
+    (_, others) => others && `RequiresMountsFor=${others}\n`,
+  );
+}
+
 function factsOf(resources: readonly Resource[]): Set<string> {
   return new Set(
     // Witnesses check the variables. A file of variables may also count the renewals of certificates.
