@@ -33,9 +33,10 @@ import { type NetworkHost, WitnessNetwork } from "./network.ts";
 import { HostPrograms } from "./programs.ts";
 import { resourcesOn } from "./resources.ts";
 import { createTrust, equip, renderer, showBoot } from "./sim_host.ts";
+import { withVirtualTimers } from "./virtual_timers.ts";
 
 const requestIntervalMs = 100;
-const commandMsMax = 300_000;
+const commandMsMax = 420_000;
 const bootMs = 10_000;
 
 interface WorldHost extends NetworkHost {
@@ -150,11 +151,14 @@ export class SimWorld implements World {
         return served.fetch(address, init);
       },
     };
-    // The command's own timeout is in real time.
+    // Some commands have no timeout.
     let cancel: (() => void) | undefined;
     const interrupt = (press: () => void): void =>
       void (cancel ??= clock.schedule(commandMsMax, press));
-    const running = runInMemory(args, { files: this.#files, connection, interrupt });
+    const running = withVirtualTimers(
+      clock,
+      () => runInMemory(args, { files: this.#files, connection, interrupt }),
+    );
     return await clock.run(running.finally(release)).finally(() => cancel?.());
   }
 
