@@ -1,5 +1,6 @@
 /** Compares the records of witnesses and scripts with the declared values of a service. */
 import type { JsonObject } from "../../../core/base/mod.ts";
+import { withChanges } from "../cases/changes.ts";
 import type { Nodes } from "../cases/model.ts";
 import {
   carriesRequests,
@@ -41,6 +42,34 @@ export function serversOfSites(nodes: Nodes): Map<string, string> {
 
 export function isGenerated({ role }: WitnessRecord): boolean {
   return /^n\d+$/.test(role);
+}
+
+/**
+ * Returns the nodes with the replica counts that fit. The profile requires only the `min` of a Redundancy policy, which matters if
+ * policies or a fixed port leave too few hosts.
+ */
+export function withFittingCounts(nodes: Nodes, { programs, marks }: Observation): Nodes {
+  const isLimited = Object.values(nodes).some(({ policies, properties }) =>
+    "port" in properties || ["Placement", "Colocation", "Separation"].some((type) =>
+      type in policies
+    ) ||
+    Object.values(policies).some((policy) => policy.properties.mode === "strict")
+  );
+  const ids = Object.keys(nodes).filter((id) => isLimited && nodes[id].policies.Redundancy);
+  return withChanges(
+    nodes,
+    ids.map((id) => {
+      const { min = 1, max } = nodes[id].policies.Redundancy.properties;
+      const scripted = marks.filter(({ name }) =>
+        new RegExp(`^${id}-(configured|started)\\.`).test(name)
+      );
+      const count = nodes[id].type === "Software"
+        ? new Set(scripted.map(({ name }) => name.split(".")[1])).size
+        : programs.filter(({ role }) => role === listenerOf(nodes, id)).length;
+      const value = Math.min(Number(max), Math.max(Number(min), count));
+      return { path: [id, "policies", "Redundancy", "properties", "max"], value };
+    }),
+  );
 }
 
 export function differences(nodes: Nodes, seen: Observation): Difference[] {
@@ -148,8 +177,7 @@ export function recordDifferences(nodes: Nodes, record: WitnessRecord): Differen
 function peerDifferences(nodes: Nodes, { role, host, peers }: WitnessRecord): Difference[] {
   return Object.entries(nodes[role].links).filter(([, link]) => carriesRequests(link)).flatMap(
     ([to, link]) => {
-      const isSingle = link.lookup === "name" ||
-        link.lookup !== "file" && /^(Connection|Trusted)$/.test(link.type);
+      const isSingle = link.lookup === "name" || /^(Connection|Trusted)$/.test(link.type);
       const wanted = Array(isSingle ? 1 : replicasOf(nodes, to)).fill(answerOf(nodes, to));
       const [found, declared] = [peers[to] ?? [], wanted].map((each) => JSON.stringify(each));
       return found === declared ? [] : [{

@@ -4,7 +4,7 @@ import type { Operation, OperationKind } from "../cases/model.ts";
 import { candidatesFor } from "../cases/operands.ts";
 import { hosts, isJob, isProgram, listenerOf, replicasOf, sourcesOf } from "../cases/queries.ts";
 import { workflowOf } from "../project/tosca.ts";
-import { isGenerated, recordDifferences } from "./declared.ts";
+import { isGenerated, recordDifferences, withFittingCounts } from "./declared.ts";
 import { isRefusal, type Service, tokensOf } from "./service.ts";
 import { failureOf, Violation } from "./session.ts";
 
@@ -170,7 +170,11 @@ async function backUpAndRestore(service: Service, { node }: Operation): Promise<
 async function workflow(service: Service, { node }: Operation): Promise<boolean> {
   await service.session.succeed(service.command("service", "run", workflowOf(node)));
   const { marks } = await service.session.world.observe();
-  for (let index = 0; index < replicasOf(service.current, node); index++) {
+  for (
+    let index = 0;
+    index < replicasOf(withFittingCounts(service.current, service.seen), node);
+    index++
+  ) {
     if (marks.some(({ name }) => name === `${node}-audit-once.${index}`)) continue;
     throw new Violation(
       "operations",

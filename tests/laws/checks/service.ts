@@ -6,7 +6,14 @@ import { composeFiles } from "../project/compose.ts";
 import { qualifiedNameOf, serviceName } from "../project/names.ts";
 import { toscaFiles } from "../project/tosca.ts";
 import type { Observation } from "../world.ts";
-import { answerOf, type Difference, differences, isGenerated, serversOfSites } from "./declared.ts";
+import {
+  answerOf,
+  type Difference,
+  differences,
+  isGenerated,
+  serversOfSites,
+  withFittingCounts,
+} from "./declared.ts";
 import { failureOf, type Law, type Outcome, type Session, Violation } from "./session.ts";
 
 const pollMs = 1_000;
@@ -134,7 +141,7 @@ export class Service {
   }
 
   async #differences(seen: Observation): Promise<Difference[]> {
-    const found = differences(this.current, seen);
+    const found = differences(withFittingCounts(this.current, seen), seen);
     for (const [site, server] of serversOfSites(this.current)) {
       const [answer, wanted] = [
         await this.session.world.request(site),
