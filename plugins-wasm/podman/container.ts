@@ -144,6 +144,8 @@ export class Container {
       const properties = relation.other.at("properties");
       const path = relation.other.at("attributes").textOr("path", properties.textOr("path", ""));
       const inside = relation.properties.textOr("inside", path);
+      // The first round of a placement does not know a directory's default path yet.
+      if (inside == "" && !relation.properties.has("inside")) continue;
       const given = containerMap(this.item, "mount_options").textsOr(inside, []);
       const hasLabel = given.includes("z") || given.includes("Z");
       // A new label could lock other programs out of an explicit path or a mounted file system.
