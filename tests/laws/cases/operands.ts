@@ -7,7 +7,9 @@ export function candidatesFor(nodes: Nodes, operation: OperationKind): string[] 
     const node = nodes[id];
     if (operation === "workflow") return node.hasWorkflow;
     if (operation === "backup-restore") {
-      return node.policies.Backup && sourcesOf(nodes, id).some((each) => !isJob(nodes[each]));
+      // An empty directory has no backup to restore.
+      const saved = Object.keys(nodes).filter((each) => nodes[each].policies.Backup);
+      return saved.includes(id) && saved.every((each) => isWritten(nodes, each));
     }
     if (isOneOf(resourceTypes, node.type)) return false;
     if (operation !== "scale" && operation !== "move") return true;
@@ -15,6 +17,11 @@ export function candidatesFor(nodes: Nodes, operation: OperationKind): string[] 
       !node.policies.Placement?.properties.each_host &&
       (operation === "move" || !isJob(node));
   });
+}
+
+function isWritten(nodes: Nodes, directory: string): boolean {
+  return sourcesOf(nodes, directory)
+    .some((user) => !isJob(nodes[user]) && !nodes[user].links[directory].properties.read_only);
 }
 
 /** Whether a deploy fails if the node's program exits with an error. */
