@@ -242,3 +242,18 @@ Deno.test("the plan names the clients that cannot reach a replica while it resta
     );
   });
 });
+
+Deno.test("the plan announces that replicas which list each other cannot reach a restarting peer", async () => {
+  const template = (version: string): string =>
+    shopTemplate("web", {
+      ...{ version, replicas: 2, requirement: "{ watch: web }" },
+      more: "artifacts: { backends: { type: RenderedFile, file: backends.j2 } }",
+    }).replace("command: [web],", "command: [web], reload_signal: HUP,");
+  await withShop(template("old"), async (cluster) => {
+    const { plan } = await cluster.request(template("crash"));
+    deepEqual(
+      plan!.service.changes.find(({ id }) => id === "web-0")!.interrupts,
+      [{ client: "web", cause: "address" }],
+    );
+  });
+});

@@ -45,7 +45,11 @@ export interface MarkInterruptionsInput extends Omit<MarkDowntimeInput, "rules">
   /** The planned instances. */
   readonly instances: readonly Instance[];
   /** Returns why a client's requests cannot be drained from a replica, or `undefined` if they can. */
-  readonly whyNotDrained: (client: Vertex, edge: Edge) => Interruption["cause"] | undefined;
+  readonly whyNotDrained: (
+    client: Vertex,
+    edge: Edge,
+    server: Vertex,
+  ) => Interruption["cause"] | undefined;
 }
 
 /**
@@ -65,7 +69,7 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
   for (const source of running.filter(({ id }) => servingIds.has(id))) {
     const vertex = clout.vertexes.get(source.vertex)!;
     for (const edge of vertex.edges) {
-      const cause = whyNotDrained(vertex, edge);
+      const cause = whyNotDrained(vertex, edge, clout.vertexes.get(edge.target)!);
       if (cause === undefined) continue;
       for (const { id } of targets.of(source, edge)) {
         if (!stops.has(id) || id === source.id) continue;

@@ -1,5 +1,5 @@
 /** The law "make before break": decides which lost requests break it. */
-import type { Node, Nodes, Packaging } from "../cases/model.ts";
+import type { Nodes, Packaging } from "../cases/model.ts";
 import {
   carriesRequests,
   enclosingOf,
@@ -78,7 +78,7 @@ export function checkRequests(
       return false;
     }
     const isInterrupted = announced.connections.has(`${from} ${to}`) &&
-      [before, after].some((nodes) => keepsAddresses(nodes[from], to));
+      [before, after].some((nodes) => keepsAddresses(nodes, from, to));
     return !isInterrupted &&
       !servers.some((server) =>
         announced.nodes.has(server!) && hasReasonForDowntime(before, after, server!)
@@ -96,9 +96,10 @@ export function checkRequests(
 }
 
 /** Only a load balancer with a reload signal, and a client that resolves a name, can leave out a replica while it restarts. */
-function keepsAddresses({ links, properties }: Node, server: string): boolean {
+function keepsAddresses(nodes: Nodes, client: string, server: string): boolean {
+  const { links, properties } = nodes[client];
   const { lookup, type } = links[server];
-  const isDrained = lookup === "file" && /Connections|Watch/.test(type) &&
+  const isDrained = client !== server && lookup === "file" && /Connections|Watch/.test(type) &&
     "reload_signal" in properties;
   return lookup !== "name" && !isDrained;
 }

@@ -41,8 +41,14 @@ export function isLoadBalancer(vertex: Vertex): boolean {
 }
 
 /** Returns why a client keeps sending requests over a relationship to a replica that restarts, or `undefined` if it does not. */
-export function whyNotDrained(client: Vertex, edge: Edge): Interruption["cause"] | undefined {
+export function whyNotDrained(
+  client: Vertex,
+  edge: Edge,
+  server: Vertex,
+): Interruption["cause"] | undefined {
   if (!exposesReplicas(edge)) return undefined;
+  // A replica that waits for its turn gets no rendered files, so it keeps the addresses of its peers.
+  if (client.name === server.name) return "address";
   if (!targetsAllReplicas(edge) || !client.artifacts.values().some(isRendered)) return "address";
   return client.properties.has("reload_signal") ? undefined : "no-reload";
 }
