@@ -29,6 +29,9 @@ function withoutStartScripts(text: string): string {
   );
 }
 
+/** After a start-first update, a container has another name, and its usual name as an alias. */
+const usualNameAlias = /^unit (\S+)\.service --network-alias=\1$/;
+
 function factsOf(resources: readonly Resource[]): Set<string> {
   return new Set(
     // Witnesses check the variables. A file of variables may also count the renewals of certificates.
@@ -42,7 +45,7 @@ function factsOf(resources: readonly Resource[]): Set<string> {
         ]
           .flatMap((line) => line.split(/ (?=--)/)).map((line) =>
             mask(`${kind} ${name} ${line}`).trim()
-          )
+          ).filter((fact) => !usualNameAlias.test(fact))
       ),
   );
 }
