@@ -9,7 +9,7 @@ import {
   unitPaths,
   withOldContainer,
 } from "../support/plugins/old_container.ts";
-import { item } from "../support/plugins/plugin_requests.ts";
+import { item, relation } from "../support/plugins/plugin_requests.ts";
 import { withPodman } from "../support/plugins/podman_host.ts";
 
 for (const [version, path] of Object.entries(unitPaths)) {
@@ -79,4 +79,23 @@ Deno.test("podman reports an image volume below a mount that cannot store it", a
   const lost = ["/db/tmp/a", "/db/fixed/a", "/overlay/a", "/run/a", "/dba", "/db/../a"];
   assert.deepEqual(await unkept([...kept, ...lost], words), lost);
   assert.deepEqual(await unkept(["/db", "/db/data"], ["--image-volume=tmpfs"]), ["/db/data"]);
+});
+
+Deno.test("a container is placed before the default path of its directory is known", async () => {
+  await withPodman({}, async (host) => {
+    const other = {
+      id: "data-0",
+      types: ["org.khutulun:1.0::Directory"],
+      properties: {},
+      attributes: {},
+    };
+    const web = item({
+      id: "web-0",
+      types: ["org.khutulun:1.0::Container"],
+      properties: { image: "localhost/web:1" },
+      relations: [relation({ types: ["org.khutulun:1.0::Uses"], side: "source", other })],
+    });
+    const { items: [placed] } = await host.call("podman", "place", [web]);
+    assert.equal(placed.attributes.unit, `${web.name}.service`);
+  });
 });
