@@ -107,6 +107,19 @@ Deno.test("a program inside a container gets no certificate files of its own", (
   assert.match(whyNoFiles(clout.vertexes.get("web")!)!, /give them to the container/);
 });
 
+Deno.test("a container in a pod gets certificate files", () => {
+  const inside = {
+    ...relationship("pod"),
+    types: typed("Inside"),
+    metadata: { "khutulun.follows": "target" },
+  };
+  const clout = cloutOf({
+    web: { types: typed("Container"), edges: [inside] },
+    pod: { types: typed("Pod") },
+  });
+  assert.equal(whyNoFiles(clout.vertexes.get("web")!), undefined);
+});
+
 Deno.test("a certificate stays in use as long as its program may connect", () => {
   assert.equal(holderStateOf(stateOf(), issued, to), "there");
   assert.equal(
