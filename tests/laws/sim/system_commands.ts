@@ -5,6 +5,7 @@ import type { HostPrograms } from "./programs.ts";
 
 const installMs = 1_500;
 const versionFile = (name: string): string => `/usr/share/${name}/version`;
+const automaticFile = (name: string): string => `/var/lib/apt/automatic/${name}`;
 
 /** A package file is its control text. Like apt, the model refuses a downgrade unless an option allows it. */
 export const aptInstall: FakeCommand = (argv, { disk }) => {
@@ -45,7 +46,15 @@ export const packageCommands: Readonly<Record<string, FakeCommand>> = {
     return { exit: lines.length === names.length ? 0 : 1, stdout: lines.join("") };
   },
   "apt-get": succeed,
-  "apt-mark": succeed,
+  "apt-mark": ([, verb, ...words], { disk }) => {
+    const names = words.filter((word) => !word.startsWith("-"));
+    for (const name of names) {
+      if (verb === "auto") writeText(disk, automaticFile(name), "");
+      if (verb === "manual") disk.removeAll(automaticFile(name));
+    }
+    const shown = verb === "showauto" ? names.filter((name) => disk.find(automaticFile(name))) : [];
+    return { stdout: shown.map((name) => `${name}\n`).join("") };
+  },
   unshare: aptInstall,
 };
 
