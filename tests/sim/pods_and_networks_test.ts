@@ -110,3 +110,14 @@ Deno.test("a network keeps its subnet if it is renamed together with all its mem
   };
   deepEqual(await play(nodes, edit(set("n0.renames", 1), set("n1.renames", 1))), []);
 });
+
+Deno.test("replicated clients and servers move to a new network, and back after a failure", async () => {
+  const nodes = connected({});
+  const links = { n0: link("Uses"), n1: link("Connection", {}, { lookup: "name" }) };
+  const n3 = node("Container", { links, policies: { Redundancy: replicated.Redundancy } });
+  await play(
+    { ...nodes, n3 },
+    edit(set("n0.renames", 1)),
+    { ...edit(set("n0.renames", 2)), breaks: "n3" },
+  );
+});
