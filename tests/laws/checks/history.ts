@@ -36,7 +36,9 @@ function withoutStartScripts(text: string): string {
 /** After a start-first update, a container has another name, and its usual name as an alias. */
 const usualNameAlias = /^unit (\S+)\.service --network-alias=\1$/;
 
-function factsOf(resources: readonly Resource[]): Set<string> {
+function factsOf(all: readonly Resource[]): Set<string> {
+  // An elastic network has a unit only while its containers are on several hosts.
+  const resources = all.filter(({ text = "" }) => !text.includes("type vxlan"));
   return new Set(
     // Witnesses check the variables. A file of variables may also count the renewals of certificates.
     resources.filter(({ kind, name }) => comparedKinds.includes(kind) && !name.endsWith(".env"))

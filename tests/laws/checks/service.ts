@@ -21,7 +21,7 @@ const pollMs = 1_000;
 const settleMs = 60_000;
 
 /** The refusals that `--confirm` overrides. */
-const confirmable = ["PLAN_DATA_EMPTY", "PLAN_DATA_KEPT"];
+const confirmable = ["PLAN_DATA_EMPTY", "PLAN_DATA_KEPT", "PLAN_DATA_UNCOPIED"];
 /** The manual's refusals for a valid service. Each means that the instances or their data fit on no host, or that policies contradict each other. */
 const refusals = ["PLAN_REFUSED", "PLAN_SCALE", "PLAN_DATA_STAYS", "PLAN_STAYS", "PLAN_POLICY"];
 
