@@ -248,6 +248,16 @@ Deno.test("a restore with errors fails, but a purge with errors still reports th
   assert.deepEqual(purged, [asideData]);
 });
 
+Deno.test("a refused move is an error", async () => {
+  const problems = [problem("PLAN_REFUSED", { what: "Cannot place web-0" })];
+  const move = () => Promise.resolve({ generation: 1, changed: false, problems });
+  const client = new Client(serveInMemory(fakeAgent({ services: { move } })));
+  await rejectsWithCode(
+    "PLAN_REFUSED",
+    client.call("move", { path: hello, body: { instance: "web-0" } }),
+  );
+});
+
 Deno.test("an error response contains the problems, with the HTTP status of their kind", async () => {
   const connection = serveInMemory(fakeAgent({
     services: {

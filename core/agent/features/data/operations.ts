@@ -76,6 +76,7 @@ export const dataOperations = {
     path: servicePath,
     body: moveOptions,
     response: deployAnswer,
+    failsOnErrors: true,
     handle: (agent, { path, body }, { by }) => agent.services.move(refOf(path), { ...body, by }),
   }),
   restoreData: operation({
