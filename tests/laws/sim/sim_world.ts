@@ -44,7 +44,7 @@ interface WorldHost extends NetworkHost {
   readonly host: SimulatedHost;
 }
 
-IncludedPluginsHost.runtime = replayingRuntime(inlineRuntime());
+const runtime = replayingRuntime(inlineRuntime());
 
 let embedded: ReturnType<typeof readEmbedded> | undefined;
 
@@ -114,6 +114,7 @@ export class SimWorld implements World {
           http: (url) => probe(new URL(url).host),
         },
       };
+      Object.assign(host, { runtime });
       equip(host);
       const trust = await createTrust(host, first);
       first ??= trust;

@@ -20,13 +20,15 @@ import { replayingRuntime } from "../plugins/replaying_runtime.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
 
+const defaultRuntime = replayingRuntime(sharedRuntime);
+
 let packages: Promise<Embedded["plugins"]> | undefined;
 
 type Commands = Readonly<Record<string, FakeCommand>>;
 
 export class IncludedPluginsHost extends SimulatedHost {
-  /** The runtime of all hosts in this process. */
-  static runtime = replayingRuntime(sharedRuntime);
+  /** The plugin runtime of the next agent process. */
+  runtime = defaultRuntime;
   readonly #plugins: Embedded["plugins"];
   readonly #commands: Commands;
 
@@ -102,7 +104,7 @@ export class IncludedPluginsHost extends SimulatedHost {
       ...this.surroundings.commands,
     };
     const processes = new FakeProcesses(this.machine, made.faults, { ...diskCommands, ...words });
-    const pluginRuntime = inVirtualTime(IncludedPluginsHost.runtime, this.clock);
+    const pluginRuntime = inVirtualTime(this.runtime, this.clock);
     const background = new FakeBackgroundCommands(this.machine, made.faults, processes);
     const ports: AgentPorts = { ...made.ports, processes, background, pluginRuntime };
     return { ...made, ports, processes };
