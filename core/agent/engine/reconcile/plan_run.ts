@@ -171,10 +171,15 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   const kept = new Map(running.map(({ item }) => [item, records.of(item).held!]));
   pass.hold(pass.rollingUpdate.withUsed(kept), pass.items);
   await releaseRemoved(pass, plan, result);
-  // A long-running command may only have prepared the item, as with OpenTofu's plan before its apply.
-  const hasMoreSteps = (id: string) =>
-    records.of(id).answer?.again === true &&
-    plan.steps.some((step) => step.item === id && isLongRunning(step));
+  // The steps may only have prepared the item: a long-running command, as with OpenTofu's plan before its apply, or the agent's own
+  // steps for an item whose plugin has deferred the start.
+  const hasMoreSteps = (id: string) => {
+    const { again, phase } = records.of(id).answer ?? {};
+    const steps = plan.steps.filter(({ item }) => item === id);
+    const isDeferred = again !== undefined && phase === "pending" &&
+      steps.every(({ gate }) => gate !== "start");
+    return isDeferred || again === true && steps.some(isLongRunning);
+  };
   const started = pass.items.map(({ item }) => item).filter(({ id, properties, want }) =>
     want === "running" && pass.watch.touched().includes(id) && !records.has(id, "held") &&
     properties.job === undefined && !hasMoreSteps(id)
