@@ -257,3 +257,15 @@ Deno.test("the plan announces that replicas which list each other cannot reach a
     );
   });
 });
+
+Deno.test("the plan announces that a watcher gets the address of a successor before it is ready", async () => {
+  const template = (name: string): string =>
+    shopTemplate(name, { requirement: `{ watch: ${name} }` });
+  await withShop(template("web"), async (cluster) => {
+    const { plan } = await cluster.request(template("app"));
+    deepEqual(
+      plan!.service.changes.flatMap(({ id, interrupts }) => interrupts ? [[id, interrupts]] : []),
+      [["app-0", [{ client: "app", cause: "watch" }]]],
+    );
+  });
+});

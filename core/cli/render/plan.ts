@@ -76,6 +76,12 @@ export function formatChanges(changes: readonly Change[], paint: Paint): string[
   });
 }
 
+const interruptionTexts = {
+  address: ["restarts", "keeps the replica's address"],
+  "no-reload": ["restarts", "has no reload_signal"],
+  watch: ["starts", "watches the replica, and does not wait for it"],
+} as const;
+
 /** Warns about downtime: nodes whose only instance, or all of whose instances, restart or move, and clients that cannot be drained. */
 function formatDowntime(changes: readonly Change[], paint: Paint): string[] {
   const lines = changes.filter(({ away }) => away === "only").map(({ id, change }) =>
@@ -92,9 +98,9 @@ function formatDowntime(changes: readonly Change[], paint: Paint): string[] {
   for (const [client, all] of Map.groupBy(interruptions, ({ client }) => client)) {
     for (const [cause, replicas] of Map.groupBy(all, ({ cause }) => cause)) {
       const ids = awaitedNames(replicas.map(({ id }) => id)).join(", ");
-      const when = replicas.length === 1 ? "the replica restarts" : "each replica restarts";
-      const why = cause === "address" ? "keeps the replica's address" : "has no reload_signal";
-      lines.push(`${client} cannot reach ${ids} while ${when}: ${client} ${why}`);
+      const [verb, why] = interruptionTexts[cause];
+      const which = replicas.length === 1 ? "the" : "each";
+      lines.push(`${client} cannot reach ${ids} while ${which} replica ${verb}: ${client} ${why}`);
     }
   }
   return lines.length === 0 ? [] : ["", ...lines.map((line) => `  ${paint("yellow", line)}`)];

@@ -1,4 +1,5 @@
-import type { Clout, Edge, Vertex } from "../../clout/mod.ts";
+import { type Clout, type Edge, hasType, type Vertex } from "../../clout/mod.ts";
+import { dependencyType } from "../graph/dependency_order.ts";
 import type { Instance } from "../instances/instance.ts";
 import { Targets } from "../instances/targets.ts";
 import type { HostPlan, InstanceChange, Interruption } from "./service_plan.ts";
@@ -54,7 +55,7 @@ export interface MarkInterruptionsInput extends Omit<MarkDowntimeInput, "rules">
 
 /**
  * Marks each replica that restarts in place with the serving clients that keep sending requests to it. A replica that a surge replica
- * replaces does not restart.
+ * replaces does not restart. A replica that starts at a new address is marked with the clients that watch it, because they do not wait.
  */
 export function markInterruptions(input: MarkInterruptionsInput): readonly InstanceChange[] {
   const { changes, clout, instances, serving, whyNotDrained } = input;
@@ -62,24 +63,34 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
   const servingIds = new Set(serving.map(({ id }) => id));
   const stops = stoppingIds(input).intersection(servingIds)
     .difference(new Set(running.map(({ replaces }) => replaces)));
-  if (stops.size === 0) return changes;
+  const arriving = new Set(
+    changes.filter(({ change }) => change === "create" || change === "move").map(({ id }) => id),
+  );
+  const successors = new Set(instances.flatMap(({ handover }) => handover?.successors ?? []));
+  const sources = running.filter(({ id, surge, vertex }) =>
+    servingIds.has(id) || surge || successors.has(clout.vertexes.get(vertex)!.name)
+  );
   const targets = new Targets(clout, instances);
   /** By the id of the replica, and then by client. */
   const found = new Map<string, Map<string, Interruption>>();
-  for (const source of running.filter(({ id }) => servingIds.has(id))) {
+  for (const source of stops.size + arriving.size > 0 ? sources : []) {
     const vertex = clout.vertexes.get(source.vertex)!;
     for (const edge of vertex.edges) {
-      const cause = whyNotDrained(vertex, edge, clout.vertexes.get(edge.target)!);
-      if (cause === undefined) continue;
-      for (const { id } of targets.of(source, edge)) {
-        if (!stops.has(id) || id === source.id) continue;
+      const why = whyNotDrained(vertex, edge, clout.vertexes.get(edge.target)!);
+      if (why === undefined) continue;
+      for (const { id, surge } of targets.of(source, edge)) {
+        const isEarly = arriving.has(id) && !surge && !hasType(edge, dependencyType);
+        if (!isEarly && (!stops.has(id) || id === source.id)) continue;
+        const cause = isEarly ? "watch" : why;
         found.getOrInsert(id, new Map()).set(vertex.name, { client: vertex.name, cause });
       }
     }
   }
   return changes.map((each) => {
     const clients = found.get(each.id);
-    return clients ? { ...each, interrupts: [...clients.values()] } : each;
+    return clients && each.change !== "remove"
+      ? { ...each, interrupts: [...clients.values()] }
+      : each;
   });
 }
 

@@ -31,15 +31,15 @@ export interface InstanceChange {
    * Set if the change causes downtime: the instance is the `only` serving replica, or all replicas restart `together`.
    */
   readonly away?: "only" | "together";
-  /** The clients that lose their requests to this replica while it restarts, even if other replicas serve. */
+  /** The clients that lose their requests to this replica while it starts or restarts, even if other replicas serve. */
   readonly interrupts?: readonly Interruption[];
 }
 
 export interface Interruption {
   /** The name of the client's node. */
   readonly client: string;
-  /** The client has the replica's `address`, or is a load balancer with `no-reload` signal. */
-  readonly cause: "address" | "no-reload";
+  /** The client has the replica's `address`, is a load balancer with `no-reload` signal, or has a `watch` on a new replica. */
+  readonly cause: "address" | "no-reload" | "watch";
 }
 
 /** The steps for one host, in execution order. The same value is printed and executed. */

@@ -84,7 +84,7 @@ const servicePlan: z.ZodType<ServicePlan> = z.strictObject({
     away: z.enum(["only", "together"]).optional(),
     interrupts: z.array(z.strictObject({
       client: z.string(),
-      cause: z.enum(["address", "no-reload"]),
+      cause: z.enum(["address", "no-reload", "watch"]),
     })).optional(),
   })),
   problems,
