@@ -5,6 +5,7 @@
 
 import { formatServiceRef, parseDurationMs, type Problem, problem } from "../../../../base/mod.ts";
 import { readRunningRules } from "../../../../plan/mod.ts";
+import type { BuiltItem } from "../../../services/items/built_item.ts";
 import type { PassState } from "../pass_state.ts";
 import type { RestartPace } from "./restart_backoff.ts";
 
@@ -46,12 +47,24 @@ export function recordStart(pass: PassState, id: string): void {
   const { checkHistory, hooks, crashLoops, provenChecks } = pass.memory;
   hooks.call("afterStart", id);
   crashLoops.started(id, pass.context.clock.monotonicMs(), pass.isRestart(id));
+  // The service manager restarts the programs inside the item too, which is no exit of theirs.
+  for (const { item } of pass.items.filter((each) => runsInside(each, id))) {
+    if (pass.records.of(item.id).observation?.phase !== "ready") continue;
+    crashLoops.started(item.id, pass.context.clock.monotonicMs(), pass.isRestart(id));
+  }
   checkHistory.forget(id);
   provenChecks.forget(id);
   const record = pass.records.of(id);
   record.hasBegun = true;
   if (record.failedChecks !== undefined) record.restartedAfterChecks = record.failedChecks;
   record.failedChecks = undefined;
+}
+
+function runsInside({ item, pod }: BuiltItem, id: string): boolean {
+  return pod?.id === id ||
+    item.relations.some(({ other, side, types }) =>
+      side === "source" && other.id === id && types.includes("org.khutulun:1.0::Inside")
+    );
 }
 
 /** Records an item's failure, and mentions the restart limit if the item has reached it. */
