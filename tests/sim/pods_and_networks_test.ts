@@ -54,6 +54,20 @@ Deno.test("a pod's site loses no request while the pod or its container is updat
   );
 });
 
+Deno.test("the restarts of a pod are no crashes of its container", async () => {
+  const relabel = (label: string) =>
+    edit(set("n0.properties.podman_arguments", [`--label=${label}`]));
+  await play(pod({}), relabel("a=1"), relabel("a=2"), relabel("a=3"));
+});
+
+Deno.test("a client does not wait for the health of a pod whose container needs that client", async () => {
+  await play({
+    ...pod(check),
+    n1: node("Container", { links: { n0: link("Inside"), n3: link("Dependency") } }),
+    n3: node("Process", { links: { n0: link("Dependency") } }),
+  });
+});
+
 Deno.test("a container in a pod gets certificate files", async () => {
   await play({
     n0: node("Pod"),

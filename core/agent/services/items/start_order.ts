@@ -1,7 +1,10 @@
-import { followsOf, type Instance } from "../../../plan/mod.ts";
+import { followsOf, type Instance, outermost } from "../../../plan/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
 import { portOpenedBy } from "../state/open_ports.ts";
+import { isNeededByPod } from "../state/pods.ts";
 import { awaitedLinks, isOrdering, type Link } from "../state/wiring.ts";
 import { scriptsOf } from "./edge_items.ts";
+import { readHealthChecks } from "./health.ts";
 import type { ItemValues } from "./item_values.ts";
 
 /** Returns the items that must be ready before an instance starts, and that stop after the instance. */
@@ -53,7 +56,16 @@ function requiredExternalPorts(values: ItemValues, instance: Instance): string[]
 function awaitedBy(values: ItemValues, instance: Instance): readonly Link[] {
   const links = values.outgoing(instance);
   if (instance.want !== "running") return links.filter(isOrdering);
-  return awaitedLinks(links, ({ id }) => values.snapshot.failed?.().has(id) ?? false);
+  return awaitedLinks(links, ({ id }) => values.snapshot.failed?.().has(id) ?? false)
+    .filter((link) => !precedesPodHealth(values, link));
+}
+
+/** Whether a link leads from outside to a pod whose health check can pass only after the link's source has started. */
+function precedesPodHealth({ snapshot: { clout } }: ItemValues, { source, target }: Link): boolean {
+  const [client, pod] = [source, target].map(({ vertex }) => clout.vertexes.get(vertex));
+  return client !== undefined && pod !== undefined && hasTrait(pod, "groupsWorkloads") &&
+    outermost(clout, client) !== pod && readHealthChecks(clout).has(pod.name) &&
+    isNeededByPod(clout, pod, client);
 }
 
 /** Returns the remote dependents that must stop first. A dependent that only moves does not count. */

@@ -27,11 +27,16 @@ export function sharesPodCheck(clout: Clout, member: Vertex): boolean {
   if (scheduleOf(member) !== undefined) return false;
   const pod = outermost(clout, member);
   const isInPod = (vertex: Vertex): boolean => outermost(clout, vertex) === pod;
-  const isAwaited = clout.vertexes.values().some((each) =>
-    isInPod(each) && scheduleOf(each) === undefined && dependenciesOf(clout, each).has(member)
-  );
-  return !isAwaited && !dependenciesOf(clout, member).values()
+  return !isNeededByPod(clout, pod, member) && !dependenciesOf(clout, member).values()
     .some((each) => !isInPod(each) && dependenciesOf(clout, each).has(pod));
+}
+
+/** Whether a long-running member of a pod depends on a node. Such a node must not wait for the pod's health. */
+export function isNeededByPod(clout: Clout, pod: Vertex, node: Vertex): boolean {
+  return clout.vertexes.values().some((each) =>
+    outermost(clout, each) === pod && scheduleOf(each) === undefined &&
+    dependenciesOf(clout, each).has(node)
+  );
 }
 
 /** Returns a node's transitive dependencies. */
