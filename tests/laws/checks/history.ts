@@ -15,6 +15,8 @@ const masks: readonly (readonly [RegExp, string])[] = [
   [/\b\d+\.\d+\.\d+\.\d+\b|(?<=mac=)[\da-f:]{17}/g, "ADDRESS"],
   // A port's rules list the hosts of its clients, other than its own host.
   [/ip saddr \{[^}]*\} accept; */g, ""],
+  // The unit of an elastic network lists the members on other hosts.
+  [/(?<=\.remote%%int) .*/g, ""],
   [/\b2\d{4}\b/g, "PORT"],
   [/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST"],
   [/(-|\\x2d)\d+b?\b/g, "-N"],
