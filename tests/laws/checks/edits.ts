@@ -14,10 +14,10 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
   if (after === undefined) return false;
   session.note(`Edit: ${edit.edit}${edit.breaks ? `, which breaks ${edit.breaks}` : ""}`);
   const deploy = await service.write(after);
-  let isDeployed = false;
+  let [isDeployed, keepsData] = [false, true];
   await underLoad(service, deploy, after, async () => {
     const outcome = await service.change(deploy);
-    const keepsData = !outcome.isConfirmed && !changesContent(before, after);
+    keepsData = !outcome.isConfirmed && !changesContent(before, after);
     if (edit.breaks && !service.isRefusal(outcome)) {
       if (outcome.code === 0) {
         throw new Violation(
@@ -43,7 +43,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
     [service.declared, service.current] = [after, after];
     const { isConfirmed } = await rollBack(service);
     [service.declared, service.current] = [declared, before];
-    await service.check("history", { keepsData: !isConfirmed && !changesContent(after, before) });
+    await service.check("history", { keepsData: keepsData && !isConfirmed });
   });
   return true;
 }
