@@ -7,7 +7,7 @@ const comparedKinds = ["unit", "network", "table", "mount"];
 
 /** Settings that depend on which instances share a host, or that record past versions. */
 const ignoredLines =
-  /^(#|(After|Before|Wants|Requires|PartOf|BindsTo|Description|RestartSec|EnvironmentFile|X-[\w-]+)=|ExecStartPre=)/;
+  /^(#|(After|Before|Wants|Requires|PartOf|BindsTo|Description|RestartSec|EnvironmentFile|X-[\w-]+)=|ExecStartPre=|NetworkAlias=khutulun\.)/;
 
 /** Image tags, addresses, automatic ports, digests, replica indexes and hosts. */
 const masks: readonly (readonly [RegExp, string])[] = [
@@ -15,8 +15,6 @@ const masks: readonly (readonly [RegExp, string])[] = [
   [/\b\d+\.\d+\.\d+\.\d+\b|(?<=mac=)[\da-f:]{17}/g, "ADDRESS"],
   // A port's rules list the hosts of its clients, other than its own host.
   [/ip saddr \{[^}]*\} accept; */g, ""],
-  // The unit of an elastic network lists the members on other hosts.
-  [/(?<=\.remote%%int) .*/g, ""],
   [/\b2\d{4}\b/g, "PORT"],
   [/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST"],
   [/(-|\\x2d)\d+b?\b/g, "-N"],
@@ -35,27 +33,25 @@ function withoutStartScripts(text: string): string {
   );
 }
 
-/** After a start-first update, a container has another name, and its usual name as an alias. */
-const usualNameAlias = /^unit (\S+)\.service --network-alias=\1$/;
+/**
+ * Options that record the past. After a start-first update, a container has its usual name as an alias. A file of variables may only
+ * count the renewals of certificates, and the witnesses check all variables.
+ */
+const ignoredOptions = /^"?(--network-alias=khutulun\.|--env-file=)/;
 
-function factsOf(all: readonly Resource[]): Set<string> {
+function factsOf(resources: readonly Resource[]): Set<string> {
   // An elastic network has a unit only while its containers are on several hosts.
-  const resources = all.filter(({ text = "" }) => !text.includes("type vxlan"));
-  return new Set(
-    // Witnesses check the variables. A file of variables may also count the renewals of certificates.
-    resources.filter(({ kind, name }) => comparedKinds.includes(kind) && !name.endsWith(".env"))
-      .flatMap(({ kind, name, text = "" }) =>
-        [
-          "",
-          ...withoutStartScripts(text).replaceAll("\\\n", " ").split("\n").filter((line) =>
-            !ignoredLines.test(line)
-          ),
-        ]
-          .flatMap((line) => line.split(/ (?=--)/)).map((line) =>
-            mask(`${kind} ${name} ${line}`).trim()
-          ).filter((fact) => !usualNameAlias.test(fact))
-      ),
+  const compared = resources.filter(({ kind, name, text = "" }) =>
+    comparedKinds.includes(kind) && !name.endsWith(".env") && !text.includes("type vxlan")
   );
+  return new Set(compared.flatMap(({ kind, name, text = "" }) => {
+    const parts = withoutStartScripts(text).replaceAll("\\\n", " ").split("\n")
+      .filter((line) => !ignoredLines.test(line))
+      .flatMap((line) => line.split(/ (?="?--|localhost\/)/)).filter((part) =>
+        !ignoredOptions.test(part)
+      );
+    return ["", ...parts].map((part) => mask(`${kind} ${name} ${part}`).trim());
+  }));
 }
 
 export function checkSameResources(edited: readonly Resource[], fresh: readonly Resource[]): void {
