@@ -31,6 +31,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
       }
       if (!outcome.errors.includes("AGENT_ROLLED_BACK")) await rollBack(service);
       isDeployed = true;
+      service.forgetDataUnusedBy(after);
       return await service.check("history", { keepsData, withinMs: 120_000 });
     }
     isDeployed = await service.isAccepted(deploy, outcome, "declared");

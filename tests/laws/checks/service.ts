@@ -98,6 +98,17 @@ export class Service {
     return failsWith(outcome, [...refusals, ...forNetwork]);
   }
 
+  /** A version sets aside the data of the directories that it no longer uses, and a rollback does not restore data. */
+  forgetDataUnusedBy(nodes: Nodes): void {
+    const programs = this.seen.programs.map((each) => ({
+      ...each,
+      data: Object.fromEntries(
+        Object.entries(each.data).filter(([id]) => nodes[each.role]?.links[id]),
+      ),
+    }));
+    this.seen = { ...this.seen, programs };
+  }
+
   async checkUnchanged(): Promise<void> {
     const format = ({ programs }: Observation): string =>
       programs.filter(isGenerated).map(({ role, host, pid }) => `${role}@${host}:${pid}`).sort()
