@@ -1,7 +1,7 @@
 /** The model of podman's DNS server, which reads one file of records for each network. */
-import type { MemoryDisk } from "../../../core/sim/mod.ts";
+import type { FakeMachine, MemoryDisk } from "../../../core/sim/mod.ts";
 import { namesIn, readText, writeText } from "./disk.ts";
-import type { Namespace } from "./launch.ts";
+import { type Namespace, unitCommands } from "./launch.ts";
 
 const folder = "/run/containers/networks/aardvark-dns";
 
@@ -37,4 +37,23 @@ export function resolveName(disk: MemoryDisk, client: Namespace, name: string): 
     .flat().filter(([, , , names]) => names.split(",").includes(name)).flatMap(([, list]) =>
       list.split(",")
     );
+}
+
+/** Models the unit of an elastic network, which writes the file of remote names if it is missing, and removes the file at its stop. */
+export function watchOverlayUnits(machine: FakeMachine): void {
+  const { disk } = machine;
+  const paths = new Map<string, string>();
+  machine.systemd!.watch((name) => {
+    const unit = `${name}.service`;
+    if (!machine.systemd!.active().includes(unit)) {
+      if (paths.has(unit)) disk.removeAll(paths.get(unit)!);
+      return void paths.delete(unit);
+    }
+    const [, , , path, ...lines] = unitCommands(machine, unit, "ExecStartPost").find((argv) =>
+      argv[3]?.startsWith(folder)
+    ) ?? [];
+    if (path === undefined) return;
+    paths.set(unit, path);
+    if (!disk.find(path)) writeText(disk, path, `${lines.join("\n")}\n`);
+  });
 }

@@ -2,7 +2,7 @@
 import type { FakeMachine, FakeProcess, ProgramBehaviour } from "../../../core/sim/mod.ts";
 import { FakePodman } from "../../support/plugins/fake_podman.ts";
 import type { WitnessRecord } from "../world.ts";
-import { setRecords } from "./container_names.ts";
+import { setRecords, watchOverlayUnits } from "./container_names.ts";
 import { copyRenderedFiles, type Launch, launchOf, removeRenderedFiles } from "./launch.ts";
 import { isWitness, Witness, type WitnessHost } from "./witness.ts";
 
@@ -27,6 +27,7 @@ export class HostPrograms {
   #addresses = 0;
 
   constructor(readonly machine: FakeMachine, readonly host: WitnessHost) {
+    watchOverlayUnits(machine);
     machine.onStart((process) => Object.assign(process, { behaviour: this.#start(process) }));
     machine.onExit(({ unit }) => removeRenderedFiles(machine, unit));
   }

@@ -12,6 +12,7 @@ const folders = [
     "/run/khutulun/files",
     "/run/khutulun/trusted",
   ],
+  "/run/containers/networks/aardvark-dns",
   `${unitFolder}/multi-user.target.wants`,
 ];
 
