@@ -4,7 +4,7 @@ import { ContainerFile, podmanRelease } from "./container_file";
 import { addBuild } from "./image_build";
 import { checkCommand, hasCheck, isConfined, refusalFix, refusalOf } from "./image_check";
 import { ImageCache, ImageFacts } from "./image_facts";
-import { buildDigest, isFolder, isReference, localName, nodeName } from "./image_names";
+import { builtName, isFolder, isReference, localName, nodeName } from "./image_names";
 import { stageCommand } from "./image_staging";
 import { loadCommand, StoredImage, storedImageOf, storeStepKey } from "./image_store";
 import { runningMarker } from "./names";
@@ -54,7 +54,7 @@ export class Image {
     this.name = shipped !== null
       ? localName(item, shipped.at("digest").asText())
       : isBuilt
-      ? localName(item, buildDigest(item, context !== null))
+      ? builtName(item, context !== null)
       : given;
     if (given.length == 0 && containerfile === null && !isBuilt && !isFolder(shipped)) {
       panic(

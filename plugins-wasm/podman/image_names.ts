@@ -2,6 +2,8 @@
 import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { containerMap, fnvHash } from "../_shared/inline_files";
 import { podmanName } from "./names";
+import { imagePrefix } from "./pulled_images";
+import { isRendered } from "./reload";
 
 const folderType = "org.khutulun:1.0::Folder";
 
@@ -56,16 +58,25 @@ export function nodeNameOf(itemName: string): string {
   return name.substring(0, name.lastIndexOf("-")).toLowerCase();
 }
 
+/** Returns the name of a built image. Version 0.2.0 also hashed rendered files, and a running container keeps such a name. */
+export function builtName(item: Item, hasContext: bool): string {
+  const earlier = localName(item, buildDigest(item, hasContext, true));
+  return item.owns(imagePrefix + earlier)
+    ? earlier
+    : localName(item, buildDigest(item, hasContext, false));
+}
+
 /**
  * Returns a 64-bit FNV-1a hash of the build inputs: each artifact's name, digest and build options. Without a context
- * folder, every artifact is an input.
+ * folder, every artifact is an input, except for rendered files, which change while the container runs.
  */
-export function buildDigest(item: Item, hasContext: bool): string {
+function buildDigest(item: Item, hasContext: bool, countsRendered: bool): string {
   const names = item.artifacts.keys();
   let text = "";
   for (let i = 0; i < names.length; i++) {
     if (hasContext && names[i] != "context" && names[i] != "containerfile") continue;
     const artifact = item.artifacts.at(names[i]);
+    if (isRendered(artifact) && !countsRendered) continue;
     const options = buildOptions(artifact).join(" ");
     text += `${artifact.at("fileName").asText()} ${artifact.at("digest").asText()} ${options}`;
   }

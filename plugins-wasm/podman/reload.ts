@@ -1,8 +1,10 @@
-import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
 import { quoteAll } from "../_shared/unit_syntax";
 
-const renderedType = "org.khutulun:1.0::RenderedFile";
+export function isRendered(artifact: Json): bool {
+  return artifact.at("types").asTexts().includes("org.khutulun:1.0::RenderedFile");
+}
 
 /**
  * Reloads a container's rendered files without a restart: the unit copies the files, then signals the container.
@@ -27,10 +29,9 @@ export class Reload {
   mounted(name: string): string {
     const artifact = this.item.artifacts.at(name);
     const path = artifact.at("hostPath").asText();
-    const isRendered = artifact.at("types").asTexts().includes(renderedType);
     // Environment files cannot be reloaded, because podman reads them only at start.
     const isOfStart = this.item.properties.textsOr("environment_files", []).includes(name);
-    if (this.signal.length == 0 || !isRendered || isOfStart) return path;
+    if (this.signal.length == 0 || !isRendered(artifact) || isOfStart) return path;
     if (!this.files.includes(name)) {
       this.files.push(name);
       this.paths.push(path);
