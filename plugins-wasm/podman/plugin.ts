@@ -475,6 +475,7 @@ function removeUnused(
   pulled: PulledImages,
 ): void {
   if (steps.length == 0) return;
+  desired.container.reload.removeUnusedCopies(form.text, steps);
   const inherited = inheritedResources(item);
   const unused: string[] = [];
   for (let i = 0; i < item.owned.length; i++) {

@@ -308,6 +308,7 @@ writes:
   - "{quadlets}/{name}.container"
   - "{data}/khutulun.images/*"
   - "{data}/{name}.volumes.sh"
+  - "{runtime}/files/{name}"
 calls: [process, systemd]
 sees: service
 limits: { deadline: 60 s, memory: 128 MiB }

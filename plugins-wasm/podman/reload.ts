@@ -1,4 +1,4 @@
-import { Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Json, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
 import { quoteAll } from "../_shared/unit_syntax";
 
@@ -57,9 +57,24 @@ export class Reload {
     const kill = [podmanPath(), "kill", `--signal=${this.signal}`, container];
     lines.push(`ExecReload=${quoteAll(kill)}`);
     if (this.paths.length > 0) {
-      lines.push(`ExecStopPost=-${quoteAll(["rm", "--recursive", this.copies])}`);
+      lines.push(`ExecStopPost=-${quoteAll(this.removal())}`);
     }
     return lines;
+  }
+
+  /** Appends the step that removes the copies if only the unit's old text has them. The new text removes nothing at the stop. */
+  removeUnusedCopies(oldText: string, after: string[]): void {
+    if (this.paths.length > 0 || !oldText.includes(quoteAll(this.removal()))) return;
+    new Step(
+      `remove ${this.copies}`,
+      this.item.id,
+      `remove the reloadable files of ${this.item.id}`,
+    )
+      .needingAll(after).remove(this.copies, true);
+  }
+
+  private removal(): string[] {
+    return ["rm", "--recursive", this.copies];
   }
 
   private copyOf(path: string): string {
