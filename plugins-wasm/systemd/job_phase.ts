@@ -10,7 +10,13 @@ export function isRunning(state: UnitState): bool {
  * Reports whether a job is set up, and the raw result of its last run for the caller to interpret. systemd forgets a
  * successful run unless the unit has a timer.
  */
-export function reportJob(answer: Answer, state: UnitState, isSetUp: bool): Answer {
+export function reportJob(answer: Answer, state: UnitState | null, isSetUp: bool): Answer {
+  const none = Json.object().set("running", Json.boolean(false));
+  answer.attribute("run", state === null ? none : lastRunOf(state));
+  return isSetUp ? answer.phase("ready") : answer.phase("pending", "It is not set up yet");
+}
+
+function lastRunOf(state: UnitState): Json {
   const run = Json.object();
   const id = state.get("InvocationID");
   const isOver = !isRunning(state);
@@ -21,6 +27,5 @@ export function reportJob(answer: Answer, state: UnitState, isSetUp: bool): Answ
   if (isOver && code == "1") run.set("exit", Json.number(parseFloat(status)));
   if (isOver && (code == "2" || code == "3")) run.setText("signal", status);
   if (state.get("Result") == "timeout") run.set("late", Json.boolean(true));
-  answer.attribute("run", run);
-  return isSetUp ? answer.phase("ready") : answer.phase("pending", "It is not set up yet");
+  return run;
 }

@@ -42,7 +42,7 @@ export class JobSteps {
     if (definition.fenced == this.state.isEnabled) {
       const verb = definition.fenced ? "disable" : "enable";
       const why = definition.fenced
-        ? "do not start the timer of $ at boot"
+        ? "disable the start of the timer of $ at boot"
         : "start the timer of $ at every boot";
       this.step(`${verb} ${unit}`, why.replace("$", this.item.id)).needingAll(keys.slice(0))
         .exec(this.systemctl(["--no-reload", verb, unit]));

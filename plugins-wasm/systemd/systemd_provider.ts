@@ -278,7 +278,8 @@ export class SystemdProvider extends Provider {
     const isDue = item.properties.at("job").textOr("calendar", "").length > 0;
     const isThere = this.files.has(item.id);
     const isSetUp = isThere && (!isDue || this.timerStateOf(item).isLive);
-    const answer = reportJob(new Answer(item.id), this.stateOf(item), isSetUp)
+    const state: UnitState | null = this.isBecomingJob(item) ? null : this.stateOf(item);
+    const answer = reportJob(new Answer(item.id), state, isSetUp)
       .attribute("unit", Json.text(this.unitOf(item)));
     reportLimits(answer, item, this.ineffectiveLimitsOf(item));
     const owned = isThere ? this.resourcesOf(item) : this.variableResources(item);
@@ -327,7 +328,7 @@ export class SystemdProvider extends Provider {
     const location = this.locationOf(item);
     if (this.files.has(item.id)) {
       if (!location.isGenerated) {
-        this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
+        this.step(item, `disable ${unit}`, `disable the start of ${item.id} at boot`)
           .needingAll(needs.slice(0)).joinable()
           .exec(this.systemctl(["--no-reload", "disable", unit]));
         needs.push(`disable ${unit}`);
@@ -534,10 +535,9 @@ export class SystemdProvider extends Provider {
     const text = unitText(item, written, this.request.host);
     const steps = this.jobStepsOf(item);
     let before: string[] = [];
-    const isOther = known.length > 0 && !known.includes("\nType=oneshot\n");
     // A former run-once job stays active after it exits, which would prevent the timer from starting it.
     const isOver = state.get("SubState") == "exited" && !definition.job.isKept;
-    if (state.isLive && (isOther || isOver)) {
+    if (state.isLive && (this.isBecomingJob(item) || isOver)) {
       const why = isOver
         ? `reset ${item.id} so that it can run again`
         : `stop ${item.id}, which is becoming a job`;
@@ -559,6 +559,12 @@ export class SystemdProvider extends Provider {
     steps.schedule(definition, needs);
     steps.handleRequests(definition, unit, isRunning(state), needs);
     this.recordKeys(steps.keys);
+  }
+
+  /** Whether a job still has the unit of a long-running program. That program's run is not a run of the job. */
+  private isBecomingJob(item: Item): bool {
+    const known = this.textOf(item);
+    return known.length > 0 && !known.includes("\nType=oneshot\n");
   }
 
   /** Appends the steps that remove the timer of a former or removed job, and returns their keys. */
@@ -756,7 +762,7 @@ export class SystemdProvider extends Provider {
       keys.push(`link ${unit}`);
     }
     if ((definition.fenced || definition.job.isJob) && state.isEnabled) {
-      this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
+      this.step(item, `disable ${unit}`, `disable the start of ${item.id} at boot`)
         .needingAll(keys.slice(0)).joinable()
         .exec(this.systemctl(["--no-reload", "disable", unit]));
       keys.push(`disable ${unit}`);
@@ -843,14 +849,14 @@ export class SystemdProvider extends Provider {
       if (disabled.length > 0) this.daemonReload(item, reload, disabled);
     }
     if (state.isEnabled) {
-      this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
+      this.step(item, `disable ${unit}`, `disable the start of ${item.id} at boot`)
         .joinable().exec(this.systemctl(["--no-reload", "disable", unit]));
       this.daemonReload(item, reload, [`disable ${unit}`]);
     }
     const known = this.textOf(item);
     const install = this.locationOf(item).isGenerated ? known.indexOf("\n[Install]\n") : -1;
     if (install >= 0) {
-      const why = `do not start ${item.id} at boot`;
+      const why = `disable the start of ${item.id} at boot`;
       const text = known.substring(0, install);
       this.changeFile(item, new UnitFileChange(`write ${unit}`, why, [], [], text));
       this.daemonReload(item, reload, [`write ${unit}`]);

@@ -123,7 +123,7 @@ export class AdoptedContainer {
         .exec(["podman", "update", `--restart=${before}`, this.name], [125]);
     }
     if (!this.isWritten) return;
-    new Step(`disable ${unit}`, item.id, `do not start ${item.id} at boot`)
+    new Step(`disable ${unit}`, item.id, `disable the start of ${item.id} at boot`)
       .exec(systemctl(this.host, ["--no-reload", "disable", unit]));
     new Step(
       `remove ${unit}`,

@@ -37,6 +37,7 @@ const messages = {
   succeeded: "7ad2d189f7e94e70a38c781354912448",
   failedResult: "d9b373ed55a64feb8242e02dbe79a49c",
   exited: "98e322203f7a4ed290d09fe03c09fe15",
+  stopping: "de5b426a63be47a7b6ac3eaac82e2f6f",
   stopped: "9d1aaa27d60140bd96365438aad20286",
 } as const;
 
@@ -73,7 +74,9 @@ export function readJournal(text: string): ObservedRun[] {
     const id = entry?.INVOCATION_ID ?? entry?.USER_INVOCATION_ID;
     if (entry === undefined || typeof id !== "string") continue;
     const atMs = Number(entry.__REALTIME_TIMESTAMP) / 1_000;
-    runs.set(id, advance(runs.get(id) ?? { id, isRunning: true, begunMs: atMs }, entry, atMs));
+    // A process that is stopped because it becomes a job has begun before the first entry.
+    const begun = entry.MESSAGE_ID !== messages.stopping && { begunMs: atMs };
+    runs.set(id, advance(runs.get(id) ?? { id, isRunning: true, ...begun }, entry, atMs));
   }
   return [...runs.values()];
 }

@@ -10,6 +10,7 @@ const ids = {
   exited: "98e322203f7a4ed290d09fe03c09fe15",
   failedResult: "d9b373ed55a64feb8242e02dbe79a49c",
   failed: "be02cf6855d2428ba40df7e9d022f03d",
+  stopping: "de5b426a63be47a7b6ac3eaac82e2f6f",
   stopped: "9d1aaa27d60140bd96365438aad20286",
 };
 
@@ -119,4 +120,9 @@ Deno.test("an interrupted job run is not repeated if an equivalent run has succe
       })?.repeats;
     assert.deepEqual([repeats("succeeded"), repeats("failed")], [undefined, 2]);
   }
+});
+
+Deno.test("a process that is stopped in order to become a job has no start time", () => {
+  const runs = readJournal(journal(["stopping", "old"], ["stopped", "old"], ["starting", "new"]));
+  assert.deepEqual(runs.map(({ begunMs }) => begunMs), [undefined, startMs + 2_000]);
 });
