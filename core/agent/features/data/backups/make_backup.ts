@@ -14,7 +14,11 @@ import { redactOutput } from "../../../runtime/context/commands.ts";
 import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import { loadRedactor } from "../../../services/state/redaction.ts";
-import type { ServiceState } from "../../../services/state/service_state.ts";
+import {
+  phaseOf,
+  readServiceState,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
 import { copySourceId, findCopySource } from "../directories/moved_data.ts";
 import { oldDataNotices } from "../directories/old_data.ts";
 import { recordFailure, recordWarning } from "./backup_alerts.ts";
@@ -45,6 +49,8 @@ export interface MakeOptions extends PrepareOptions {
 }
 
 const commandMsMax = 6 * 60 * 60 * 1_000;
+const startMsMax = 5 * 60_000;
+const startPollMs = 250;
 
 /** One backup of a group of local directories: all directories are saved, or none. The caller holds the queue claim. */
 export class BackupRun {
@@ -198,6 +204,7 @@ export class BackupRun {
   async #runAfterCommand(backup: string): Promise<void> {
     if (this.#group[0].rule.after === undefined) return;
     try {
+      if (this.#group[0].rule.stops) await this.#waitUntilStarted();
       await this.#runCommand("after");
     } finally {
       await changeSeries(
@@ -205,6 +212,20 @@ export class BackupRun {
         this.#group,
         (before) => ({ ...before, underway: { backup } }),
       );
+    }
+  }
+
+  /** Waits for the restart of the instance in which the command runs. If the restart fails, so does the command. */
+  async #waitUntilStarted(): Promise<void> {
+    const { clock, membership, store } = this.#context;
+    const deadlineMs = clock.monotonicMs() + startMsMax;
+    while (clock.monotonicMs() < deadlineMs && !this.#signal.aborted) {
+      const state = await readServiceState(store, this.#state.ref, membership, "newest");
+      const user = state.graph && commandInstanceOf(state, this.#group);
+      if (user?.want !== "running" || !/^(stopped|pending|starting)$/.test(phaseOf(state, user))) {
+        return;
+      }
+      await clock.sleep(startPollMs);
     }
   }
 
