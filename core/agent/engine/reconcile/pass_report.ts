@@ -36,11 +36,16 @@ export async function reportPass(
   const { context, generation: acted, items, records, signal } = pass;
   const { bus, clock, host, membership, store } = context;
   const { state, previousStatus } = pass.subject;
-  const holds = pass.hooks.call("heldData").flat();
   const findings = await collectFindings(pass);
   // The result of an interrupted health check is meaningless. The next pass writes the status.
   if (signal.aborted) return { problems: [] };
-  const { removed, tornDown, finish } = await finishTombstones(pass, pending);
+  const { released, removed, tornDown, finish } = await finishTombstones(pass, pending);
+  const heldData = () => pass.hooks.call("heldData").flat();
+  // A directory that stays on the disk has no removal step, so the ledger has released it only now.
+  if (heldData().some(({ directory }) => released.includes(directory.id))) {
+    await pass.hooks.run("afterPass");
+  }
+  const holds = heldData();
   const ledgerProblem = await updateLedger(pass);
   const at = formatRfc3339(clock.nowMs());
   const { requeueAfterMs, ...draining } = pass.drainer.settle({
@@ -58,7 +63,12 @@ export async function reportPass(
     pass.requeueAfter(rerenderDelayMs);
   }
   // So do the DNS names on container networks.
-  if (status.isNews && items.some(({ item }) => item.properties.replicas !== undefined)) {
+  if (
+    status.isNews &&
+    items.some(({ item }) =>
+      (item.properties.replicas ?? item.properties.former_networks) !== undefined
+    )
+  ) {
     pass.requeueAfter(0);
   }
   const involvesHost = items.length > 0 || previousStatus !== undefined || removed.length > 0;

@@ -22,6 +22,8 @@ export async function finishTombstones(
   pending: readonly Step[],
 ): Promise<{
   readonly removed: ObservedSpec["removed"];
+  /** The items that no longer own anything on this host. */
+  readonly released: readonly string[];
   /** The acknowledgements for the removed programs that still serve, and whose relationships are torn down. */
   readonly tornDown: readonly string[];
   /**
@@ -69,6 +71,7 @@ export async function finishTombstones(
   }
   return {
     removed: gone.map(({ id, epoch }) => ({ id, epoch })),
+    released: cleared,
     tornDown: local.filter((each) =>
       !isTearingDown && each.handsOver && each.handover?.precedes.length && !gone.includes(each)
     ).map(teardownAcknowledgement),
