@@ -219,7 +219,9 @@ export class HostPlanner {
       purgedKept: new Set(here.filter(({ purgesKept }) => purgesKept).map(({ id }) => id)),
       resting,
     });
-    const asked = askable.filter(({ item }) => !answers.problems.has(item.id));
+    const asked = askable.filter(({ item: { id } }) =>
+      !answers.problems.has(id) && !waiting.has(id)
+    );
     const enter = enterInstances(this, snapshot.resolver);
     const start = { asked, items, clout: snapshot.clout, enter };
     let wrapped = steps;
