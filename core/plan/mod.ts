@@ -189,3 +189,4 @@ export type { HostShare } from "./placement/inventory.ts";
 export { mayBeOnShare } from "./policies/shared_directories.ts";
 export { withQualifiedReferences } from "./graph/inner_references.ts";
 export { withApplicableTargets } from "./policies/substituted_targets.ts";
+export { portsClaimedBy, portsHeldBy } from "./instances/ports.ts";

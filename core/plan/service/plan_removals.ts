@@ -1,6 +1,7 @@
 import type { CurrentService } from "./current_service.ts";
 import { mayHoldData } from "../instances/held_data.ts";
 import type { Instance } from "../instances/instance.ts";
+import { portsClaimedBy, portsHeldBy } from "../instances/ports.ts";
 import type { InstanceChange, ServicePlanInput } from "./service_plan.ts";
 
 /**
@@ -26,12 +27,14 @@ class RemovalPlanner {
   readonly #current: CurrentService;
   readonly #wanted: ReadonlyMap<string, Instance>;
   readonly #wantedPlaces: ReadonlySet<string>;
+  readonly #wantedPorts: ReadonlySet<string>;
 
   constructor(wanted: readonly Instance[], input: ServicePlanInput, current: CurrentService) {
     this.#input = input;
     this.#current = current;
     this.#wanted = new Map(wanted.map((each) => [each.id, each]));
     this.#wantedPlaces = new Set(wanted.map(placeOf));
+    this.#wantedPorts = new Set(wanted.flatMap(portsClaimedBy));
   }
 
   /** Creates tombstones for the instances that are no longer desired on their current host. */
@@ -115,11 +118,12 @@ class RemovalPlanner {
   }
 
   /**
-   * Whether a moving instance may keep serving until its replacement is ready. Its host must be up, and the instance
-   * must not be exclusive.
+   * Whether a moving instance may keep serving until its replacement is ready. Its host must be up, the instance
+   * must not be exclusive, and no other instance may need its port.
    */
-  #mayServe({ id, vertex, host, want }: Instance): boolean {
-    if (want === "stopped") return false;
+  #mayServe(instance: Instance): boolean {
+    const { id, vertex, host, want } = instance;
+    if (want === "stopped" || this.#losesPort(instance)) return false;
     // Any further writes by the old instance would be missing from the restored data.
     const { restores = [] } = this.#input;
     if (restores.some(({ item, users }) => item === id || users.includes(id))) return false;
@@ -127,6 +131,11 @@ class RemovalPlanner {
     const properties = this.#input.clout?.vertexes.get(vertex)?.properties;
     return (liveness === "alive" || liveness === "suspect") &&
       properties?.get("exclusive") !== true;
+  }
+
+  #losesPort(instance: Instance): boolean {
+    return [...portsClaimedBy(instance), ...portsHeldBy(this.#input.before!, instance)]
+      .some((port) => this.#wantedPorts.has(port));
   }
 
   #change(

@@ -1,16 +1,17 @@
 /**
  * Delays the start of instances until the removed programs that precede them (`Handover.precedes`) are gone. A plan orders its own steps,
  * so an instance is held only if the removal happens on another host, or is held itself. The pass does not wait, because the other host may
- * be waiting for this host's status.
+ * be waiting for this host's status. An instance also waits for a replica that has moved away or was scaled down, and still has its port.
  *
  * If a program keeps serving, the instances wait only for the teardown of the relationships to that program.
  */
 import { problem } from "../../../base/mod.ts";
-import type { HostPlan, Instance } from "../../../plan/mod.ts";
+import { type HostPlan, type Instance, portsHeldBy } from "../../../plan/mod.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { teardownAcknowledgement } from "../../services/state/handovers.ts";
 import { isRemoved } from "../../services/state/service_state.ts";
+import { leavingPrograms } from "../host_plan/released.ts";
 import { isPartOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 import { markBusy } from "./plan_run.ts";
@@ -43,6 +44,9 @@ export function holdForPredecessors(pass: PassState, planned: Planned): boolean 
       }
     }
   }
+  for (const [id, holder] of portHolders(pass, planned, started)) {
+    waits.set(id, `It waits for the removal of ${holder}, which has its port`);
+  }
   // The start gate of a local dependent would block the pass.
   for (const [id, what] of waits) {
     for (const { item, needs } of starting) {
@@ -58,6 +62,28 @@ export function holdForPredecessors(pass: PassState, planned: Planned): boolean 
     pass.requeueAfter(removalPollMs);
   }
   return waits.size > 0;
+}
+
+/** Returns, for each starting instance, a removed program on this host that may still listen on one of the instance's ports. */
+function portHolders(
+  { context: { host }, subject: { state } }: PassState,
+  { items }: Planned,
+  started: ReadonlySet<string>,
+): ReadonlyMap<string, string> {
+  const local = state.instances.filter((each) => each.host === host);
+  const graph = { clout: state.graph!.spec.clout, instances: local };
+  const portsOf = (each: Instance): string[] => portsHeldBy(graph, each);
+  const leaving = new Set(leavingPrograms(items).map(({ item }) => item.id));
+  const holders = new Map(
+    local.filter(({ handover, id }) => leaving.has(id) && !handover)
+      .flatMap((each) => portsOf(each).map((port) => [port, each.id])),
+  );
+  if (holders.size === 0) return new Map();
+  return new Map(
+    local.filter(({ id, want }) => want === "running" && started.has(id)).flatMap((each) =>
+      portsOf(each).filter((port) => holders.has(port)).map((port) => [each.id, holders.get(port)!])
+    ),
+  );
 }
 
 /** Whether the teardown of a relationship to a serving program is pending and is not part of the plan. */

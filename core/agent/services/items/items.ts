@@ -5,6 +5,8 @@ import {
   isVisibleTo,
   isWorkload,
   partsOfInstanceId,
+  portsClaimedBy,
+  portsHeldBy,
   type ResourceId,
   ruledProperties,
   runsAtDeploy,
@@ -25,6 +27,7 @@ import { type Callers, callersOf } from "../state/open_ports.ts";
 import { podOf, sharesPodCheck } from "../state/pods.ts";
 import { literalValuesFile, valuesFile } from "../state/secret_values.ts";
 import { secretPath, secretsOf, secretValuesOf } from "../state/secrets_read.ts";
+import { observedHere } from "../state/service_state.ts";
 import { trustedDirectory } from "../state/trusted_ends.ts";
 import { isSandboxed, runAsOf, withRunAs } from "../users/run_as.ts";
 import type { BuiltItem, Obstacle, ServiceSnapshot } from "./built_item.ts";
@@ -220,18 +223,18 @@ function withSecrets(
   };
 }
 
-/** Names the removed programs that may still listen on a port, and that stop before the port's new workload starts. */
+/** Names the removed and moved programs that may still listen on a port, and that stop before the port's new workload starts. */
 function formerHolders({ snapshot }: ItemValues, port: Instance): JsonObject {
-  const holders = port.claims.length === 0
-    ? []
-    : snapshot.instances.flatMap(({ handover, host, id }) => {
-      const hasHeld = host === port.host &&
-        handover?.ports.some(({ kind, number }) =>
-          port.claims.some((claim) => claim.kind === kind && claim.key === String(number))
-        );
-      const { fronts = [], unit } = hasHeld && snapshot.attributes.get(id) || {};
-      return unit === undefined ? [] : { attributes: { fronts, unit }, properties: {} };
-    });
+  const [claimed] = port.want === "absent" ? [] : portsClaimedBy(port);
+  if (claimed === undefined) return {};
+  const holders = snapshot.instances.flatMap((each) => {
+    if (each.want !== "absent" || each.host !== port.host) return [];
+    if (!portsHeldBy(snapshot, each).includes(claimed)) return [];
+    // The snapshot has the attributes of a moved program's new instance.
+    const local = snapshot.state && observedHere(snapshot.state, each)?.attributes;
+    const { fronts = [], unit } = local ?? snapshot.attributes.get(each.id) ?? {};
+    return unit === undefined ? [] : { attributes: { fronts, unit }, properties: {} };
+  });
   return holders.length > 0 ? { former_holders: holders } : {};
 }
 
