@@ -1,9 +1,11 @@
 import { type Clout, type Edge, hasType, type Vertex } from "../../clout/mod.ts";
 import { dependencyType } from "../graph/dependency_order.ts";
+import { outermost } from "../graph/inside.ts";
 import type { Instance } from "../instances/instance.ts";
 import { Targets } from "../instances/targets.ts";
 import type { HostPlan, InstanceChange, Interruption } from "./service_plan.ts";
 import { maxUnavailable, type UpdateRule } from "../runtime/rolling_update.ts";
+import { scheduleOf } from "../schedules/schedule.ts";
 
 export interface MarkDowntimeInput {
   /** The desired graph. */
@@ -11,6 +13,8 @@ export interface MarkDowntimeInput {
   readonly rules: ReadonlyMap<string, UpdateRule>;
   /** The instances that are currently serving, on their current hosts. */
   readonly serving: readonly Instance[];
+  /** The planned instances. */
+  readonly instances: readonly Instance[];
   readonly changes: readonly InstanceChange[];
   readonly hosts: readonly Pick<HostPlan, "steps">[];
   /** Instances that restart later, without a step in the plan. */
@@ -19,15 +23,16 @@ export interface MarkDowntimeInput {
 
 /**
  * Marks the changes that cause downtime: the restart of a node's `only` serving replica, or of all its replicas
- * `together`. A move causes no downtime unless the instance is exclusive, because the old instance serves until the new
- * instance is ready.
+ * `together`. A move causes no downtime if the old instance serves until the new instance is ready.
  */
 export function markDowntime(input: MarkDowntimeInput): readonly InstanceChange[] {
   const { clout, rules, serving, changes } = input;
   const stops = stoppingIds(input);
   const away = new Map<string, "only" | "together">();
   const nodeOf = ({ vertex }: Instance) => clout.vertexes.get(vertex)?.name ?? "";
-  for (const [node, replicas] of Map.groupBy(serving, nodeOf)) {
+  const removed = new Set(changes.flatMap(({ change, id }) => change === "remove" ? id : []));
+  const staying = serving.filter(({ id }) => !removed.has(id));
+  for (const [node, replicas] of Map.groupBy(staying, nodeOf)) {
     const rule = rules.get(node);
     if (rule === undefined || !replicas.every(({ id }) => stops.has(id))) continue;
     const isTogether = replicas.length > 1 &&
@@ -43,8 +48,6 @@ export function markDowntime(input: MarkDowntimeInput): readonly InstanceChange[
 }
 
 export interface MarkInterruptionsInput extends Omit<MarkDowntimeInput, "rules"> {
-  /** The planned instances. */
-  readonly instances: readonly Instance[];
   /** Returns why a client's requests cannot be drained from a replica, or `undefined` if they can. */
   readonly whyNotDrained: (
     client: Vertex,
@@ -71,6 +74,15 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
     servingIds.has(id) || surge || successors.has(clout.vertexes.get(vertex)!.name)
   );
   const targets = new Targets(clout, instances);
+  const programs = running.filter(({ vertex }) => !scheduleOf(clout.vertexes.get(vertex)));
+  const members = Map.groupBy(
+    programs,
+    ({ index, vertex }) => `${outermost(clout, clout.vertexes.get(vertex)!).id} ${index}`,
+  );
+  // The programs inside a pod or a container answer on its ports.
+  const withMembers = (target: Instance): Instance[] => [
+    ...new Set([target, ...members.get(`${target.vertex} ${target.index}`) ?? []]),
+  ];
   /** By the id of the replica, and then by client. */
   const found = new Map<string, Map<string, Interruption>>();
   for (const source of stops.size + arriving.size > 0 ? sources : []) {
@@ -78,7 +90,7 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
     for (const edge of vertex.edges) {
       const why = whyNotDrained(vertex, edge, clout.vertexes.get(edge.target)!);
       if (why === undefined) continue;
-      for (const { id, surge } of targets.of(source, edge)) {
+      for (const { id, surge } of targets.of(source, edge).flatMap(withMembers)) {
         const isEarly = arriving.has(id) && !surge && !hasType(edge, dependencyType);
         if (!isEarly && (!stops.has(id) || id === source.id)) continue;
         const cause = isEarly ? "watch" : why;
@@ -96,19 +108,15 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
 
 /** Returns the ids of the instances that stop before their new version starts. */
 function stoppingIds(
-  { clout, serving, changes, hosts, restarting }: Omit<MarkDowntimeInput, "rules">,
+  { changes, hosts, instances, restarting }: Omit<MarkDowntimeInput, "rules">,
 ): Set<string> {
   const steps = hosts.flatMap((each) => each.steps);
   const started = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
+  const handingOver = new Set(instances.flatMap(({ handsOver, id }) => handsOver ? id : []));
   return new Set(
     changes.filter(({ id, change }) =>
       change === "update" && (started.has(id) || restarting?.has(id)) ||
-      change === "move" && isExclusive(id)
+      change === "move" && !handingOver.has(id)
     ).map(({ id }) => id),
   );
-
-  function isExclusive(id: string): boolean {
-    const vertex = serving.find((each) => each.id === id)?.vertex ?? "";
-    return clout.vertexes.get(vertex)?.properties.get("exclusive") === true;
-  }
 }

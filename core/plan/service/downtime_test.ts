@@ -13,9 +13,13 @@ import { readUpdateRules } from "../runtime/rolling_update.ts";
 function away(
   serving: string,
   changes: string,
-  { parallel, kept = "" }: { parallel?: number; kept?: string } = {},
+  { parallel, kept = "", handsOver = "" }: {
+    parallel?: number;
+    kept?: string;
+    handsOver?: string;
+  } = {},
 ): Record<string, string> {
-  const clout = graph({ web: {}, lock: { properties: { exclusive: true } } });
+  const clout = graph({ web: {} });
   const instances = serving.split(" ").map((id) => {
     const name = id.split("-")[0];
     return { id, vertex: [...clout.vertexes.values()].find((each) => each.name === name)!.id };
@@ -28,7 +32,13 @@ function away(
     .map(({ id }) => ({ item: id, gate: "start" }) as Step);
   const hosts = [{ steps } as unknown as HostPlan];
   const rules = readUpdateRules(clout, parallel === undefined ? {} : { parallel });
-  const marked = markDowntime({ clout, rules, serving: instances, changes: told, hosts });
+  const marked = markDowntime({
+    ...{ clout, rules, serving: instances, changes: told, hosts },
+    instances: instances.map((each) => ({
+      ...each,
+      ...each.id === handsOver && { handsOver: true },
+    })),
+  });
   return Object.fromEntries(marked.flatMap((each) => each.away ? [[each.id, each.away]] : []));
 }
 
@@ -47,7 +57,14 @@ Deno.test("markDowntime() counts all replicas of a node that has a fixed count",
   }));
   const changes = serving.map(({ id }) => ({ id, change: "update", host: "a", reasons: [] }));
   const steps = serving.map(({ id }) => ({ item: id, gate: "start" }));
-  const input = { clout, rules: readUpdateRules(clout), serving, changes, hosts: [{ steps }] };
+  const input = {
+    clout,
+    rules: readUpdateRules(clout),
+    serving,
+    instances: serving,
+    changes,
+    hosts: [{ steps }],
+  };
   assert.deepEqual(markDowntime(input as unknown as MarkDowntimeInput), changes);
 });
 
@@ -57,7 +74,11 @@ Deno.test("markDowntime() marks replicas that restart together", () => {
   assert.deepEqual(away("web-0 web-1", "web-0 update, web-1 unchanged", { parallel: 2 }), {});
 });
 
-Deno.test("markDowntime() marks a move only if the instance is exclusive", () => {
-  assert.deepEqual(away("web-0", "web-0 move"), {});
-  assert.deepEqual(away("lock-0", "lock-0 move"), { "lock-0": "only" });
+Deno.test("markDowntime() marks a move only if the old instance stops first", () => {
+  assert.deepEqual(away("web-0", "web-0 move", { handsOver: "web-0" }), {});
+  assert.deepEqual(away("web-0", "web-0 move"), { "web-0": "only" });
+});
+
+Deno.test("markDowntime() does not count the replicas that the change removes", () => {
+  assert.deepEqual(away("web-0 web-1", "web-0 update, web-1 remove"), { "web-0": "only" });
 });

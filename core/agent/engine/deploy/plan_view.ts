@@ -83,6 +83,7 @@ function changesOf(
   const known = {
     clout,
     serving,
+    instances: service.instances,
     hosts,
     ...withCertificateChanges({ ...service, changes }, graphs),
   };
@@ -91,7 +92,6 @@ function changesOf(
     ...known,
     changes: withUpdateOrder(marked, { service, restarting }),
     restarting: new Set([...known.restarting ?? [], ...restarting ?? []]),
-    instances: service.instances,
     whyNotDrained,
   });
 }
