@@ -3,7 +3,15 @@
  * If anything depends on those, the surge replica is temporary, and the old replica restarts in place.
  */
 import { hasCapability, type ServiceRef } from "../../../base/mod.ts";
-import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
+import {
+  Call,
+  type Clout,
+  type Edge,
+  hasType,
+  readGraphCall,
+  type Value,
+  type Vertex,
+} from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   externalNodeOf,
@@ -106,8 +114,23 @@ function needsStableAddress({ vertexes }: Clout, isMember: (vertex: Vertex) => b
     return client.edges.some((edge) => {
       const target = vertexes.get(edge.target);
       if (target === undefined || !isMember(target)) return false;
-      if (exposesReplicas(edge)) return !(isLoadBalancer(client) && targetsAllReplicas(edge));
+      if (exposesReplicas(edge)) {
+        return !isLoadBalancer(client) || !targetsAllReplicas(edge) ||
+          readsRelationship(client.properties, edge);
+      }
       return mayBeProxy && scheduleOf(client) === undefined;
     });
   });
+}
+
+/** Whether a value reads an attribute of one of its node's relationships, such as `endpoints`. */
+function readsRelationship(value: Value, edge: Edge): boolean {
+  const read = value instanceof Call ? readGraphCall(value)?.path.edge : undefined;
+  if (read) return read.name === edge.name && read.index === edge.index;
+  const parts = value instanceof Call
+    ? value.args
+    : value instanceof Map
+    ? [...value.values()]
+    : value;
+  return Array.isArray(parts) && parts.some((each) => readsRelationship(each, edge));
 }
