@@ -5,7 +5,7 @@
  * `api.withheld`. The names of a running container are edited in podman's own file. For the next start, an environment
  * file gives the unit the suffix. Both files are in `/run`, so after a boot every container has its names.
  */
-import { Host, Item, listDirectory, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { Host, Item, Json, listDirectory, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { aliasSuffixVariable, aliasSuffixWord, withheldSuffix } from "../_shared/withheld_names";
 import { podmanLines, runtimeRoot, validNames } from "./aardvark";
 import { podmanName } from "./names";
@@ -94,22 +94,34 @@ export class LocalNames {
     }
   }
 
+  /** Like `observe`, but only withholds the names of the given replicas, if they run on the network. */
+  observeDraining(replicas: Json[]): void {
+    const running = namesByContainer(podmanLines(this.host, this.network));
+    for (let i = 0; i < replicas.length; i++) {
+      const container = podmanName(replicas[i].at("name").asText());
+      const names = validNames(replicas[i].at("aliases").asTexts());
+      if (running.has(container) && !hasNames(running.get(container), names, false)) {
+        this.toWithhold.push([container].concat(names).join(","));
+      }
+    }
+  }
+
   /** Appends the step that publishes names, and returns its key. */
   publish(): string[] {
-    return this.change("publish", this.toPublish, []);
+    return this.change("publish", this.toPublish, [], this.item.id);
   }
 
   /** Appends the step that withholds names. It runs after the steps that publish other replicas, so that a name always resolves. */
-  withhold(after: string[]): void {
-    this.change("withhold", this.toWithhold, after);
+  withhold(after: string[], id: string): void {
+    this.change("withhold", this.toWithhold, after, id);
   }
 
-  private change(verb: string, entries: string[], after: string[]): string[] {
+  /** @param id The id of the network's instance. */
+  private change(verb: string, entries: string[], after: string[], id: string): string[] {
     if (entries.length == 0) return [];
-    const id = this.item.id;
     const containers = entries.map<string>((entry: string): string => entry.split(",")[0]);
     const key = `${verb} local names of ${id}`;
-    new Step(key, id, `${verb} the DNS names of ${containers.join(", ")} on ${id}`)
+    new Step(key, this.item.id, `${verb} the DNS names of ${containers.join(", ")} on ${id}`)
       .needingAll(after)
       .exec(["sh", "-ec", script, verb, runtimeRoot(this.host), this.network].concat(entries));
     return [key];

@@ -1,6 +1,7 @@
 import { Answer, Host, Item, Json, readFile, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { probe, probeExists } from "../_shared/probe";
 import { ElasticSegment, elasticSuffix, subnetClaim } from "./elastic_segment";
+import { FormerNames, observeFormerNames } from "./former_names";
 import { Isolation } from "./isolation";
 import { LocalNames } from "./local_names";
 import { podmanName, runningMarker } from "./names";
@@ -17,6 +18,7 @@ const optionsPrefix = "other:network made:";
 export class Network {
   readonly isolation: Isolation;
   private readonly localNames: LocalNames;
+  private formerNames: FormerNames[] = [];
   /** The steps that must precede the start of the network's unit. */
   private unitNeeds: string[] = [];
   private readonly name: string;
@@ -87,6 +89,7 @@ export class Network {
       this.isFormerUnused = users.isOk && users.stdout.trim() == "";
     }
     this.localNames.observe(this.hasOverlay);
+    this.formerNames = observeFormerNames(this.item, this.host);
     const span = this.span;
     if (span === null) return;
     if (this.isMissing && recordedMtu(this.item) == 0) span.observeMtu();
@@ -118,7 +121,8 @@ export class Network {
       if (!span.isAttached) this.unitNeeds = this.unitNeeds.concat(remote);
       published = published.concat(remote);
     }
-    this.localNames.withhold(published);
+    this.localNames.withhold(published, this.item.id);
+    for (let i = 0; i < this.formerNames.length; i++) this.formerNames[i].withdraw(published);
   }
 
   /** Returns the network's unit definition for the systemd plugin, or `null` if the network has no unit. */

@@ -15,13 +15,21 @@ const script = 'umask 077; mkdir -p "${0%/*}"; new=${0%/*}.${0##*/}; ' +
   'pid=$(grep -s . "${0%/*}/aardvark.pid") || exit 0; ' +
   'if grep -qs aardvark "/proc/$pid/comm"; then kill -HUP "$pid"; fi';
 
+/** The suffix marks the file as an internal network, so that the file gives no container access to external DNS. */
+export function remoteNamesPath(host: Host, itemName: string): string {
+  return `${aardvarkFolder(host)}/${podmanName(itemName)}.remote%int`;
+}
+
+export function remoteNamesCommand(path: string, lines: string[]): string[] {
+  return ["sh", "-ec", script, path].concat(lines);
+}
+
 export class RemoteNames {
   private readonly path: string;
 
   /** @param id The network's VXLAN id. */
   constructor(private readonly item: Item, private readonly host: Host, private readonly id: u32) {
-    // The suffix marks the file as an internal network, so that the file gives no container access to external DNS.
-    this.path = `${aardvarkFolder(host)}/${podmanName(item.name)}.remote%int`;
+    this.path = remoteNamesPath(host, item.name);
   }
 
   /** Returns the file's lines for the members whose flag is set: `isWanted` or `isListed`. */
@@ -76,7 +84,7 @@ export class RemoteNames {
 
   /** Returns the command that writes the file, or removes the file if there are no lines. */
   command(lines: string[]): string[] {
-    return ["sh", "-ec", script, this.path].concat(lines);
+    return remoteNamesCommand(this.path, lines);
   }
 
   /** Like `command`, but keeps an existing file, which the agent has written from the reported phases. */

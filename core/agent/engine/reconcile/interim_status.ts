@@ -132,9 +132,22 @@ export class InterimStatus {
     return this.#mutex.run(() => this.#writeStatus()).catch(() => {});
   }
 
+  /** Other hosts compare a container's `joined` networks with the names that this host reports. */
+  #addNewNetworks(): void {
+    const { attributes: known, context: { clock }, items } = this.#pass;
+    for (const { item: { epoch, id, revision, want } } of items) {
+      const attributes = known.get(id);
+      if (want !== "running" || attributes?.network_name === undefined) continue;
+      if (this.#pass.previous(id)?.attributes.network_name === attributes.network_name) continue;
+      const since = formatRfc3339(clock.nowMs());
+      this.#updates.getOrInsert(id, { id, phase: "pending", since, attributes, epoch, revision });
+    }
+  }
+
   async #writeStatus(): Promise<void> {
     const { context: { store, host }, boot, drainer: { entries }, slots, subject } = this.#pass;
     const { state, previousStatus: previous } = subject;
+    this.#addNewNetworks();
     const others = previous?.items.filter((each) => !this.#updates.has(each.id)) ?? [];
     const spec: ObservedSpec = {
       acted: previous?.acted ?? 0,

@@ -33,6 +33,8 @@ export interface Member {
   readonly runs: boolean;
   /** A container with `may_exit` stays ready after its exit. */
   readonly hasExited: boolean;
+  /** The member's current version is not on this network. */
+  readonly isElsewhere?: boolean;
 }
 
 /** Whether a node is a container network with a DNS server. */
@@ -58,7 +60,7 @@ export function membersOf(service: Service, parts: readonly Instance[]): Member[
   const { clout, instances, state } = service;
   const partOn = new Map(parts.map((each) => [each.host, each]));
   const byHost = Map.groupBy(instances, ({ host }) => host);
-  return instances.flatMap((instance) => {
+  return instances.flatMap((instance): Member[] => {
     const part = partOn.get(instance.host);
     const vertex = clout.vertexes.get(instance.vertex);
     const { handover } = instance;
@@ -80,14 +82,13 @@ export function membersOf(service: Service, parts: readonly Instance[]): Member[
       observedHere(state, instance)?.attributes.exited === true;
     const runs = (instance.want === "running" || instance.handsOver === true) && !hasExited &&
       runningPhases.has(servingPhaseOf(state, instance)) && !isUnprovenSurge(state, instance);
-    // A start withholds a replica's names on all its networks, so the replica that serves instead must be on all of them.
-    const isOnAll = [part, ...networks].every((each) => hasJoined(state, instance, each) !== false);
-    const serves = runs && isOnAll &&
+    const isElsewhere = hasJoined(state, instance, part) === false;
+    const serves = runs && !isElsewhere &&
       withPrograms(clout, local, instance).every((each) =>
         servingPhaseOf(state, each) === "ready" && !isDraining(state, each) &&
         !isUnprovenSurge(state, each)
       );
-    return [{ instance, part, serves, runs, hasExited }];
+    return [{ instance, part, serves, runs, hasExited, isElsewhere }];
   });
 }
 
@@ -110,11 +111,18 @@ export function networksListing(state: ServiceState, replica: Instance): Instanc
     .filter(({ host, want }) => want === "running" && !state.away.has(host));
 }
 
-/** Whether the current version of a container is on a network. Returns `undefined` if its host has not reported that. */
-function hasJoined(state: ServiceState, instance: Instance, part: Instance): boolean | undefined {
+/**
+ * Whether the current version of a container is on a network. Returns `undefined` if its host has not reported that. A host reports
+ * a network no later than the containers that have joined it.
+ */
+export function hasJoined(
+  state: ServiceState,
+  instance: Instance,
+  part: Instance,
+): boolean | undefined {
   const joined = observedHere(state, instance)?.attributes.joined;
-  const name = Array.isArray(joined) && observedHere(state, part)?.attributes.network_name;
-  return Array.isArray(joined) && name ? joined.includes(name) : undefined;
+  const name = observedHere(state, part)?.attributes.network_name;
+  return Array.isArray(joined) ? joined.some((each) => each === name) : undefined;
 }
 
 /** Returns a member and the long-running programs inside it. */

@@ -4,6 +4,7 @@ import { type Instance, partsOfInstanceId, scheduleOf, slotOf } from "../../../p
 import { observedHere, phaseOf } from "../state/service_state.ts";
 import type { ItemValues } from "./item_values.ts";
 import { hasSubnet, type Member, membersOf, partsOf, resolvesNames } from "./network_members.ts";
+import { formerNetworks, isWithheldInTransition } from "./network_transitions.ts";
 
 /** The claim with a container's offset in its host's block of addresses. */
 const addressClaim = "network-address";
@@ -14,6 +15,7 @@ const addressClaim = "network-address";
  * - `replicas`: this host's containers and pods of the nodes that have several replicas.
  * - `overlay.peers`: the addresses of an elastic network's other hosts. `leavingPeers` have yet to remove the network.
  * - `overlay.members`: the containers on those hosts. `isWanted` depends only on the graph.
+ * - `former_networks`: the networks that this host is removing, with the replicas that their names must no longer lead to.
  *
  * `isListed` depends on the reported phases, and determines the DNS answers.
  */
@@ -45,23 +47,34 @@ export function networkProperties(values: ItemValues, network: Instance): JsonOb
     aliases: namesOf(member.instance),
     isListed: member.serves || !isServed(member),
   }));
-  const local: JsonObject = replicas.length > 0 ? { replicas } : {};
+  const former = formerNetworks(
+    snapshot,
+    network.host,
+    members.map(({ instance }) => instance),
+    (each) => aliasesOf(values, each),
+  );
+  const local: JsonObject = {
+    ...replicas.length > 0 && { replicas },
+    ...former.length > 0 && { former_networks: former },
+  };
   if (!hasSubnet(network)) return local;
+  const here = members.filter(({ part }) => part === network).map(({ instance }) => instance);
   const remote = members.flatMap((member) => {
-    const { instance, part, hasExited, runs, serves } = member;
+    const { instance, part, hasExited, isElsewhere, runs, serves } = member;
     const claim = instance.claims.find(({ name }) => name === addressClaim);
     const isWanted = instance.want === "running";
     if (part === network || claim === undefined || !isWanted && !instance.handsOver) return [];
     // Fail open if no replica is known to run, because a report can arrive after the first query.
-    const isFallback = runs ||
-      isWanted && !hasExited && !replicasOf(instance).some(({ runs }) => runs);
+    const isFallback = !isElsewhere &&
+      (runs || isWanted && !hasExited && !replicasOf(instance).some(({ runs }) => runs));
     return [{
       name: snapshot.nameOf(instance.id),
       aliases: namesOf(instance),
       part: part.id,
       number: Number(claim.key),
       isWanted,
-      isListed: isServed(member) ? serves : isFallback,
+      isListed: (isServed(member) ? serves : isFallback) &&
+        !isWithheldInTransition(snapshot, network, here, instance),
     }];
   });
   const peers = (isLeaving: boolean) =>
