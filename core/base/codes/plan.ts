@@ -14,6 +14,7 @@ export const planCodes = {
   PLAN_SOURCE: "The source of a directory changes while programs write to it",
   PLAN_STAYS: "An instance stays on its host because no other host can take it",
   PLAN_NETWORK_FIXED: "A change would modify an existing network, or reuse its subnet",
+  PLAN_NETWORK_MOVE: "Containers move to another network, and can lose requests to each other",
   PLAN_NETWORK_SPANS: "An elastic network extends to several hosts, without encryption",
   PLAN_STOPPED: "An instance stays stopped until a command starts it",
   PLAN_STOP_FIRST: "An update cannot start the new version before it stops the old version",

@@ -41,6 +41,7 @@ import { planOnSuitableHosts } from "./host_requirements.ts";
 import { takeInventory } from "./inventory.ts";
 import { withLocalClients } from "./local_clients.ts";
 import { networkChangeProblems } from "./network_changes.ts";
+import { networkMoveWarnings } from "./network_move_warnings.ts";
 import { withPackageFiles } from "./package_files.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import {
@@ -310,7 +311,11 @@ export class Drafter {
     const draft = { ...graph, instances, secrets, isAsBefore, isRequested };
     const found = (await this.#context.deployHooks.run("validate", draft)).flat();
     if (instances === undefined || isAsBefore) return found;
-    return [...found, ...networkChangeProblems(graph.state, graph.clout, instances)];
+    return [
+      ...found,
+      ...networkChangeProblems(graph.state, graph.clout, instances),
+      ...networkMoveWarnings(graph.state, graph.clout),
+    ];
   }
 
   async #graph(

@@ -118,6 +118,15 @@ PLAN_NETWORK_FIXED:
     Rename the network, so that a new network replaces it. If the network has a `subnet`, also
     choose another subnet. See deploy/connections.md in the manual.
 
+PLAN_NETWORK_MOVE:
+  cause: >-
+    Containers share one network before the change, and only other networks afterwards, as after
+    the rename of a network. They restart one at a time, so they cannot always resolve each other's
+    names meanwhile.
+  fix: >-
+    If no request may be lost, deploy twice: first with the containers on both networks, then
+    without the old network. See concepts/networking.md in the manual.
+
 PLAN_NETWORK_SPANS:
   cause: >-
     The containers of an elastic network will run on more than one host. The hosts then exchange
