@@ -184,6 +184,10 @@ export class FakeSystemd {
       if (unit) this.#timers.start(unit);
     }
     this.quadlets.generate();
+    const mounts = ["local-fs.target", "remote-fs.target"].flatMap((each) => this.#wantedBy(each));
+    for (const unit of mounts.flatMap((name) => this.#units.load(name) ?? [])) {
+      this.#changeMount("start", unit);
+    }
     this.#jobs.boot([
       ...this.#wantedBy(target),
       ...this.quadlets.installed(),
