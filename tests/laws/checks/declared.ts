@@ -4,6 +4,7 @@ import { withChanges } from "../cases/changes.ts";
 import type { Nodes } from "../cases/model.ts";
 import {
   carriesRequests,
+  enclosingOf,
   isJob,
   isProgram,
   listenerOf,
@@ -114,15 +115,18 @@ export function recordDifferences(nodes: Nodes, record: WitnessRecord): Differen
   const { role: id } = record;
   const node = nodes[id];
   const { properties, links } = node;
+  // A process inside a container inherits the container's variables.
+  const outer = node.type === "Process" ? nodes[enclosingOf(nodes, id) ?? id] : node;
   const mapOf = (
     name: string,
     convert = (value: string): string => value,
-  ): Record<string, string> =>
-    Object.fromEntries(
-      Object.entries((properties[name] ?? {}) as JsonObject).map((
-        [key, value],
-      ) => [key, convert(String(value))]),
+  ): Record<string, string> => {
+    const inherited = /^(environment|secret_values|secrets)$/.test(name) && outer.properties[name];
+    return Object.fromEntries(
+      Object.entries({ ...inherited as JsonObject, ...properties[name] as JsonObject })
+        .map(([key, value]) => [key, convert(String(value))]),
     );
+  };
   const secret = (name: string): string => secrets[name];
   const user = String(properties.user ?? "");
   const wanted = {
@@ -130,7 +134,8 @@ export function recordDifferences(nodes: Nodes, record: WitnessRecord): Differen
     variables: {
       ...mapOf("environment"),
       ...mapOf("secret_values", secret),
-      ...properties.environment_files !== undefined && { LAW_REVISION: String(node.revision ?? 0) },
+      ...outer.properties.environment_files !== undefined &&
+        { LAW_REVISION: String(outer.revision ?? 0) },
     },
     files: {
       ...mapOf("secrets", secret),

@@ -73,7 +73,8 @@ async function underLoad(
   const sites = [...serversOfSites(before).keys()].filter((site) =>
     serversOfSites(after).has(site)
   );
-  checkRequests(await session.world.underLoad(sites, work), before, after, announced);
+  const lost = await session.world.underLoad(sites, work);
+  checkRequests(lost, before, after, announced, generated.format);
 }
 
 /** A directory that becomes data, or stops being data, need not keep its files. */

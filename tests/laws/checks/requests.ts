@@ -1,5 +1,5 @@
 /** The law "make before break": decides which lost requests break it. */
-import type { Nodes, Packaging } from "../cases/model.ts";
+import type { Case, Nodes, Packaging } from "../cases/model.ts";
 import {
   carriesRequests,
   enclosingOf,
@@ -9,6 +9,7 @@ import {
   replicasOf,
   sitesOf,
   targetsOf,
+  tcpPortsOf,
 } from "../cases/queries.ts";
 import { qualifiedNameOf } from "../project/names.ts";
 import type { LostRequest } from "../world.ts";
@@ -32,6 +33,8 @@ export interface Announced {
   readonly nodes: ReadonlySet<string>;
   /** The interrupted connections, each as `CLIENT SERVER` with the ids of both nodes. */
   readonly connections: ReadonlySet<string>;
+  /** Containers move to another network. */
+  readonly hasNetworkMove: boolean;
 }
 
 export function announcedDowntime(
@@ -58,7 +61,11 @@ export function announcedDowntime(
     versions.flatMap((nodes) => idsNamed(nodes, ...interrupts.map(({ client }) => client)))
       .flatMap((client) => serversNamed(node).map((server) => `${client} ${server}`))
   );
-  return { nodes: new Set(serversNamed(...words)), connections: new Set(connections) };
+  return {
+    nodes: new Set(serversNamed(...words)),
+    connections: new Set(connections),
+    hasNetworkMove: problems.some(({ code }) => code === "PLAN_NETWORK_MOVE"),
+  };
 }
 
 export function checkRequests(
@@ -66,6 +73,7 @@ export function checkRequests(
   before: Nodes,
   after: Nodes,
   announced: Announced,
+  format: Case["format"],
 ): void {
   const counted = lost.filter(({ from, to }) => {
     const servers = [before, after].map((nodes) =>
@@ -77,8 +85,8 @@ export function checkRequests(
     if (![before, after].every((nodes, at) => exists(nodes) && isChecked(nodes, servers[at]!))) {
       return false;
     }
-    const isInterrupted = announced.connections.has(`${from} ${to}`) &&
-      [before, after].some((nodes) => keepsAddresses(nodes, from, to));
+    const isInterrupted = from !== "client" &&
+      mayBeInterrupted({ before, after, from, to }, announced, format);
     return !isInterrupted &&
       !servers.some((server) =>
         announced.nodes.has(server!) && hasReasonForDowntime(before, after, server!)
@@ -93,6 +101,60 @@ export function checkRequests(
     kind,
     `${counted.length} requests were lost, first from ${from} to ${to}: ${why}`,
   );
+}
+
+/** The connection from one node to another, in two versions of a service. */
+interface Connection {
+  readonly before: Nodes;
+  readonly after: Nodes;
+  readonly from: string;
+  readonly to: string;
+}
+
+function mayBeInterrupted(
+  connection: Connection,
+  announced: Announced,
+  format: Case["format"],
+): boolean {
+  const { before, after, from, to } = connection;
+  const isAnnounced = announced.connections.has(`${from} ${to}`);
+  if (isAnnounced && [before, after].some((nodes) => keepsAddresses(nodes, from, to))) return true;
+  const { lookup, type } = after[from].links[to];
+  // Without a start order, a client may use the new name of a renamed server too early. A compose file has no such relationship.
+  const isUnordered = /Watch/.test(type) && before[to].renames !== after[to].renames;
+  if (isUnordered && from === to) return true;
+  if (lookup !== "name") return false;
+  // A name and another port number make another connection.
+  const [oldPort, newPort] = [before, after].map((nodes) =>
+    nodes[to].links[tcpPortsOf(nodes, to)[0]].properties.inside
+  );
+  return oldPort !== newPort || isUnordered && (isAnnounced || format === "compose") ||
+    announced.hasNetworkMove && losesAllNetworks(connection) &&
+      (/Watch/.test(type) || requires(after, to, from));
+}
+
+function requires(nodes: Nodes, source: string, target: string): boolean {
+  const found = new Set([source]);
+  for (const id of found) {
+    for (
+      const each of [
+        ...Object.keys(nodes[id].links),
+        ...Object.keys(nodes).filter((member) => enclosingOf(nodes, member) === id),
+      ]
+    ) found.add(each);
+  }
+  return found.has(target);
+}
+
+function losesAllNetworks({ before, after, from, to }: Connection): boolean {
+  const [old, now] = [before, after].map((nodes) => {
+    const [client, server] = [from, to].map((id) =>
+      targetsOf(nodes, outermostOf(nodes, id), "Network")
+    );
+    return client.filter((id) => server.includes(id))
+      .map((id) => `${id} ${nodes[id].renames} ${nodes[id].properties.elastic}`);
+  });
+  return !old.some((each) => now.includes(each));
 }
 
 /** Only a load balancer with a reload signal, and a client that resolves a name, can leave out a replica while it restarts. */
