@@ -7,7 +7,7 @@ import { ContainerLifecycle } from "../support/simulation/container_lifecycle.ts
 import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
 import { testSize } from "../support/test_size.ts";
 
-const stride = testSize({ sample: 9, full: 1 });
+const stride = testSize({ sample: 13, full: 1 });
 
 const commands = /^run (flock|podman (pull|build|tag|\w+ rm)|systemctl) /;
 /** Matches the agent's writes to local files and to its status file in shared storage. */

@@ -15,7 +15,7 @@ import {
 import { testSize } from "../support/test_size.ts";
 
 /** Odd, so that the sample alternates between a crash and a power loss. */
-const stride = testSize({ sample: 9, full: 1 });
+const stride = testSize({ sample: 13, full: 1 });
 
 const page = "/own/data/khutulun.hello.site-0/page";
 

@@ -9,7 +9,7 @@ import {
 } from "../support/simulation/service_lifecycle.ts";
 import { testSize } from "../support/test_size.ts";
 
-const stride = testSize({ sample: 9, full: 1 });
+const stride = testSize({ sample: 13, full: 1 });
 
 const crashes: Pick<CrashPoint, "moment" | "isRetriedAtOnce">[] = [
   { moment: "before", isRetriedAtOnce: false },

@@ -4,6 +4,7 @@ import { formatPlan } from "../../core/cli/render/plan.ts";
 import { ScriptedCluster, scriptsFor, templateOf } from "../support/simulation/scripted_cluster.ts";
 import { routesOn, siteFrontTemplate } from "../support/simulation/site_cluster.ts";
 import { refOf } from "../support/simulation/web_cluster.ts";
+import { testSize } from "../support/test_size.ts";
 
 const site = "shop.example.org";
 
@@ -82,7 +83,12 @@ const renames: Record<string, readonly [Options, Options, string[]]> = {
   ],
 };
 
-for (const [how, [before, after, expected]] of Object.entries(renames)) {
+for (
+  const [how, [before, after, expected]] of Object.entries(renames).slice(
+    0,
+    testSize({ sample: 2, full: Infinity }),
+  )
+) {
   Deno.test(`a renamed process that ${how} loses no request`, async () => {
     await withShop(shopTemplate("web", before), async (cluster, lost) => {
       const { problems, progress } = await cluster.deploy(shopTemplate("app", after));
