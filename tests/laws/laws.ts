@@ -3,8 +3,9 @@ import { buildPlugins } from "../../scripts/build/plugins.ts";
 import { readArguments } from "../../scripts/lib/read_arguments.ts";
 import { releasedCommits, releaseName } from "../lab/released.ts";
 import { lanesMax } from "../lab/run.ts";
+import { directedCases } from "./directed/mod.ts";
 import { labPlayers } from "./lab/lab_player.ts";
-import { type Player, runCases } from "./run_cases.ts";
+import { type CaseId, type Player, runCases } from "./run_cases.ts";
 import { SimPlayer } from "./sim/sim_player.ts";
 
 const uncoveredShownMax = 200;
@@ -19,6 +20,7 @@ const { values, words } = readArguments({
       about: "the seed of the first case; each further case has the next seed (default: 1)",
     },
     cases: { value: "N", range: [1, 100_000], about: "the number of cases (default: 1)" },
+    directed: { about: "also runs the directed cases" },
     lab: { about: "runs the cases on lab hosts, as root, instead of in the simulator" },
     release: {
       value: "COMMIT",
@@ -40,14 +42,15 @@ const { values, words } = readArguments({
     },
     verbose: { about: "prints the files and commands of every case" },
   },
-  words: { name: "SEED", about: "runs the cases with these seeds, instead of a range" },
+  words: { name: "CASE", about: "runs these seeds or directed cases, instead of a range" },
 });
-const { seed = 1, cases = 1, lab, release, keep, verbose } = values;
-const seeds = words.length > 0
-  ? words.map(Number)
-  : Array.from({ length: cases }, (_, at) => seed + at);
+const { seed = 1, cases = 1, directed, lab, release, keep, verbose } = values;
+const ids: readonly CaseId[] = [
+  ...words.length > 0 ? words.map(parseId) : Array.from({ length: cases }, (_, at) => seed + at),
+  ...directed ? Object.keys(directedCases) : [],
+];
 const count = Math.min(
-  seeds.length,
+  ids.length,
   values.parallel ?? (lab ? lanesMax : navigator.hardwareConcurrency),
 );
 
@@ -56,7 +59,7 @@ const players: readonly Player[] = lab
   ? await labPlayers({ clusters: count, release, keep })
   : Array.from({ length: count }, () => new SimPlayer());
 const options = { shrinksMax: values.shrink ?? (lab ? 10 : 100), isVerbose: verbose };
-const { counts, coverage } = await runCases(players, seeds, options);
+const { counts, coverage } = await runCases(players, ids, options);
 
 const uncovered = coverage.uncovered();
 const more = uncovered.length > uncoveredShownMax
@@ -71,3 +74,10 @@ if (uncovered.length > 0) {
 console.log(`${counts.refused} services fit on no host, and were refused without a change.`);
 console.log(`${counts.passed} passed, ${counts.failed} failed, 0 skipped`);
 Deno.exit(counts.failed === 0 ? 0 : 1);
+
+function parseId(word: string): CaseId {
+  if (/^\d+$/.test(word)) return Number(word);
+  if (Object.hasOwn(directedCases, word)) return word;
+  console.error(`"${word}" is neither a seed nor the name of a case in tests/laws/directed/`);
+  Deno.exit(2);
+}

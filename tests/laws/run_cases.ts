@@ -1,11 +1,15 @@
-/** Runs the cases of a list of seeds on several players, shrinks the failures, and prints a report. */
+/** Runs generated and directed cases on several players, shrinks the failures, and prints a report. */
 import fc from "fast-check";
 import { PairCoverage } from "./cases/features.ts";
 import { generateCase } from "./cases/generate.ts";
 import type { Case } from "./cases/model.ts";
 import { Shrinking } from "./cases/shrink.ts";
 import type { CaseResult } from "./checks/play_case.ts";
+import { directedCases } from "./directed/mod.ts";
 import { type Law, laws } from "./checks/session.ts";
+
+/** The seed of a generated case, or the name of a directed case. */
+export type CaseId = number | string;
 
 /** Plays one case at a time. */
 export interface Player {
@@ -33,25 +37,26 @@ interface Played {
 
 export async function runCases(
   players: readonly Player[],
-  seeds: readonly number[],
+  ids: readonly CaseId[],
   { shrinksMax, isVerbose, print = console.log }: RunOptions,
 ): Promise<RunSummary> {
   const counts = { passed: 0, refused: 0, failed: 0 };
   const coverage = new PairCoverage();
-  const pending = [...seeds];
+  const pending = [...ids];
   try {
     await Promise.all(players.map(async (player) => {
-      for (let seed = pending.shift(); seed !== undefined; seed = pending.shift()) {
+      for (let id = pending.shift(); id !== undefined; id = pending.shift()) {
         const startMs = performance.now();
-        const played = await playSafely(player, generateCase(seed));
+        const played = await playFirst(player, id);
         const { outcome, features, transcript } = played.result;
         counts[outcome]++;
         coverage.add(features);
+        const label = typeof id === "number" ? `seed ${id}` : id;
         print(
-          `seed ${seed}: ${outcome} in ${((performance.now() - startMs) / 1_000).toFixed(1)} s`,
+          `${label}: ${outcome} in ${((performance.now() - startMs) / 1_000).toFixed(1)} s`,
         );
         if (outcome === "failed") {
-          print(formatFailure(seed, await shrink(player, played, shrinksMax)));
+          print(formatFailure(label, await shrink(player, played, shrinksMax)));
         } else if (isVerbose) print(transcript.join("\n"));
       }
     }));
@@ -59,6 +64,14 @@ export async function runCases(
     for (const player of players) await player.close();
   }
   return { counts, coverage };
+}
+
+async function playFirst(player: Player, id: CaseId): Promise<Played> {
+  if (typeof id === "number") return await playSafely(player, generateCase(id));
+  const { generated, result } = await playSafely(player, directedCases[id]);
+  if (!result.hasRefusal) return { generated, result };
+  const failure = { law: "declared", kind: "refused", detail: "a command was refused" } as const;
+  return { generated, result: { ...result, outcome: "failed", failure } };
 }
 
 /** An unexpected error counts as a failure of its case, so that a long run continues. */
@@ -87,7 +100,7 @@ async function shrink(player: Player, first: Played, attemptsMax: number): Promi
   return smallest;
 }
 
-function formatFailure(seed: number, { generated, result }: Played): string {
+function formatFailure(label: string, { generated, result }: Played): string {
   const { law, kind, detail } = result.failure!;
   // Shrinking removes each packaging choice that the failure does not need.
   const laid: Law[] = Object.keys(generated.packaging).length > 0 ? [law, "packaging"] : [law];
@@ -98,5 +111,5 @@ function formatFailure(seed: number, { generated, result }: Played): string {
     "To repeat the case, run these commands on h1, in an empty folder:",
     ...result.transcript.join("\n").split("\n"),
   ];
-  return [`failed: seed ${seed}: ${kind}`, ...body.map((line) => `  ${line}`)].join("\n");
+  return [`failed: ${label}: ${kind}`, ...body.map((line) => `  ${line}`)].join("\n");
 }

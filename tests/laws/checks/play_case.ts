@@ -16,6 +16,8 @@ export interface CaseResult {
   readonly outcome: "passed" | "refused" | "failed";
   /** The features that were deployed or run. */
   readonly features: readonly string[];
+  /** Whether the first deploy or a step was refused. */
+  readonly hasRefusal?: boolean;
   readonly failure?: { readonly law: Law; readonly kind: string; readonly detail: string };
   readonly transcript: readonly string[];
 }
@@ -26,9 +28,14 @@ export async function playCase(world: World, generated: Case): Promise<CaseResul
   const features = new Set<string>();
   try {
     await prepareCompanions(session, generated, versionsOf(generated));
-    const isDeployed = await play(new Service(session, generated), features);
+    const stepCount = await play(new Service(session, generated), features);
     await world.reset();
-    return { outcome: isDeployed ? "passed" : "refused", features: [...features], transcript };
+    return {
+      outcome: stepCount === undefined ? "refused" : "passed",
+      features: [...features],
+      hasRefusal: stepCount !== generated.steps.length,
+      transcript,
+    };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
     const { law, kind, message: detail } = error;
@@ -41,30 +48,32 @@ export async function playCase(world: World, generated: Case): Promise<CaseResul
   }
 }
 
-async function play(service: Service, features: Set<string>): Promise<boolean> {
+/** Returns the number of steps that have run, or `undefined` if the first deploy was refused. */
+async function play(service: Service, features: Set<string>): Promise<number | undefined> {
   const { session, generated } = service;
   const cover = (names: Iterable<string>): void => [...names].forEach((name) => features.add(name));
   service.seen = await session.world.observe();
-  if (!await deployFresh(service, generated.nodes)) return false;
+  if (!await deployFresh(service, generated.nodes)) return undefined;
   cover(featuresOfNodes(generated.nodes, generated.packaging));
-  let isEdited = false;
+  let [isEdited, stepCount] = [false, 0];
   for (const step of generated.steps) {
     const hasRun = "edit" in step
       ? await playEdit(service, step)
       : await playOperation(service, step);
     if (!hasRun) continue;
+    stepCount++;
     isEdited ||= "edit" in step;
     cover([...featuresOfStep(step), ...featuresOfNodes(service.declared, generated.packaging)]);
   }
   const { declared, current } = service;
   const resources = await session.world.resources();
   await purge(service);
-  if (!isEdited || declared !== current) return true;
+  if (!isEdited || declared !== current) return stepCount;
   session.note("Deploy only the last version");
-  if (!await deployFresh(service, declared)) return true;
+  if (!await deployFresh(service, declared)) return stepCount;
   checkSameResources(resources, await session.world.resources());
   await purge(service);
-  return true;
+  return stepCount;
 }
 
 async function deployFresh(service: Service, nodes: Nodes): Promise<boolean> {

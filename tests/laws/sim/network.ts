@@ -35,9 +35,13 @@ export class WitnessNetwork {
   #resolve(from: NetworkHost, name: string, namespace: Namespace | undefined): Destination[] {
     const fixed = /^[\d.]+$/.test(name) ? name : namespace?.hosts.get(name);
     if (fixed) return [this.#at(fixed)];
-    return namespace
-      ? resolveName(from.programs.machine.disk, namespace, name).map((each) => this.#at(each))
-      : [];
+    if (!namespace) return [];
+    // Networks may be isolated from each other. The parts of an elastic network share the first two bytes of their addresses.
+    const isReachable = (address: string): boolean =>
+      !address.includes(".") ||
+      namespace.networks.some((each) => prefixOf(each.address) === prefixOf(address));
+    return resolveName(from.programs.machine.disk, namespace, name)
+      .map((each) => isReachable(each) ? this.#at(each) : undefined);
   }
 
   #at(address: string): Destination {
@@ -46,6 +50,10 @@ export class WitnessNetwork {
     )
       .find(({ namespace }) => namespace.networks.some((each) => each.address === address));
   }
+}
+
+function prefixOf(address: string): string {
+  return address.split(".").slice(0, 2).join(".");
 }
 
 function namespacesOn({ programs }: NetworkHost): Namespace[] {

@@ -1,0 +1,42 @@
+/** Directed cases for the laws "a service runs as declared" and "history does not matter". */
+import { type DirectedCases, edit, inside, link, node, tosca } from "./notation.ts";
+
+export const declaredCases: DirectedCases = {
+  "rendered-file-is-no-build-input": tosca({
+    n0: node("Container", {
+      isBuilt: true,
+      properties: { reload_signal: "HUP" },
+      links: { n1: inside(8000), n0: link("Watch", { lookup: "file" }) },
+      policies: { Redundancy: { max: 2 } },
+    }),
+    n1: node("Port"),
+  }),
+
+  "process-that-becomes-a-job-runs": tosca(
+    { n0: node("Process") },
+    edit("property", { "n0.properties.schedule": "once" }),
+  ),
+
+  "unit-is-replaced-after-the-package-is-installed": tosca({
+    n0: node("Process", {
+      properties: { replaces: "law-old-0.service" },
+      links: { n1: "Uses", n2: "Connection" },
+    }),
+    n1: node("Package"),
+    n2: node("Account"),
+  }),
+
+  "renamed-node-keeps-its-port-until-a-remote-job-has-run": tosca(
+    {
+      n0: node("Container", {
+        properties: { secret_files: { "/etc/law/secret": "token-b" } },
+        links: { n1: "Reserves", n2: "Dependency" },
+        policies: { Redundancy: { max: 3 } },
+      }),
+      n1: node("Port", { properties: { port: 31001, open_to: ["connections"] } }),
+      n2: node("Process", { artifact: "File", properties: { schedule: "once" } }),
+    },
+    { operation: "drain", node: "n0" },
+    edit("rename", { "n0.renames": 1 }),
+  ),
+};

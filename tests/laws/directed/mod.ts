@@ -1,0 +1,15 @@
+/** The directed cases. Each is the smallest service that showed one fault, and its name states the correct behaviour. */
+import { declaredCases } from "./declared.ts";
+import { networkCases } from "./networks.ts";
+import type { DirectedCases } from "./notation.ts";
+import { operationCases } from "./operations.ts";
+import { podCases } from "./pods.ts";
+import { requestCases } from "./requests.ts";
+
+export const directedCases: DirectedCases = {
+  ...declaredCases,
+  ...operationCases,
+  ...requestCases,
+  ...networkCases,
+  ...podCases,
+};

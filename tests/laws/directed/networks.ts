@@ -1,0 +1,84 @@
+/** Directed cases for container networks. */
+import type { Link, Nodes } from "../cases/model.ts";
+import {
+  checked,
+  compose,
+  type DirectedCases,
+  edit,
+  inside,
+  link,
+  node,
+  tosca,
+} from "./notation.ts";
+
+interface Connected {
+  /** The client's relationship to the server. */
+  readonly type?: "Connection" | "Watch";
+  readonly clients?: number;
+  /** The nodes that are on a second network. */
+  readonly onSecond?: readonly string[];
+}
+
+/** The client n3 calls the replicated server n1 by name on the network n0. */
+function connected({ type = "Connection", clients = 1, onSecond = [] }: Connected = {}): Nodes {
+  const networksOf = (id: string): Record<string, Link> => ({
+    n0: link("Uses"),
+    ...onSecond.includes(id) && { n4: link("Uses") },
+  });
+  return {
+    n0: node("Network"),
+    n1: node("Container", {
+      links: { ...networksOf("n1"), n2: inside(8000) },
+      policies: { ...checked, Redundancy: { max: 3 } },
+    }),
+    n2: node("Port"),
+    n3: node("Container", {
+      links: { ...networksOf("n3"), n1: link(type, { lookup: "name" }) },
+      policies: clients > 1 ? { Redundancy: { max: clients } } : {},
+    }),
+    ...onSecond.length > 0 && { n4: node("Network") },
+  };
+}
+
+export const networkCases: DirectedCases = {
+  "network-becomes-elastic-and-plain-again": tosca(
+    connected(),
+    edit("network", { "n0.properties.elastic": true }, { isRolledBack: true }),
+  ),
+
+  "network-keeps-its-subnet-if-renamed-with-all-members": tosca({
+    n0: node("Network", { properties: { subnet: "10.120.0.0/16" } }),
+    n1: node("Container", { links: { n0: "Uses" } }),
+  }, edit("rename", { "n0.renames": 1, "n1.renames": 1 })),
+
+  "client-follows-its-server-to-a-renamed-network-and-back": tosca(
+    connected({ clients: 2 }),
+    edit("rename", { "n0.renames": 1 }),
+    edit("rename", { "n0.renames": 2 }, { breaks: "n3" }),
+  ),
+
+  "client-follows-its-server-to-a-renamed-elastic-network": compose(
+    connected({ clients: 2 }),
+    edit("rename", { "n0.renames": 1 }),
+  ),
+
+  "draining-replica-loses-its-name-while-another-network-is-renamed": compose(
+    connected({ type: "Watch", onSecond: ["n1"] }),
+    edit("rename", { "n4.renames": 1 }),
+  ),
+
+  "containers-move-to-another-network-in-two-deploys": compose(
+    connected({ type: "Watch" }),
+    edit("network", {
+      "n4": node("Network"),
+      "n1.links.n4": link("Uses"),
+      "n3.links.n4": link("Uses"),
+    }),
+    edit("remove", { "n0": undefined }),
+  ),
+
+  "client-leaves-one-of-two-shared-networks": compose(
+    connected({ onSecond: ["n1", "n3"] }),
+    edit("network", { "n3.links.n4": undefined }, { isRolledBack: true }),
+  ),
+};

@@ -1,0 +1,69 @@
+/** Directed cases for the law "every operation works on every service". */
+import { backupFolder } from "../cases/values.ts";
+import {
+  checked,
+  compose,
+  type DirectedCases,
+  edit,
+  inside,
+  link,
+  node,
+  tosca,
+} from "./notation.ts";
+
+export const operationCases: DirectedCases = {
+  "purge-removes-a-renamed-directory": tosca(
+    {
+      n0: node("Process", { links: { n1: "Uses" } }),
+      n1: node("Directory", { properties: { path: "/srv/law/b1" } }),
+    },
+    edit("rename", { "n1.renames": 1 }),
+  ),
+
+  "backup-runs-after-in-the-restarted-container": tosca({
+    n0: node("Container", { links: { n1: "Uses" } }),
+    n1: node("Directory", { policies: { Backup: { to: backupFolder, after: ["true"] } } }),
+  }, { operation: "backup-restore", node: "n1" }),
+
+  "arriving-replica-waits-for-a-fixed-port": tosca({
+    n0: node("Process", {
+      policies: { Colocation: { mode: "strict", partner: "n1" } },
+    }),
+    n1: node("Process", {
+      isSlow: true,
+      links: { n2: "Reserves" },
+      policies: { ...checked, Redundancy: { max: 2 } },
+    }),
+    n2: node("Port", { properties: { port: 31001 } }),
+  }, { operation: "move", node: "n0" }),
+
+  "replicas-swap-their-fixed-ports": tosca({
+    n0: node("Container", {
+      links: { n1: inside(8000), n2: "Uses" },
+      policies: { ...checked, Redundancy: { max: 3 } },
+    }),
+    n1: node("Port", { properties: { port: 31001 } }),
+    n2: node("Network", { properties: { elastic: true } }),
+  }, { operation: "move", node: "n0" }),
+
+  "purge-removes-a-volume-that-the-last-deploy-has-dropped": compose(
+    {
+      n0: node("Network"),
+      n1: node("Container", {
+        links: { n0: "Uses", n2: link("Uses", { properties: { inside: "/data/b2" } }) },
+        policies: { Update: { parallel: 2 } },
+      }),
+      n2: node("Directory"),
+    },
+    { operation: "drain", node: "n1" },
+    edit("rename", { "n2.renames": 1 }),
+  ),
+
+  "purge-leaves-no-copy-of-a-formerly-reloaded-file": tosca({
+    n0: node("Container", {
+      properties: { reload_signal: "HUP" },
+      links: { n1: link("Connections", { lookup: "file" }) },
+    }),
+    n1: node("Elsewhere"),
+  }, edit("property", { "n0.properties.reload_signal": undefined })),
+};

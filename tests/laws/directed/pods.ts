@@ -1,0 +1,50 @@
+/** Directed cases for pods. */
+import type { Nodes, Properties } from "../cases/model.ts";
+import { checked, type DirectedCases, edit, inside, node, tosca } from "./notation.ts";
+
+const replicated = { ...checked, Redundancy: { min: 2, max: 2 } };
+
+function pod(policies: Readonly<Record<string, Properties>>, port: Properties = {}): Nodes {
+  return {
+    n0: node("Pod", { links: { n2: inside(8000) }, policies }),
+    n1: node("Container", { links: { n0: "Inside" }, isSlow: true }),
+    n2: node("Port", { properties: port }),
+  };
+}
+
+export const podCases: DirectedCases = {
+  "checked-pod-is-ready-before-its-client-starts": tosca(
+    { ...pod(checked), n3: node("Process", { links: { n0: "Connection" } }) },
+    { operation: "reboot", node: "n0" },
+  ),
+
+  "site-of-a-pod-loses-no-request-in-an-update": tosca(
+    pod(replicated, { sites: ["s2.example.org"] }),
+    edit("property", { "n1.version": 1 }),
+    edit("property", { "n0.properties.podman_arguments": ["--label=tier=pod"] }),
+  ),
+
+  "restarts-of-a-pod-are-no-crashes-of-its-container": tosca(
+    pod({}),
+    ...[1, 2, 3].map((at) =>
+      edit("property", { "n0.properties.podman_arguments": [`--label=a=${at}`] })
+    ),
+  ),
+
+  "client-does-not-wait-for-a-pod-that-needs-the-client": tosca({
+    ...pod(checked),
+    n1: node("Container", { links: { n0: "Inside", n3: "Dependency" } }),
+    n3: node("Process", { links: { n0: "Dependency" } }),
+  }),
+
+  "container-in-a-pod-gets-certificate-files": tosca({
+    n0: node("Pod"),
+    n1: node("Container", { links: { n0: "Inside", n2: "Presents" } }),
+    n2: node("Certificate", { properties: { names: ["a.example.net"] } }),
+  }),
+
+  "plan-names-the-clients-of-a-restarting-pod-member": tosca(
+    { ...pod(replicated), n3: node("Process", { links: { n0: "Connection" } }) },
+    edit("property", { "n1.version": 1 }),
+  ),
+};
