@@ -190,3 +190,4 @@ export { mayBeOnShare } from "./policies/shared_directories.ts";
 export { withQualifiedReferences } from "./graph/inner_references.ts";
 export { withApplicableTargets } from "./policies/substituted_targets.ts";
 export { portsClaimedBy, portsHeldBy } from "./instances/ports.ts";
+export { isTrusted } from "./graph/trusted.ts";

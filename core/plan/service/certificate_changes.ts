@@ -1,6 +1,7 @@
 import { sameJson } from "../../base/mod.ts";
-import type { Clout } from "../../clout/mod.ts";
+import { type Clout, edgeKey } from "../../clout/mod.ts";
 import { type CertificateSettings, certificatesIn } from "../graph/certificates.ts";
+import { isTrusted } from "../graph/trusted.ts";
 import type { InstanceChange, ServicePlan } from "./service_plan.ts";
 
 /**
@@ -16,7 +17,12 @@ export function withCertificateChanges(
   const replaced = certificatesIn(clout).filter(({ node, wish }) =>
     earlier.has(node) && !sameJson(identityOf(earlier.get(node)!), identityOf(wish))
   );
-  const restarting = new Set<string>();
+  const restarting = new Set(
+    instances.filter(({ vertex, want }) =>
+      want === "running" && before && restartsForNewServer(before, clout, vertex)
+    )
+      .map(({ id }) => id),
+  );
   if (replaced.length === 0) return { changes, restarting };
   const all = changes.map((each): InstanceChange => {
     const instance = instances.find(({ id, want }) => id === each.id && want === "running");
@@ -36,6 +42,16 @@ export function withCertificateChanges(
     return { ...each, change: "update", reasons: [...others, ...reasons] };
   });
   return { changes: all, restarting };
+}
+
+/** Each server node has its own certificate authority, so a client gets another certificate if its server is renamed. */
+function restartsForNewServer(before: Clout, after: Clout, vertex: string): boolean {
+  const { edges, properties } = after.vertexes.get(vertex)!;
+  const earlier = before.vertexes.get(vertex)?.edges.filter(isTrusted) ?? [];
+  return !properties.has("reload_signal") &&
+    edges.filter(isTrusted).some((edge) =>
+      earlier.some((each) => edgeKey(each) === edgeKey(edge) && each.target !== edge.target)
+    );
 }
 
 /** The properties whose change requires another certificate. */

@@ -6,11 +6,11 @@ import {
   externalNodeOf,
   type Instance,
   isCertificate,
+  isTrusted,
 } from "../../../plan/mod.ts";
 import {
   type CertificateNeed,
   hasFiles,
-  isTrusted,
   loginsFolder,
   ownPaths,
   pathFor,

@@ -15,11 +15,11 @@ import {
   externalNodeOf,
   isInside,
   isOpenToServices,
+  isTrusted,
   isWorkload,
 } from "../../../plan/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 
-const trustedTypes = ["org.khutulun:1.0::Trusted", "org.khutulun:1.0::TrustedWatch"];
 const presentsType = "org.khutulun:1.0::Presents";
 
 /** The TLS files of one end of a connection, by their attribute names in templates. */
@@ -96,10 +96,6 @@ export interface TrustedPlace {
   readonly directory: string;
   /** The directory as the program sees it. `directory` is the path on the host. */
   readonly seenAt: string;
-}
-
-export function isTrusted(edge: Pick<Edge, "types">): boolean {
-  return trustedTypes.some((type) => hasType(edge, type));
 }
 
 /** Whether a relationship gives its source key and certificate files. */

@@ -1,5 +1,5 @@
 import { lowerFirst } from "../../../base/mod.ts";
-import { type Instance, stoppedBy } from "../../../plan/mod.ts";
+import { type Instance, isTrusted, stoppedBy } from "../../../plan/mod.ts";
 import { scriptsItemId } from "./edge_scripts.ts";
 import { edgeItemId } from "./evaluation.ts";
 import { shortType, whyStopped } from "./make_views.ts";
@@ -11,7 +11,6 @@ import {
   phaseOf,
   type ServiceState,
 } from "./service_state.ts";
-import { isTrusted } from "./trusted_ends.ts";
 import type { ConnectionView } from "./views.ts";
 import { whyNotReady } from "./why_not_ready.ts";
 import { type Link, wire, type Wiring } from "./wiring.ts";
