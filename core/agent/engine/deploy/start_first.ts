@@ -28,6 +28,7 @@ import {
   type ServicePlan,
   stopFirstWarning,
   surgeNodesOf,
+  withCertificateChanges,
   withNested,
 } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
@@ -94,7 +95,12 @@ export async function planUpdate(
 
   const restarting = Map.groupBy(restartingIn(state, clout, first), (each) => rootOf(clout, each));
   if (isHolding && isAsBefore && restarting.size === 0) return first;
-  const startFirst = nodes.intersection(new Set(restarting.keys()));
+  // The containers that move into a new pod have no ports or names that a surge replica could keep serving.
+  const startFirst = nodes.intersection(
+    new Set(
+      restarting.keys().filter((node) => state.instances.some((each) => isReplicaOf(each, node))),
+    ),
+  );
   const older = startFirst.size > 0 || isHolding ? await olderAgentReason(store) : undefined;
   const portChanges = portChangesOf(state, clout, first.service.instances, restarting);
   const obstacleOf = (node: string): string | undefined => older ?? portChanges.get(node);
@@ -184,10 +190,13 @@ function restartingIn(state: ServiceState, clout: Clout, { service, hosts }: Pla
     state.instances.filter((each) => isReadyProgram(state, each))
       .map(({ id, host }) => `${id} ${host}`),
   );
+  const graphs = { before: state.graph?.spec.clout, clout };
+  const { restarting: forCertificates } = withCertificateChanges(service, graphs);
   return service.instances.filter(({ id, host, surge, vertex, want }) => {
     const plan = hosts.find((each) => each.host === host);
     if (!plan || want !== "running" || surge || !ready.has(`${id} ${host}`)) return false;
     if (scheduleOf(clout.vertexes.get(vertex)) !== undefined) return false;
+    if (forCertificates.has(id)) return true;
     const steps = plan.steps.filter(({ item }) => item === id);
     if (steps.some((each) => each.gate === "start" || stopsProgram(each) || isLongRunning(each))) {
       return true;
@@ -231,6 +240,10 @@ function portChangesOf(
   return changes;
 }
 
+function isReplicaOf({ id, want }: Instance, node: string): boolean {
+  return want === "running" && partsOfInstanceId(id).node === node;
+}
+
 function isReadyProgram(state: ServiceState, instance: Instance): boolean {
   return instance.want === "running" && servingPhaseOf(state, instance) === "ready" &&
     isProgram(state.graph?.spec.clout.vertexes.get(instance.vertex));
@@ -239,7 +252,7 @@ function isReadyProgram(state: ServiceState, instance: Instance): boolean {
 /** Returns the replicas of a node that receive traffic, except for the surge replica. */
 function readyReplicas(state: ServiceState, node: string): Instance[] {
   return state.instances.filter((each) =>
-    partsOfInstanceId(each.id).node === node && !each.surge && isReadyProgram(state, each) &&
+    isReplicaOf(each, node) && !each.surge && isReadyProgram(state, each) &&
     !isDraining(state, each)
   );
 }

@@ -81,7 +81,9 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   const isReady = (id: string) => pass.isReady(id);
   const changed = [...itemsChanged(planned.plan.steps, planned.items)];
   const onHold = new Set(changed.filter((id) => keepsOldVersion(pass, id)));
-  const changing = new Set(changed.filter((id) => isReady(id) || onHold.has(id)));
+  const changing = new Set(
+    changed.filter((id) => isReady(id) && !entersFirstPod(pass, id) || onHold.has(id)),
+  );
   const forTurn = new Map([
     ...[...pass.networkWaits].filter(([id]) => changing.has(id)),
     ...await pass.rollingUpdate.waitingForTurn(changing, isReady, pass.signal),
@@ -102,6 +104,13 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   pass.hold(waiting, planned.items);
   for (const [id, why] of waiting) pass.records.of(id).outdated = why;
   return await planUnheld(pass, snapshot);
+}
+
+/** Whether a container moves into a pod for the first time. It gets no turn, because the new pod is unhealthy without the container. */
+function entersFirstPod(pass: PassState, id: string): boolean {
+  const joined = pass.previous(id)?.attributes.joined;
+  return pass.item(id)?.pod !== undefined && Array.isArray(joined) &&
+    !joined.some((each) => String(each).endsWith(".service"));
 }
 
 /** Holds the outdated replicas that surge replicas will replace. Their steps never run, so only the first pass plans them. */

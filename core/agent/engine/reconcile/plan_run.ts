@@ -226,7 +226,7 @@ export async function releaseRemoved(pass: PassState, plan: HostPlan, result: Ex
   await own.ledger.set(ref, removed);
 }
 
-/** Returns an item's pod, or the item itself if it is a pod, if a member of that pod does not run and starts in a later round. */
+/** Returns an item's pod, or the item itself if it is a pod, if a member does not run in that pod yet, and starts later. */
 function incompletePod(
   { items, records }: PassState,
   id: string,
@@ -235,7 +235,8 @@ function incompletePod(
   const own = items.find(({ item }) => item.id === id)?.pod?.id ?? id;
   const isIncomplete = items.some(({ item, pod }) =>
     pod?.id === own && item.want === "running" && item.properties.job === undefined &&
-    records.of(item.id).observation?.phase !== "ready" && !started.some(({ id }) => id === item.id)
+    (records.of(item.id).observation?.phase !== "ready" || records.has(item.id, "held")) &&
+    !started.some(({ id }) => id === item.id)
   );
   return isIncomplete ? own : undefined;
 }
