@@ -108,8 +108,11 @@ function directClientsOf(
   };
   const users = new Set<string>();
   for (const [id, vertex] of vertexes) {
+    // The view of a single connection also lists a replica until its successor is ready.
+    const isListed = replica.handsOver === true && vertex.artifacts.values().some(isRendered);
     const uses = vertex.edges.some((edge) =>
-      sendsToAllReplicas(edge) && targetsReplica(edge) && learnsOfChange(vertex, edge)
+      (isListed ? exposesReplicas(edge) : sendsToAllReplicas(edge)) && targetsReplica(edge) &&
+      learnsOfChange(vertex, edge)
     );
     if (uses) users.add(id);
   }

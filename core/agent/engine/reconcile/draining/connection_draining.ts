@@ -150,7 +150,8 @@ export class ConnectionDrainer {
     this.#fronts = await this.#related.drainingFronts?.() ?? this.#fronts;
     const hasOtherClients = this.#consumers.length > 0 || this.#fronts.fronts.length > 0;
     const { clout } = this.#state.graph!.spec;
-    const hasOwnClients = hasReplicaClients(clout) || clout.vertexes.values().some(resolvesNames);
+    const hasOwnClients = hasReplicaClients(clout) || clout.vertexes.values().some(resolvesNames) ||
+      this.#state.instances.some(({ handsOver }) => handsOver);
     if (!hasOtherClients && !hasOwnClients) return found;
     for (const id of stopping) {
       const replica = this.#localInstance(id);
