@@ -145,7 +145,7 @@ function isValidNode(nodes: Nodes, id: string): boolean {
       return has("unit") || has("container") && !has("memory_limit");
     case "Pod":
       return listenerOf(nodes, id) !== undefined &&
-        (!has("aliases") || targetsOf(nodes, id, "Network").length > 0);
+        (!has("aliases") || mayHaveAliases(nodes, id));
     case "Port":
       return sources.length === 1 && !(has("port") && has("from", "to")) &&
         (sitesOf(node).length === 0 && !has("metrics") ||
@@ -190,11 +190,17 @@ function isValidProgram(nodes: Nodes, id: string): boolean {
   return (!has("mount_options") || has("files")) &&
     (!has("build_secrets") || node.isBuilt === true) &&
     !(node.isBuilt && has("user_namespace", "pull")) &&
-    (!has("aliases") || targetsOf(nodes, id, "Network").length > 0) &&
+    (!has("aliases") || mayHaveAliases(nodes, id)) &&
     !(has("service_user") && has("user", "user_namespace", "add_capabilities")) &&
     !(has("may_exit") && properties.restart === "always") &&
     !(node.type === "Container" && has("user") && node.artifact === "PrivateFile") &&
     !(has("service_user", "user_namespace") && node.artifact === "PrivateFile");
+}
+
+/** On a network with `across_hosts`, only the names of required nodes resolve. */
+function mayHaveAliases(nodes: Nodes, id: string): boolean {
+  const networks = targetsOf(nodes, id, "Network");
+  return networks.length > 0 && networks.every((each) => !nodes[each].properties.across_hosts);
 }
 
 function isValidDirectory(nodes: Nodes, id: string): boolean {

@@ -1,4 +1,5 @@
 /** Deploys an edit under load, and checks its result and its rollback. */
+import { sameJson } from "../../../core/base/mod.ts";
 import { edited } from "../cases/changes.ts";
 import type { Edit, Nodes } from "../cases/model.ts";
 import { holdsData } from "../cases/queries.ts";
@@ -12,6 +13,10 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
   const { session, declared, current: before } = service;
   const after = edited(declared, edit, service.generated.format);
   if (after === undefined) return false;
+  // A compose file has no name for a port. A deploy without a change makes no version that could be rolled back.
+  if (edit.isRolledBack && sameJson(service.filesOf(declared), service.filesOf(after))) {
+    return false;
+  }
   session.note(`Edit: ${edit.edit}${edit.breaks ? `, which breaks ${edit.breaks}` : ""}`);
   const deploy = await service.write(after);
   let [isDeployed, keepsData] = [false, true];

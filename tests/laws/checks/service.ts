@@ -5,7 +5,7 @@ import { existingOf } from "../project/companions.ts";
 import { composeFiles } from "../project/compose.ts";
 import { qualifiedNameOf, serviceName } from "../project/names.ts";
 import { toscaFiles } from "../project/tosca.ts";
-import type { Observation } from "../world.ts";
+import type { Files, Observation } from "../world.ts";
 import {
   answerOf,
   type Difference,
@@ -45,15 +45,17 @@ export class Service {
     return qualifiedNameOf(this.current, id, this.generated.packaging);
   }
 
+  filesOf(nodes: Nodes): Files {
+    const { format, packaging } = this.generated;
+    return (format === "compose" ? composeFiles : toscaFiles)(nodes, packaging);
+  }
+
   /** Writes a version's files, and returns the command that deploys the version. */
   async write(nodes: Nodes): Promise<string[]> {
     const { session, generated: { format, packaging } } = this;
     const isCompose = format === "compose";
     this.#written = nodes;
-    await session.writeFolder(
-      serviceName,
-      (isCompose ? composeFiles : toscaFiles)(nodes, packaging),
-    );
+    await session.writeFolder(serviceName, this.filesOf(nodes));
     const running = existingOf(this.declared).map(({ name }) => name);
     const needed = existingOf(nodes).filter(({ name }) => !running.includes(name));
     for (const each of needed) await session.startExisting(each);

@@ -1,6 +1,6 @@
 /** Directed cases for pods. */
 import type { Nodes, Properties } from "../cases/model.ts";
-import { checked, type DirectedCases, edit, inside, node, tosca } from "./notation.ts";
+import { checked, type DirectedCases, edit, inside, link, node, tosca } from "./notation.ts";
 
 const replicated = { ...checked, Redundancy: { min: 2, max: 2 } };
 
@@ -46,5 +46,15 @@ export const podCases: DirectedCases = {
   "plan-names-the-clients-of-a-restarting-pod-member": tosca(
     { ...pod(replicated), n3: node("Process", { links: { n0: "Connection" } }) },
     edit("property", { "n1.version": 1 }),
+  ),
+
+  "container-moves-into-a-new-pod": tosca(
+    { n1: node("Container", { policies: { Redundancy: { max: 2 } } }) },
+    edit("add", {
+      n0: node("Pod", { links: { n2: inside(8000) }, policies: replicated }),
+      "n1.policies.Redundancy": undefined,
+      n2: node("Port", { properties: { sites: ["s2.example.org"] } }),
+      "n1.links.n0": link("Inside"),
+    }),
   ),
 };

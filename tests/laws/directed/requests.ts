@@ -25,4 +25,23 @@ export const requestCases: DirectedCases = {
     n2: site,
     n3: node("Elsewhere"),
   }, edit("property", { "n1.version": 1 })),
+
+  "site-starts-first-for-the-certificate-of-a-renamed-server": tosca({
+    n0: node("Process", { links: { n1: "Reserves", n2: "TrustedWatch" }, policies: checked }),
+    n1: site,
+    n2: node("Process", { links: { n3: "Reserves" } }),
+    n3: node("Port", { properties: { port: 31001 } }),
+    n4: node("Process", { links: { n0: "Watch" } }),
+  }, edit("rename", { "n2.renames": 1 })),
+
+  "renamed-server-drains-a-single-connection": tosca({
+    n0: node("Pod", { policies: { Separation: { mode: "strict", partner: "n2" } } }),
+    n1: node("Container", {
+      isSlow: true,
+      properties: { reload_signal: "HUP" },
+      links: { n0: "Inside", n2: link("Trusted", { lookup: "file", scripts: "grant" }) },
+    }),
+    n2: node("Process", { isSlow: true, links: { n5: "Reserves" }, policies: checked }),
+    n5: node("Port"),
+  }, edit("rename", { "n2.renames": 1 })),
 };
