@@ -43,8 +43,12 @@ function callsOwnHost(item: Item, host: Host): bool {
 
 /** Whether a relationship is a connection or a watch to another instance on this host. */
 function isCall(relation: Relation, host: Host, caller: string): bool {
-  return (relation.isOf(connection) || relation.isOf(watch)) &&
+  return isConnection(relation) &&
     relation.other.at("host").asText() == host.id && relation.other.at("id").asText() != caller;
+}
+
+export function isConnection(relation: Relation): bool {
+  return relation.isOf(connection) || relation.isOf(watch);
 }
 
 /** Whether the item's network is already determined by the template or by its pod. */

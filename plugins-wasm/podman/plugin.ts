@@ -40,6 +40,7 @@ import { placePod, podPrefix, podText } from "./pod";
 import { isPod } from "./pod_members";
 import { rejectUnusablePorts } from "./port_checks";
 import { allowPrivateLowPorts } from "./privileges";
+import { hairpinLine } from "./hairpin";
 import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
 import { findReplaced, Replaced, replacedName } from "./replaced";
 import {
@@ -170,7 +171,7 @@ class Podman extends Plugin {
       units.set(item.id, unit);
       migrations[i].keep(unit);
       const rules = forwarding.apply(item, files[i].text) + isolationLines(item, request.host) +
-        guards[i].lines;
+        guards[i].lines + hairpinLine(item, request.host);
       if (wanted.has(item.id)) {
         const desired = wanted.get(item.id);
         planUnit(unit, item, request, files[i], desired, pulled);

@@ -39,4 +39,9 @@ export const declaredCases: DirectedCases = {
     { operation: "drain", node: "n0" },
     edit("rename", { "n0.renames": 1 }),
   ),
+
+  "container-reaches-its-own-published-port": tosca({
+    n0: node("Container", { links: { n1: inside(8000), n0: "Watch" } }),
+    n1: node("Port"),
+  }),
 };

@@ -20,6 +20,9 @@ export class WitnessNetwork {
     const [name, port] = endpoint.split(":");
     const socket = `tcp/${port}`;
     const to = name === "127.0.0.1" ? from : this.hosts.find(({ address }) => address === name);
+    if (to === from && namespace?.published.has(socket) && !from.programs.hasHairpin(namespace)) {
+      return `! ${endpoint}: timed out`;
+    }
     if (to) {
       return isAllowed(from, to, port)
         ? answer(listenerOn(to, socket), endpoint)

@@ -3,7 +3,14 @@ import type { FakeMachine, FakeProcess, ProgramBehaviour } from "../../../core/s
 import { FakePodman } from "../../support/plugins/fake_podman.ts";
 import type { WitnessRecord } from "../world.ts";
 import { setRecords, watchOverlayUnits } from "./container_names.ts";
-import { copyRenderedFiles, type Launch, launchOf, removeRenderedFiles } from "./launch.ts";
+import {
+  copyRenderedFiles,
+  type Launch,
+  launchOf,
+  type Namespace,
+  removeRenderedFiles,
+  unitCommands,
+} from "./launch.ts";
 import { isWitness, Witness, type WitnessHost } from "./witness.ts";
 
 const jobMs = 500;
@@ -45,6 +52,16 @@ export class HostPrograms {
 
   running(container: string): Launch | undefined {
     return this.all().find(({ launch }) => launch.container === container)?.launch;
+  }
+
+  /** Whether a unit has enabled hairpin mode, without which a container cannot reach its own published port. */
+  hasHairpin({ name }: Namespace): boolean {
+    return this.all().some(({ launch, process }) =>
+      launch.namespace?.name === name &&
+      unitCommands(this.machine, process.unit, "ExecStartPost").some((argv) =>
+        argv.includes("hairpin")
+      )
+    );
   }
 
   newAddress(): string {
