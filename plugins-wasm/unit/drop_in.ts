@@ -30,6 +30,9 @@ export class DropIn {
     if (this.known.length == 0) return;
     new Step(`remove ${this.path}`, this.item.id, `remove the limits of ${this.item.id}`)
       .remove(this.path);
+    const folder = this.path.substring(0, this.path.lastIndexOf("/"));
+    new Step(`remove ${folder}`, this.item.id, `remove the directory "${folder}" if it is empty`)
+      .needing(`remove ${this.path}`).exec(["rmdir", "--", folder], [1]);
     this.reload(`remove ${this.path}`);
   }
 

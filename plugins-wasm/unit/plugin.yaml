@@ -17,6 +17,7 @@ commands:
   - change: [systemctl, --user, "/start|restart|stop|reset-failed/", "/[^-].*\\.service/"]
   - change: [systemctl, --no-reload, disable, "/[^-].*\\.service/"]
   - change: [systemctl, --user, --no-reload, disable, "/[^-].*\\.service/"]
+  - change: [rmdir, --, "/\\/.+\\.service\\.d/"]
   - attach: ["**"]
 reads: [/usr/local/bin, /usr/local/sbin]
 writes:

@@ -66,4 +66,8 @@ export const operationCases: DirectedCases = {
     }),
     n1: node("Elsewhere"),
   }, edit("property", { "n0.properties.reload_signal": undefined })),
+
+  "purge-leaves-no-drop-in-folder": tosca({
+    n0: node("Unit", { properties: { unit: "law-own-n0.service", memory_limit: "300 MiB" } }),
+  }),
 };

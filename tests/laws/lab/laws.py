@@ -125,9 +125,10 @@ def resources():
     }
     found = [{"kind": kind, "name": name} for kind, command in commands.items() for name in shell(command).split()]
     found += [{"kind": "file", "name": path} for folder in FOLDERS for path in glob.glob(f"{folder}/*")]
+    found += [{"kind": "file", "name": path} for path in glob.glob("/etc/systemd/system/law-own-*.d")]
     for path in [path for folder in UNIT_FOLDERS for path in Path(folder).glob("*") if path.is_file()]:
         found.append({"kind": "unit", "name": path.name, "text": path.read_text()})
-    return [each | {"host": HOST} for each in found if re.search(r"\.shop\.|srv.law", each["name"])]
+    return [each | {"host": HOST} for each in found if re.search(r"\.shop\.|srv.law|law-own.*\.d$", each["name"])]
 
 
 def request(site, host=HOSTS[0]):

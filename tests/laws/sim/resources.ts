@@ -37,5 +37,5 @@ export function resourcesOn(
     ...of("image", podman.images),
     ...of("mount", mounts),
     ...of("file", [...folders, "/srv/law"].flatMap(pathsIn)),
-  ].filter(({ name }) => name.includes(`.${serviceName}.`) || /srv.law/.test(name));
+  ].filter(({ name }) => name.includes(`.${serviceName}.`) || /srv.law|law-own.*\.d$/.test(name));
 }
