@@ -14,7 +14,7 @@ import { podOf } from "./pod_members";
 /** `hairpin PODMAN CONTAINER` Each of the container's interfaces has the index of its bridge port after `@if`. */
 const script = 'pid=$("$1" container inspect --format "{{.State.Pid}}" "$2"); ' +
   'for index in $(nsenter --target "$pid" --net ip -oneline link show type veth | grep -o "@if[0-9]*" | cut -c 4-); do ' +
-  'port=$(grep -lx "$index" /sys/class/net/*/ifindex); echo 1 > "${port%/*}/brport/hairpin_mode"; done';
+  'port=$(grep -lx "$index" /sys/class/net/*/ifindex); ip link set dev "$(basename "${port%/*}")" type bridge_slave hairpin on; done';
 
 /** Returns the `[Service]` line of an item. A rootless container's ports are forwarded by a process instead. */
 export function hairpinLine(item: Item, host: Host): string {
