@@ -126,8 +126,12 @@ interface Indexes {
 class PerHostIndexes implements Indexes {
   readonly #byHost: ReadonlyMap<string, number>;
   readonly #taken: ReadonlySet<number>;
+  readonly #vertex: Vertex;
+  readonly #held: KnownFollowers["held"];
 
-  constructor(vertex: Vertex, { before }: KnownFollowers) {
+  constructor(vertex: Vertex, { before, held }: KnownFollowers) {
+    this.#vertex = vertex;
+    this.#held = held;
     const there = existingInstances(vertex, before);
     const all = spansHosts(vertex)
       ? before?.instances.filter((each) => each.vertex === vertex.id) ?? []
@@ -136,8 +140,13 @@ class PerHostIndexes implements Indexes {
     this.#taken = new Set(all.map(({ index }) => index));
   }
 
-  known({ host }: Instance): number | undefined {
-    return this.#byHost.get(host);
+  /** Data that has moved to a host, or has stayed there without a user, keeps its index. */
+  known({ host, id }: Instance): number | undefined {
+    return this.#byHost.get(host) ??
+      this.#held.get(id)?.find((each) =>
+        each.host === host && each.directory.vertex === this.#vertex.id
+      )
+        ?.directory.index;
   }
 
   choose({ host }: Instance, places: Places): number {

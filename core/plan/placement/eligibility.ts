@@ -17,7 +17,7 @@ export interface HostDemand {
   /** The name of an elastic network whose overlay the host must be able to join. */
   readonly overlay?: string;
   /** The hosts that cannot provide the instance's networks or directories. */
-  readonly exclusions?: readonly HostExclusion[];
+  readonly exclusions?: readonly Pick<HostExclusion, "hosts">[];
   /** The hosts that hold the instance's data. Normally there is at most one. */
   readonly dataOn?: readonly string[];
   /** The instance stays on a draining host, because local clients still use the instance. */

@@ -9,7 +9,7 @@ import type { WantedInstance } from "../instances/instantiate.ts";
 import type { HostInventory, Resources } from "./inventory.ts";
 import { requestsOf } from "../graph/resources.ts";
 import { machineRequirements, sourceOfMachine } from "../graph/machines.ts";
-import type { PlacementPolicies } from "../policies/placement_policies.ts";
+import type { HostExclusion, PlacementPolicies } from "../policies/placement_policies.ts";
 import type { Member, PlacementUnit } from "./types.ts";
 import { isExistingUnit, isWorkload } from "../graph/node_kinds.ts";
 
@@ -32,6 +32,8 @@ export interface UnitsInput {
   readonly current: ReadonlyMap<string, Pick<Instance, "host" | "claims">>;
   /** The hosts to which instances are bound by their data, by instance id. */
   readonly dataOn?: ReadonlyMap<string, readonly string[]>;
+  /** The hosts that cannot take an instance, by instance id. */
+  readonly excluded?: ReadonlyMap<string, HostExclusion["hosts"]>;
 }
 
 /** Groups instances into placement units, and attaches the constraints from the policies. */
@@ -193,15 +195,19 @@ class UnitBuilder {
   ): EligibleHosts {
     const { policies, needs, dataOn } = this.#input;
     const bound = [...new Set(bundle.flatMap(({ id }) => dataOn?.get(id) ?? []))].sort();
-    const kind = [kindOf(bundle), ...bound].join("\n");
+    const excluded = bundle.filter(({ id }) => this.#input.excluded?.has(id)).map(({ id }) => id);
+    const kind = [kindOf(bundle), ...bound, ...excluded].join("\n");
     const known = home === undefined ? this.#eligible.get(kind) : undefined;
     if (known) return known;
     const machines = bundle.flatMap(({ vertex }) => machineRequirements(vertex) ?? []);
     const folders = bundle.flatMap(({ vertex }) => folderRequirements(vertex));
     const overlay = this.#overlayOf(templates);
-    const exclusions = (policies.exclusions ?? []).filter((network) =>
-      network.templates.some((each) => templates.includes(each))
-    );
+    const exclusions = [
+      ...(policies.exclusions ?? []).filter((network) =>
+        network.templates.some((each) => templates.includes(each))
+      ),
+      ...excluded.map((id) => ({ hosts: this.#input.excluded!.get(id)! })),
+    ];
     const demand: HostDemand = {
       selectors: policies.placement.filter((selector) =>
         selector.templates.some((each) => templates.includes(each))

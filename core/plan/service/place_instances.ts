@@ -7,6 +7,7 @@ import type { Wanted, WantedInstance } from "../instances/instantiate.ts";
 import { isDownOrLeft } from "../placement/inventory.ts";
 import { place } from "../placement/placer.ts";
 import type { PlacementPolicies } from "../policies/placement_policies.ts";
+import { occupiedHosts } from "./occupied_paths.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
 import type { Placement } from "../placement/types.ts";
 import { makeUnits } from "../placement/make_units.ts";
@@ -50,6 +51,7 @@ export function placeInstances(
     needs: input.needs ?? new Map(),
     current: pinned?.places ?? current.instances,
     dataOn: new Map([...pinned?.hosts ?? [], ...boundHosts(wanted, input, current)]),
+    excluded: occupiedHosts(wanted, input),
   });
   const placement = place(units, { isAsBefore: input.isAsBefore });
   return { placement, placed: placedInstances(wanted.instances, placement), problems };
