@@ -40,6 +40,9 @@ export function runPlan(
     [...Map.groupBy(plan.steps, ({ item }) => item)].map(([id, steps]) => [id, steps.length]),
   );
   for (const id of pass.portsToOpen()) if (!stepsLeft.has(id)) interimStatus.follow(id, "start");
+  const lastGated = new Map(
+    plan.steps.flatMap(({ gate, item, key }) => gate ? [[`${item} ${gate}`, key]] : []),
+  );
   const recordLeaving = leavingRecorder(context.own, state.ref);
   const steps = pass.drainer.withSeparateStops(plan.steps);
   return executePlan(context, state.ref, { ...plan, steps }, {
@@ -61,8 +64,9 @@ export function runPlan(
       watch.touch(step.item);
       pass.drainer.recordStep(step, writesRendered(step, pass.items));
       if (step.gate === "start") recordStart(pass, step.item);
-      if (step.gate !== undefined && !isOpenPort(step.item)) {
-        interimStatus.follow(step.item, step.gate);
+      // An instance is not up to date after a script that precedes its restart.
+      if (lastGated.get(`${step.item} ${step.gate}`) === step.key && !isOpenPort(step.item)) {
+        interimStatus.follow(step.item, step.gate!);
       }
     },
     requester: ({ item }) => ({
