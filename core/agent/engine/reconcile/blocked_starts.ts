@@ -1,16 +1,23 @@
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 
+/** The waits that only a later round or pass can end. */
+const lastingWaits: ReadonlySet<string | undefined> = new Set([
+  "WAIT_VALUE",
+  "WAIT_EXCLUSIVE",
+  "WAIT_ISOLATED",
+]);
+
 /**
- * Postpones the steps of instances whose dependency cannot start until a value is known. Other steps produce the value,
- * and the next round plans both instances. Otherwise this round would wait for a dependency that it never starts.
+ * Postpones the steps of instances whose dependency cannot start until a value is known, or until its fence opens. A later
+ * round or pass plans both instances. Otherwise this round would wait for a dependency that it never starts.
  */
 export function postponeBlockedStarts(
   plan: HostPlan,
   items: readonly Pick<BuiltItem, "item" | "needs">[],
   serves: (id: string) => boolean,
 ): HostPlan {
-  const unknown = plan.later.filter(({ code, item }) => code === "WAIT_VALUE" && !serves(item));
+  const unknown = plan.later.filter(({ code, item }) => lastingWaits.has(code) && !serves(item));
   if (unknown.length === 0) return plan;
   const late = new Map(unknown.map(({ item }) => [item, item]));
   const users = Map.groupBy(
