@@ -52,6 +52,10 @@ export class SetAsideRecords {
     return [...(await this.#load()).values()];
   }
 
+  async of(copy: string): Promise<AsideSpec | undefined> {
+    return (await this.#load()).get(copy);
+  }
+
   add(record: AsideSpec): Promise<void> {
     return this.#withLock(async (cache) => {
       await this.#disk.write(record);

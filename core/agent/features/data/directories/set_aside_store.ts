@@ -248,7 +248,10 @@ export class SetAsideStore {
     await this.setAsidePending();
     const known: SetAsideCopy[] = [];
     let mounts: readonly Mount[] | undefined;
-    for (const each of await this.#records.all()) {
+    const records = await this.#records.all();
+    // A rename or a creation may end while the disk is examined.
+    const wereMoving = this.#renaming.union(this.#creating);
+    for (const each of records) {
       // A pending directory that could not be renamed stays listed, so that the rename is retried.
       let isUnmounted = each.isAwaited === true || await isUnreadable(files, each.aside);
       const exists = !isUnmounted && await files.stat(each.aside) !== undefined;
@@ -256,7 +259,10 @@ export class SetAsideStore {
         mounts ??= await readMounts(files);
         isUnmounted = !mounts.some(({ at }) => at === each.mount);
       }
-      const isMoving = this.#renaming.has(each.copy) || this.#creating.has(each.copy);
+      const current = await this.#records.of(each.copy);
+      if (current === undefined) continue;
+      const isMoving = wereMoving.has(each.copy) || this.#renaming.has(each.copy) ||
+        current.aside !== each.aside;
       if (exists) {
         mounts ??= await readMounts(files);
         // An administrator may have moved the copy to another disk.
@@ -362,7 +368,8 @@ export class SetAsideStore {
       const { copy, aside, item, service, namespace, purging, unmounted } = each;
       // A copy on an unmounted disk is deleted when the disk returns.
       if (!purging || unmounted || signal.aborted || this.#creating.has(copy)) continue;
-      if (!await files.stat(aside)) continue;
+      // A copy that was being created during the listing is no longer marked.
+      if (!await files.stat(aside) || !(await this.#records.of(copy))?.purging) continue;
       const argv = ["rm", "-rf", "--one-file-system", "--", aside];
       await processes.run({ argv, timeoutMs: purgeMsMax }, signal);
       // Files that a rootless container wrote belong to users of its user namespace.

@@ -318,3 +318,29 @@ Deno.test("the fix for a full disk names the namespace of the service", async ()
   const error = await clock.run(setAside.catch((error) => error));
   match(error.problem.fix, /khutulun service delete team\/shop --purge/);
 });
+
+Deno.test("a listing keeps a copy whose creation ends while the listing reads the disk", async () => {
+  const { clock, files, life, write } = host();
+  const [copies, stat, makeDirectory] = [
+    life(),
+    files.stat.bind(files),
+    files.makeDirectory.bind(files),
+  ];
+  let listing;
+  files.makeDirectory = async (path, options) => {
+    if (path.includes(".aside-") && listing === undefined) {
+      files.stat = (each) =>
+        each === path ? stat(each).finally(() => clock.sleep(1_000)) : stat(each);
+      listing = copies.list();
+      await clock.sleep(1_500);
+      files.stat = stat;
+    }
+    await makeDirectory(path, options);
+  };
+  const place = { path: "/srv/db", from: "backup" };
+  const { copy } = await clock.run(
+    copies.create(ref, "data-0", place, (aside) => write(`${aside}/log`)),
+  );
+  await clock.run(listing);
+  deepEqual((await copies.list()).map((each) => each.copy), [copy]);
+});
