@@ -12,7 +12,7 @@ import {
   type Problem,
   problem,
 } from "../../../base/mod.ts";
-import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
+import type { Clout, Vertex } from "../../../clout/mod.ts";
 import {
   hasLocalData,
   hasSites,
@@ -34,15 +34,14 @@ import {
 import type { Store } from "../../../store/mod.ts";
 import { readHealthChecks } from "../../services/items/health.ts";
 import { isLoadBalancer, stopsProgram } from "../../services/items/replica_clients.ts";
-import { reservesType } from "../../services/state/open_ports.ts";
 import {
   isDraining,
   type ServiceState,
   servingPhaseOf,
 } from "../../services/state/service_state.ts";
 import { completeUpdates } from "../../services/state/surge_progress.ts";
-import { instanceKey, wire } from "../../services/state/wiring.ts";
 import type { PlacementChange, PlacementRequest } from "./placement.ts";
+import { portChangesOf, portChangeWarnings } from "./port_changes.ts";
 import { chooseReplaced, isProcessOrContainer, replaceableNodes } from "./replaced_replicas.ts";
 
 export interface PlacedDraft {
@@ -91,9 +90,12 @@ export async function planUpdate(
   const isNew = !isAsBefore || restart?.size || restartReasons?.size || revisions ||
     "onHold" in released;
   if (!isNew || hasErrors(first.problems)) return first;
-  if (nodes.size === 0 && existing.size === 0 && !isHolding) return first;
-
   const restarting = Map.groupBy(restartingIn(state, clout, first), (each) => rootOf(clout, each));
+  const portChanges = portChangesOf(state, clout, first.service.instances, restarting);
+  const unreachable = portChangeWarnings(portChanges, restarting, nodes);
+  if (nodes.size === 0 && existing.size === 0 && !isHolding) {
+    return { ...first, problems: [...first.problems, ...unreachable] };
+  }
   if (isHolding && isAsBefore && restarting.size === 0) return first;
   // The containers that move into a new pod have no ports or names that a surge replica could keep serving.
   const startFirst = nodes.intersection(
@@ -102,7 +104,6 @@ export async function planUpdate(
     ),
   );
   const older = startFirst.size > 0 || isHolding ? await olderAgentReason(store) : undefined;
-  const portChanges = portChangesOf(state, clout, first.service.instances, restarting);
   const obstacleOf = (node: string): string | undefined => older ?? portChanges.get(node);
   // A surge replica stays while it is the only replica that serves.
   const serving = [...existing].filter((node) => readyReplicas(state, node).length === 0);
@@ -138,7 +139,11 @@ export async function planUpdate(
     stopFirstWarning(node, obstacleOf(node), older ? upgradeFix : portFix)
   );
   const ids = new Set([...restarting.values()].flat().map(({ id }) => id));
-  return { ...placed, restarting: ids, problems: [...placed.problems, ...warnings] };
+  return {
+    ...placed,
+    restarting: ids,
+    problems: [...placed.problems, ...warnings, ...unreachable],
+  };
 }
 
 /** Adds to the change of each restarting replica that it waits for a surge replica or for the end of a hold. */
@@ -206,38 +211,6 @@ function restartingIn(state: ServiceState, clout: Clout, { service, hosts }: Pla
       plan.problems.some(({ code }) => code === "AGENT_HOST_UNKNOWN");
     return isIncomplete && (updated.has(id) || steps.length > 0);
   });
-}
-
-/**
- * Returns, by node, a message about a restarting replica that loses a port. Clients get the new port at once, so such a
- * replica cannot keep serving the old version.
- */
-function portChangesOf(
-  state: ServiceState,
-  clout: Clout,
-  planned: readonly Instance[],
-  restarting: ReadonlyMap<string, readonly Instance[]>,
-): ReadonlyMap<string, string> {
-  const portsOf = (graph: Clout, instances: readonly Instance[], replica: Instance): string[] =>
-    (wire(graph, instances).outgoing.get(instanceKey(replica)) ?? [])
-      .filter(({ edge }) => hasType(edge, reservesType))
-      .flatMap(({ target }) =>
-        target.claims.map(({ kind, key }) => `${key}/${kind} of "${target.id}"`)
-      );
-  const changes = new Map<string, string>();
-  for (const [node, replicas] of restarting) {
-    for (const replica of replicas) {
-      const kept = portsOf(clout, planned, replica);
-      const lost = portsOf(state.graph!.spec.clout, state.instances, replica)
-        .find((each) => !kept.includes(each));
-      if (lost === undefined) continue;
-      changes.set(
-        node,
-        `"${replica.id}" loses port ${lost}, so clients cannot reach its old version`,
-      );
-    }
-  }
-  return changes;
 }
 
 function isReplicaOf({ id, want }: Instance, node: string): boolean {
