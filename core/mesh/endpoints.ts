@@ -29,6 +29,8 @@ export interface ReservedPort {
   readonly port?: number;
   /** The bind address. Absent if the port uses the host's address. */
   readonly address?: string;
+  /** The port's instance. */
+  readonly instance: Instance;
 }
 
 /** Returns the ports that an instance has reserved, in the order of its requirements. */
@@ -38,6 +40,7 @@ export function portsOf(service: PlacedService, instance: Instance): readonly Re
     const { port, address } = attributes.get(target.id) ?? {};
     return {
       name: clout.vertexes.get(target.vertex)?.name ?? target.vertex,
+      instance: target,
       ...(typeof port === "number" && { port }),
       ...(typeof address === "string" && { address }),
     };
@@ -45,7 +48,7 @@ export function portsOf(service: PlacedService, instance: Instance): readonly Re
 }
 
 /** Returns the port that a relationship uses: the port named by its `port_name` property, or else the first port. */
-export function portOfRelationship<T extends ReservedPort>(
+export function portOfRelationship<T extends Pick<ReservedPort, "name">>(
   edge: Edge,
   ports: readonly T[],
 ): T | undefined {

@@ -14,6 +14,7 @@ import {
   portOfRelationship,
   portsOf,
   type Related,
+  type ReservedPort,
 } from "./endpoints.ts";
 import type { FlapDamper } from "./flap_damper.ts";
 import type { Replica, ServiceView, View } from "./view.ts";
@@ -205,7 +206,7 @@ function nodeOf({ id }: Instance): string {
 }
 
 function replicaAt(service: ObservedService, { target, edge }: End): Replica {
-  const ports = portsOf(service, target);
+  const ports = listedPortsOf(service, target);
   const targetPort = edge ? portOfRelationship(edge, ports) : ports[0];
   return {
     instance: target.id,
@@ -219,9 +220,19 @@ function replicaAt(service: ObservedService, { target, edge }: End): Replica {
   };
 }
 
+/** A ready replica keeps serving on a renamed port before its host has reported the port under the new name. */
+function listedPortsOf(service: ObservedService, replica: Instance): readonly ReservedPort[] {
+  return portsOf(service, replica).map((each) => {
+    const isUnreported = each.port === undefined && each.instance.host === replica.host &&
+      service.phaseOf(replica) === "ready";
+    const claim = isUnreported && each.instance.claims.find(({ name }) => name === "port");
+    return claim ? { ...each, port: Number(claim.key) } : each;
+  });
+}
+
 function portNumbers(service: ObservedService, instance: Instance): Record<string, number> {
   return Object.fromEntries(
-    portsOf(service, instance).flatMap(({ name, port }) =>
+    listedPortsOf(service, instance).flatMap(({ name, port }) =>
       port === undefined ? [] : [[name, port]]
     ),
   );
