@@ -70,4 +70,22 @@ export const operationCases: DirectedCases = {
   "purge-leaves-no-drop-in-folder": tosca({
     n0: node("Unit", { properties: { unit: "law-own-n0.service", memory_limit: "300 MiB" } }),
   }),
+
+  "drain-leaves-the-data-of-another-replica-at-the-same-path": tosca(
+    {
+      n0: node("Process", { links: { n1: "Uses" }, policies: { Redundancy: { max: 2 } } }),
+      n1: node("Directory", { properties: { path: "/srv/law/b1" } }),
+    },
+    { operation: "scale", node: "n0", replicas: 1 },
+    { operation: "drain", node: "n0" },
+    { operation: "drain", node: "n0" },
+  ),
+
+  "exclusive-instance-moves-with-a-dependent": tosca({
+    n0: node("Process", { properties: { exclusive: true } }),
+    n1: node("Process", {
+      links: { n0: "Dependency" },
+      policies: { Colocation: { mode: "strict", partner: "n0" } },
+    }),
+  }, { operation: "drain", node: "n0" }),
 };

@@ -44,4 +44,35 @@ export const requestCases: DirectedCases = {
     n2: node("Process", { isSlow: true, links: { n5: "Reserves" }, policies: checked }),
     n5: node("Port"),
   }, edit("rename", { "n2.renames": 1 })),
+
+  "next-replica-waits-for-the-restart-after-a-script": tosca({
+    n0: node("Process", {
+      isSlow: true,
+      scripts: "configure",
+      links: { n1: "Reserves", n3: "Uses" },
+      policies: { ...checked, Redundancy: { max: 2 } },
+    }),
+    n1: node("Port"),
+    n2: node("Process", {
+      properties: { reload_signal: "HUP" },
+      links: { n0: link("Connections", { lookup: "file" }) },
+    }),
+    n3: node("Package"),
+  }, edit("package", { "n3.version": 1 })),
+
+  "plan-announces-a-new-port-of-several-replicas": tosca({
+    n0: node("Process", {
+      links: { n1: "Reserves" },
+      policies: { ...checked, Redundancy: { max: 2 }, Update: { order: "stop-first" } },
+    }),
+    n1: site,
+  }, edit("port", { "n1.properties.port": 31001 })),
+
+  "site-survives-the-rename-of-a-fixed-port": tosca({
+    n0: node("Container", {
+      links: { n1: link("Reserves", { properties: { inside: 8011 } }) },
+      policies: checked,
+    }),
+    n1: node("Port", { properties: { port: 31011, sites: ["s.example.org"] } }),
+  }, ...[1, 2, 3].map((renames) => edit("rename", { "n1.renames": renames }))),
 };
