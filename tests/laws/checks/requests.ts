@@ -20,6 +20,7 @@ interface Plan {
   readonly service?: {
     readonly changes: readonly {
       readonly id: string;
+      readonly change: string;
       readonly away?: string;
       readonly interrupts?: readonly { readonly client: string }[];
     }[];
@@ -35,6 +36,8 @@ export interface Announced {
   readonly connections: ReadonlySet<string>;
   /** Containers move to another network. */
   readonly hasNetworkMove: boolean;
+  /** The ids of the nodes that the plan restarts or replaces. */
+  readonly updated: ReadonlySet<string>;
 }
 
 export function announcedDowntime(
@@ -64,6 +67,9 @@ export function announcedDowntime(
   return {
     nodes: new Set(serversNamed(...words)),
     connections: new Set(connections),
+    updated: new Set(
+      serversNamed(...changes.filter(({ change }) => change === "update").map(({ node }) => node)),
+    ),
     hasNetworkMove: problems.some(({ code }) => code === "PLAN_NETWORK_MOVE"),
   };
 }
@@ -75,6 +81,7 @@ export function checkRequests(
   announced: Announced,
   format: Case["format"],
 ): void {
+  const isBroken = Object.values(after).some((node) => node.isBroken);
   const counted = lost.filter(({ from, to }) => {
     const servers = [before, after].map((nodes) =>
       from === "client" ? serversOfSites(nodes).get(to) : to
@@ -89,7 +96,9 @@ export function checkRequests(
       mayBeInterrupted({ before, after, from, to }, announced, format);
     return !isInterrupted &&
       !servers.some((server) =>
-        announced.nodes.has(server!) && hasReasonForDowntime(before, after, server!)
+        announced.nodes.has(server!) && hasReasonForDowntime(before, after, server!) ||
+        // Nobody sees the plan of an automatic rollback.
+        isBroken && announced.updated.has(server!) && hasReasonForDowntime(before, before, server!)
       );
   });
   if (counted.length === 0) return;
@@ -170,7 +179,10 @@ function keepsAddresses(nodes: Nodes, client: string, server: string): boolean {
 function isChecked(nodes: Nodes, id: string): boolean {
   if (nodes[id].type === "Elsewhere" || nodes[id].type === "Account") return true;
   const check = nodes[id].policies.HealthCheck;
-  return check !== undefined && !("command" in check.properties);
+  // A front without a reload signal restarts whenever a site of any service changes.
+  const { serves_sites, reload_signal } = nodes[id].properties;
+  return check !== undefined && !("command" in check.properties) &&
+    (!serves_sites || reload_signal !== undefined);
 }
 
 /** Whether the manual lists a reason why the node cannot have a start-first update or a rolling update. */
