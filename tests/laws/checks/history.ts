@@ -1,9 +1,11 @@
 /** The law "history does not matter": compares the hosts after edits with the hosts after a fresh deploy. */
-import type { Resource } from "../world.ts";
+import type { Resource, World } from "../world.ts";
 import { Violation } from "./session.ts";
 
 /** The kinds of resources that only the declared service determines. Data and images have retention periods. */
 const comparedKinds = ["unit", "network", "table", "mount"];
+
+const settleAttemptsMax = 10;
 
 /** Settings that depend on which instances share a host, or that record past versions. */
 const ignoredLines =
@@ -13,8 +15,8 @@ const ignoredLines =
 const masks: readonly (readonly [RegExp, string])[] = [
   [/(?<=localhost\/khutulun\S+):\S+/g, ""],
   [/\b\d+\.\d+\.\d+\.\d+\b|(?<=mac=)[\da-f:]{17}/g, "ADDRESS"],
-  // A port's rules list the hosts of its clients, other than its own host.
-  [/ip saddr \{[^}]*\} accept; */g, ""],
+  // A port's rules list the other hosts of its clients, and the bridges if a client is on its own host.
+  [/(ip saddr \{[^}]*\}|iifname \S*podman\*) accept; */g, ""],
   [/\b2\d{4}\b/g, "PORT"],
   [/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST"],
   [/(-|\\x2d)\d+b?\b/g, "-N"],
@@ -52,6 +54,18 @@ function factsOf(resources: readonly Resource[]): Set<string> {
       );
     return ["", ...parts].map((part) => mask(`${kind} ${name} ${part}`).trim());
   }));
+}
+
+/** Waits until no resource appears or disappears. A failed deploy returns while its automatic rollback still removes the failed nodes. */
+export async function settledResources(world: World): Promise<readonly Resource[]> {
+  let resources = await world.resources();
+  for (let attempt = 0; attempt < settleAttemptsMax; attempt++) {
+    await world.sleep(world.quietMs);
+    const before = factsOf(resources);
+    resources = await world.resources();
+    if (before.symmetricDifference(factsOf(resources)).size === 0) break;
+  }
+  return resources;
 }
 
 export function checkSameResources(edited: readonly Resource[], fresh: readonly Resource[]): void {
