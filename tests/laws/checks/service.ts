@@ -97,7 +97,7 @@ export class Service {
     const forNetwork = changesFixedNetwork(this.declared, this.#written)
       ? ["PLAN_NETWORK_FIXED"]
       : [];
-    return failsWith(outcome, [...refusals, ...forNetwork]);
+    return isRefusal(outcome, forNetwork);
   }
 
   /** A version sets aside the data of the directories that it no longer uses, and a rollback does not restore data. */
@@ -168,10 +168,10 @@ export class Service {
   }
 }
 
-export function isRefusal(outcome: Outcome): boolean {
+export function isRefusal(outcome: Outcome, others: readonly string[] = []): boolean {
   // The same code also reports a copy that has failed.
   const hasNoHost = outcome.stderr.includes("it cannot be placed on any other host");
-  return failsWith(outcome, hasNoHost ? [...refusals, "AGENT_MOVE"] : refusals);
+  return failsWith(outcome, [...refusals, ...others, ...hasNoHost ? ["AGENT_MOVE"] : []]);
 }
 
 /** Whether a network changes a fixed property without a rename, or is replaced by a network with the same subnet. */
