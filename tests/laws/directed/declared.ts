@@ -44,4 +44,9 @@ export const declaredCases: DirectedCases = {
     n0: node("Container", { links: { n1: inside(8000), n0: "Watch" } }),
     n1: node("Port"),
   }),
+
+  "job-becomes-ready-after-it-has-waited-for-a-teardown": tosca({
+    n0: node("Process"),
+    n2: node("Process", { properties: { schedule: "by-hand" }, scripts: "all" }),
+  }, edit("rename", { "n2.renames": 1 })),
 };

@@ -184,10 +184,12 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
       steps.every(({ gate }) => gate !== "start");
     return isDeferred || again === true && steps.some(isLongRunning);
   };
-  const started = pass.items.map(({ item }) => item).filter(({ id, properties, want }) =>
+  const changed = pass.items.map(({ item }) => item).filter(({ id, want }) =>
     want === "running" && pass.watch.touched().includes(id) && !records.has(id, "held") &&
-    properties.job === undefined && !hasMoreSteps(id)
+    !hasMoreSteps(id)
   );
+  // Nobody waits for a job, but its observation from before the steps is outdated too.
+  const started = changed.filter(({ properties }) => properties.job === undefined);
   // A port's firewall unit restarts if the list of client hosts changes.
   const reopened = pass.portsToOpen();
   for (const { id } of started) {
@@ -203,7 +205,7 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   if (isPlannedAgain && !records.hasAny("problem", "held", "outdated")) {
     for (const { name } of started) pass.memory.changedUnits.delete(name);
   }
-  await pass.observe(started.map(({ id }) => id), { isAfterWait: true });
+  await pass.observe(changed.map(({ id }) => id), { isAfterWait: true });
 }
 
 /** Marks an item as waiting for a background command. A serving instance keeps running meanwhile. */
