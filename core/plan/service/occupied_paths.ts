@@ -1,12 +1,12 @@
 /** A directory with a `path` exists once on each host. So its data cannot move to a host on which other replicas have their data. */
+import type { Clout } from "../../clout/mod.ts";
 import { mayHoldData } from "../instances/held_data.ts";
 import type { Tie } from "../policies/placement_policies.ts";
-import type { WantedService } from "./place_instances.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
 
 /** Returns, for each instance whose data is to be moved or restored, the hosts that cannot take the data. */
 export function occupiedHosts(
-  { clout }: WantedService,
+  clout: Clout,
   { held = [], restores = [], sentTo, unbound }: ServicePlanInput,
 ): ReadonlyMap<string, ReadonlyMap<string, Tie>> {
   const moving = [

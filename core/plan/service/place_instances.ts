@@ -51,7 +51,7 @@ export function placeInstances(
     needs: input.needs ?? new Map(),
     current: pinned?.places ?? current.instances,
     dataOn: new Map([...pinned?.hosts ?? [], ...boundHosts(wanted, input, current)]),
-    excluded: occupiedHosts(wanted, input),
+    excluded: occupiedHosts(wanted.clout, input),
   });
   const placement = place(units, { isAsBefore: input.isAsBefore });
   return { placement, placed: placedInstances(wanted.instances, placement), problems };
