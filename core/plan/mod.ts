@@ -80,6 +80,7 @@ export {
   mayHoldData,
   mountedType,
   needsFileSystem,
+  newestByUser,
 } from "./instances/held_data.ts";
 export { insideEdges, isInside, outermost } from "./graph/inside.ts";
 export { hashText } from "./placement/hash.ts";

@@ -66,7 +66,8 @@ PLAN_DATA_LEFT:
   cause: >-
     The plan takes an instance off its host without copying its data. This is a warning: a moved
     instance starts empty, and the old data stays on the old host. Instances of an `each_host` node
-    never take over each other's data. The files of a shared volume stay after a deletion.
+    never take over each other's data. The files of a shared volume stay after a deletion. The data
+    of a replica that was scaled down stays on a drained host.
   fix: >-
     No action is needed if the data is disposable. To return to set-aside data, run `khutulun data
     restore SERVICE DIRECTORY`. An `each_host` instance resumes with its data when its host is

@@ -7,6 +7,7 @@ import { earlierDataWarnings } from "../../../services/data/set_aside.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { changedSources } from "./changed_sources.ts";
 import { emptiedData } from "./emptied_data.ts";
+import { emptiedIdleData } from "./idle_data.ts";
 import { missedKeptData, sharedPathWarnings } from "./data_owners.ts";
 import { listKept, returningData } from "../../../services/data/kept_data.ts";
 import { movedVolumes, stayingVolumes, volumesInState } from "./share_changes.ts";
@@ -32,6 +33,7 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
           instances,
           draft.isAsBefore ? [] : await returningData(store, state, clout),
         ),
+        ...emptiedIdleData(state, clout),
         ...await missedKeptData(store, { ...draft, instances }),
         ...isRequested ? await sharedPathWarnings(store, { ...draft, instances }) : [],
       ];

@@ -18,6 +18,7 @@ import {
   readServiceStates,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import { idleDataOn } from "../../data/deploy/idle_data.ts";
 import type { HostAnswer, HostView } from "./views.ts";
 
 const readsMax = 16;
@@ -41,6 +42,24 @@ export async function servicesToDrain(
   return (await servicesOn(context, host)).filter(({ asked, instances }) =>
     !asked?.spec.deleting && instances.some((each) => each.host === host && each.want !== "absent")
   );
+}
+
+/** Adds warnings about the data that stays on a drained host although no instance uses it. */
+export async function withIdleData(
+  { membership, store }: EngineContext,
+  host: HostView,
+  services: HostAnswer["services"],
+): Promise<HostAnswer["services"]> {
+  const answers = new Map(services.map((each) => [formatServiceRef(each.ref), each]));
+  for (const state of await readServiceStates(store, await store.services(), membership)) {
+    const warnings = idleDataOn(state, host);
+    if (warnings.length === 0) continue;
+    const { ref, graph } = state;
+    const answer = answers.get(formatServiceRef(ref)) ??
+      { ref, generation: graph!.generation, changed: false, problems: [] };
+    answers.set(formatServiceRef(ref), { ...answer, problems: [...answer.problems, ...warnings] });
+  }
+  return [...answers.values()];
 }
 
 /** Returns the services with optional replicas that had no room, for example during a drain. */

@@ -31,6 +31,7 @@ import {
   servicesLackingReplicas,
   servicesOn,
   servicesToDrain,
+  withIdleData,
 } from "./drain.ts";
 import { findHost, listHosts } from "./list_hosts.ts";
 import { heartbeatChanges } from "../enrollment/host_identity.ts";
@@ -69,7 +70,13 @@ export class HostHandler {
     if (change.drained) await checkDrainKeepsData(this.kernel, host);
     const planned = change.dryRun || change.plans ? await this.#plan(host, change) : undefined;
     if (change.plans) refuseStalePlans(host, change.plans, planned!.plans);
-    if (change.dryRun) return { changed: false, host, ...planned! };
+    const withWarnings = async (services: HostAnswer["services"]) =>
+      change.drained && change.data !== "leave"
+        ? await withIdleData(this.kernel, host, services)
+        : services;
+    if (change.dryRun) {
+      return { changed: false, host, ...planned!, services: await withWarnings(planned!.services) };
+    }
     const { before, now } = await this.#write(id, (spec) => applyChange(spec, change));
     const changed = before !== now;
     if (changed) {
@@ -96,7 +103,7 @@ export class HostHandler {
         await replanServices(this.kernel.deployer, lacking, { host: id });
       }
     }
-    return { changed, host: await this.#find(id), services };
+    return { changed, host: await this.#find(id), services: await withWarnings(services) };
   }
 
   async #plan(host: HostView, change: HostChange) {

@@ -1,0 +1,56 @@
+/** The data of a replica that was scaled down has no instance. Changes that affect the data must still name it. */
+import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
+import { Service } from "../laws/checks/service.ts";
+import { Session } from "../laws/checks/session.ts";
+import { node, tosca } from "../laws/directed/notation.ts";
+import { SimWorld } from "../laws/sim/sim_world.ts";
+
+const nodes = {
+  n0: node("Process", { links: { n1: "Uses" }, policies: { Redundancy: { max: 2 } } }),
+  n1: node("Directory", { properties: { path: "/srv/law/b1" } }),
+};
+
+/** Deploys two replicas with data, and scales down to one. */
+async function scaledDown(world: SimWorld) {
+  const service = new Service(new Session(world, undefined), tosca(nodes));
+  const { session } = service;
+  const scale = async (count: number) => {
+    await session.succeed(service.command("service", "scale", `web0=${count}`));
+    await world.sleep(5_000);
+    return (await world.observe()).programs.map(({ host, data }) => ({ host, data }));
+  };
+  await session.succeed(await service.write(nodes));
+  const both = await scale(2);
+  const [running] = await scale(1);
+  const idleHost = both.find(({ host }) => host !== running.host)!.host;
+  return { service, session, scale, both, idleHost };
+}
+
+Deno.test("a drain warns about the data of a replica that was scaled down", () =>
+  SimWorld.with(async (world) => {
+    const { session, both, idleHost } = await scaledDown(world);
+    for (const options of [["--dry-run"], ["--with-data"], []]) {
+      const { code, stderr } = await session.run(["host", "drain", idleHost, ...options]);
+      equal(code, 0);
+      match(stderr, /PLAN_DATA_LEFT[^]*data1-\d of "shop" stays on host[^]*service scale shop/);
+    }
+    const empty = ["h1", "h2", "h3"].find((each) => both.every(({ host }) => host !== each))!;
+    doesNotMatch((await session.run(["host", "drain", empty])).stderr, /PLAN_DATA_LEFT/);
+  }));
+
+for (const renamed of ["n0", "n1"] as const) {
+  const what = nodes[renamed].type;
+  Deno.test(`a renamed ${what} does not take a scaled-down replica's data without a confirmation`, () =>
+    SimWorld.with(async (world) => {
+      const { service, session, scale, both } = await scaledDown(world);
+      const deploy = await service.write({
+        ...nodes,
+        [renamed]: { ...nodes[renamed], renames: 1 },
+      });
+      const { errors, stderr } = await session.run(deploy);
+      deepEqual(errors, ["PLAN_DATA_EMPTY"]);
+      match(stderr, /web0-1 of "shop" would start without the data in data1-\d[^]*scale up/);
+      deepEqual(await scale(2), both);
+      await session.succeed(deploy);
+    }));
+}
