@@ -358,7 +358,8 @@ export interface LocalStore {
   tidyPlacements(): Promise<ServiceRef[]>;
   /**
    * Makes the files durable that a crashed agent has created, renamed or removed without syncing their directories. The next agent
-   * sees those changes, so it would not repeat them.
+   * sees those changes, so it would not repeat them. Also removes the temporary files of the host's own documents, so call this
+   * before writing any of them.
    */
   syncDirectories(): Promise<void>;
 }

@@ -152,7 +152,10 @@ class HostLocalStore implements LocalStore {
   syncDirectories(): Promise<void> {
     const { files, root } = this.#context;
     return guarded(this.#context, `sync "${root}"`, async () => {
-      const names = await listNames(this.#context, root);
+      const names = await listNames(this.#context, root, { withHidden: true });
+      for (const name of names.filter((each) => isTemporary(each) && each.includes(".yaml."))) {
+        await removeIfThere(this.#context, `${root}/${name}`);
+      }
       for (
         const name of ["aside", "ledger", "marks", "placements"].filter((each) =>
           names.includes(each)
