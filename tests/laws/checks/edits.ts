@@ -3,7 +3,9 @@ import { sameJson } from "../../../core/base/mod.ts";
 import { edited } from "../cases/changes.ts";
 import type { Edit, Nodes } from "../cases/model.ts";
 import { holdsData } from "../cases/queries.ts";
+import type { Resource } from "../world.ts";
 import { serversOfSites } from "./declared.ts";
+import { addedResources } from "./history.ts";
 import { announcedDowntime, checkRequests } from "./requests.ts";
 import type { Service } from "./service.ts";
 import { failureOf, Violation } from "./session.ts";
@@ -19,6 +21,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
   }
   session.note(`Edit: ${edit.edit}${edit.breaks ? `, which breaks ${edit.breaks}` : ""}`);
   const deploy = await service.write(after);
+  const resources = edit.breaks ? await session.world.resources() : [];
   let [isDeployed, keepsData] = [false, true];
   await underLoad(service, deploy, after, async () => {
     const outcome = await service.change(deploy);
@@ -37,7 +40,8 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
       if (!outcome.errors.includes("AGENT_ROLLED_BACK")) await rollBack(service);
       isDeployed = true;
       service.forgetDataUnusedBy(after);
-      return await service.check("history", { keepsData, withinMs: 120_000 });
+      await service.check("history", { keepsData, withinMs: 120_000 });
+      return await awaitRemovals(service, resources);
     }
     isDeployed = await service.isAccepted(deploy, outcome, "declared");
     if (!isDeployed) return;
@@ -52,6 +56,16 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
     await service.check("history", { keepsData: keepsData && !isConfirmed });
   });
   return true;
+}
+
+/** A failed deploy returns while its automatic rollback still removes the resources of the failed version. */
+async function awaitRemovals(service: Service, before: readonly Resource[]): Promise<void> {
+  await service.until(
+    "history",
+    async () =>
+      addedResources(before, await service.session.world.resources())
+        .map((each) => ({ kind: "resources", detail: `the rollback has left the ${each}` })),
+  );
 }
 
 async function rollBack(service: Service): Promise<{ readonly isConfirmed?: boolean }> {

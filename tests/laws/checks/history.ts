@@ -1,11 +1,9 @@
 /** The law "history does not matter": compares the hosts after edits with the hosts after a fresh deploy. */
-import type { Resource, World } from "../world.ts";
+import type { Resource } from "../world.ts";
 import { Violation } from "./session.ts";
 
 /** The kinds of resources that only the declared service determines. Data and images have retention periods. */
 const comparedKinds = ["unit", "network", "table", "mount"];
-
-const settleAttemptsMax = 10;
 
 /** Settings that depend on which instances share a host, or that record past versions. */
 const ignoredLines =
@@ -41,31 +39,31 @@ function withoutStartScripts(text: string): string {
  */
 const ignoredOptions = /^"?(--network-alias=khutulun\.|--env-file=)/;
 
-function factsOf(resources: readonly Resource[]): Set<string> {
-  // An elastic network has a unit only while its containers are on several hosts.
-  const compared = resources.filter(({ kind, name, text = "" }) =>
+/** An elastic network has a unit only while its containers are on several hosts. */
+function compared(resources: readonly Resource[]): Resource[] {
+  return resources.filter(({ kind, name, text = "" }) =>
     comparedKinds.includes(kind) && !name.endsWith(".env") && !text.includes("type vxlan")
   );
-  return new Set(compared.flatMap(({ kind, name, text = "" }) => {
-    const parts = withoutStartScripts(text).replaceAll("\\\n", " ").split("\n")
-      .filter((line) => !ignoredLines.test(line))
-      .flatMap((line) => line.split(/ (?="?--|localhost\/)/)).filter((part) =>
-        !ignoredOptions.test(part)
-      );
-    return ["", ...parts].map((part) => mask(`${kind} ${name} ${part}`).trim());
-  }));
 }
 
-/** Waits until no resource appears or disappears. A failed deploy returns while its automatic rollback still removes the failed nodes. */
-export async function settledResources(world: World): Promise<readonly Resource[]> {
-  let resources = await world.resources();
-  for (let attempt = 0; attempt < settleAttemptsMax; attempt++) {
-    await world.sleep(world.quietMs);
-    const before = factsOf(resources);
-    resources = await world.resources();
-    if (before.symmetricDifference(factsOf(resources)).size === 0) break;
-  }
-  return resources;
+function factsOf(resources: readonly Resource[]): Set<string> {
+  return new Set(
+    compared(resources).flatMap(({ kind, name, text = "" }) => {
+      const parts = withoutStartScripts(text).replaceAll("\\\n", " ").split("\n")
+        .filter((line) => !ignoredLines.test(line))
+        .flatMap((line) => line.split(/ (?="?--|localhost\/)/)).filter((part) =>
+          !ignoredOptions.test(part)
+        );
+      return ["", ...parts].map((part) => mask(`${kind} ${name} ${part}`).trim());
+    }),
+  );
+}
+
+/** Returns the resources whose names an earlier observation lacks. */
+export function addedResources(before: readonly Resource[], now: readonly Resource[]): string[] {
+  const namesOf = (resources: readonly Resource[]): Set<string> =>
+    new Set(compared(resources).map(({ kind, name }) => mask(`${kind} ${name}`)));
+  return [...namesOf(now).difference(namesOf(before))];
 }
 
 export function checkSameResources(edited: readonly Resource[], fresh: readonly Resource[]): void {

@@ -6,7 +6,7 @@ import { existingOf, prepareCompanions } from "../project/companions.ts";
 import type { World } from "../world.ts";
 import { differences } from "./declared.ts";
 import { playEdit } from "./edits.ts";
-import { checkSameResources, settledResources } from "./history.ts";
+import { checkSameResources } from "./history.ts";
 import { playOperation } from "./operations.ts";
 import { Service } from "./service.ts";
 import { type Law, Session, Violation } from "./session.ts";
@@ -66,7 +66,7 @@ async function play(service: Service, features: Set<string>): Promise<number | u
     cover([...featuresOfStep(step), ...featuresOfNodes(service.declared, generated.packaging)]);
   }
   const { declared, current } = service;
-  const resources = await settledResources(session.world);
+  const resources = await session.world.resources();
   await purge(service);
   if (!isEdited || declared !== current) return stepCount;
   session.note("Deploy only the last version");
