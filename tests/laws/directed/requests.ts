@@ -75,4 +75,19 @@ export const requestCases: DirectedCases = {
     }),
     n1: node("Port", { properties: { port: 31011, sites: ["s.example.org"] } }),
   }, ...[1, 2, 3].map((renames) => edit("rename", { "n1.renames": renames }))),
+
+  "load-balancer-that-waits-for-its-removal-follows-its-servers": tosca({
+    n0: node("Process", {
+      links: { n1: "Reserves", n2: "Connections" },
+      policies: { ...checked, Redundancy: { max: 2 } },
+      isSlow: true,
+    }),
+    n1: node("Port"),
+    n2: node("Process", {
+      properties: { reload_signal: "HUP" },
+      links: { n3: "Reserves", n0: link("Watch", { lookup: "file" }) },
+      policies: { ...checked, Redundancy: { max: 3 } },
+    }),
+    n3: node("Port"),
+  }, edit("count", { "n2.policies.Redundancy": undefined })),
 };

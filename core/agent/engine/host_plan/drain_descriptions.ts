@@ -31,7 +31,7 @@ export async function describeDrainWaits(
     );
     if (replica === undefined) return step;
     const users = consumers.flatMap((consumer) =>
-      clientsOfReplica(replica, snapshot, consumer, host)
+      clientsOfReplica(replica, snapshot, consumer, host).filter(({ want }) => want === "running")
         .map(({ id }) => qualifiedName(id, consumer.ref, snapshot.ref))
     );
     const hasOthers = snapshot.instances.some((each) =>

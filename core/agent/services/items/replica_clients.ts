@@ -41,6 +41,11 @@ export function isLoadBalancer(vertex: Vertex): boolean {
     [...vertex.artifacts.values()].some(isRendered) && vertex.edges.some(sendsToAllReplicas);
 }
 
+/** Whether a node is a load balancer whose leaving replicas keep their lists current. */
+export function reloadsUntilRemoval(vertex: Vertex | undefined): boolean {
+  return vertex !== undefined && vertex.properties.has("reload_signal") && isLoadBalancer(vertex);
+}
+
 /** Returns why a client keeps sending requests over a relationship to a replica that restarts, or `undefined` if it does not. */
 export function whyNotDrained(
   client: Vertex,
@@ -117,7 +122,9 @@ function directClientsOf(
     if (uses) users.add(id);
   }
   return consumer.instances.filter((each) =>
-    each.want === "running" && users.has(each.vertex) && !(isSameService && each.id === replica.id)
+    users.has(each.vertex) && !(isSameService && each.id === replica.id) &&
+    (each.want === "running" ||
+      each.want === "absent" && reloadsUntilRemoval(vertexes.get(each.vertex)))
   );
 }
 

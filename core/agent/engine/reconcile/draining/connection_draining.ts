@@ -41,7 +41,7 @@ import {
   frontsOfReplica,
 } from "../../../services/sites/fronts.ts";
 import { podOf } from "../../../services/state/pods.ts";
-import type { ServiceState } from "../../../services/state/service_state.ts";
+import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execute.ts";
 import {
@@ -331,7 +331,7 @@ export class ConnectionDrainer {
     const networks = hasOthers ? networksListing(this.#state, replica) : [];
     const connected = [this.#state, ...this.#consumers].flatMap((service) =>
       clientsOfReplica(replica, owner, placedServiceOf(service), this.#context.planner.host)
-        .filter(({ host }) => !service.away.has(host))
+        .filter((each) => !service.away.has(each.host) && !isRemoved(service, each))
         .map((instance) => ({ instance, service }))
     );
     return [

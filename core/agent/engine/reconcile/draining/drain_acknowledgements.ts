@@ -45,7 +45,9 @@ export function drainAcknowledgements(
     const isLaterPeer = (client: string) =>
       owner === consumer && isOutdated(client) &&
       partsOfInstanceId(client).node === partsOfInstanceId(id).node;
-    return clients.length > 0 && clients.every(({ id }) => isUpToDate(id) || isLaterPeer(id));
+    // This pass has removed or reloaded each client that leaves.
+    return clients.length > 0 &&
+      clients.every(({ id, want }) => want === "absent" || isUpToDate(id) || isLaterPeer(id));
   };
   return [consumer, ...remote].flatMap((owner) =>
     [...owner.observed].flatMap(([replicaHost, { ending = [] }]) =>
