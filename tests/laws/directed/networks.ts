@@ -81,4 +81,9 @@ export const networkCases: DirectedCases = {
     connected({ onSecond: ["n1", "n3"] }),
     edit("network", { "n3.links.n4": undefined }, { isRolledBack: true }),
   ),
+
+  "new-client-waits-for-its-server-on-a-renamed-network": compose(
+    connected(),
+    edit("rename", { "n0.renames": 1, "n3.policies.Redundancy": { properties: { max: 3 } } }),
+  ),
 };

@@ -134,7 +134,7 @@ export class PassState {
     this.memory.unitNames = this.memory.unitNames.union(this.names());
   }
 
-  /** The instances that stay on their old container network for now. Read it after the first `update`, which predicts attributes. */
+  /** The instances that do not join their new container network yet. Read it after the first `update`, which predicts attributes. */
   get networkWaits(): ReadonlyMap<string, WaitReason> {
     return this.#networkWaits ??= waitingForNetworkMove(this.subject.state, this.attributes);
   }

@@ -3,7 +3,7 @@
  * its migrations have succeeded. A start gate is not enough: the unit would be written first, and a crash would start it.
  * The pass does not wait, because the other host may be waiting for this host's status.
  */
-import { lowerFirst, problem } from "../../../base/mod.ts";
+import { lowerFirst, problem, upperFirst } from "../../../base/mod.ts";
 import { durationMs, type Instance, isProgram, targetsAllReplicas } from "../../../plan/mod.ts";
 import { pendingHandovers } from "../../services/state/handovers.ts";
 import {
@@ -31,7 +31,9 @@ export function holdForDependencies(pass: PassState): void {
   for (const each of state.instances) {
     if (each.host !== host || each.want !== "running" || each.onHold) continue;
     if (!isProgram(clout.vertexes.get(each.vertex)) || !pass.item(each.id)) continue;
-    const why = (hasPendingChange(state, each) || isUnstarted(each.id)) && findWait(pass, each);
+    const why = isUnstarted(each.id)
+      ? findWait(pass, each) ?? upperFirst(pass.networkWaits.get(each.id)?.why ?? "")
+      : hasPendingChange(state, each) && findWait(pass, each);
     if (why) waits.set(each.id, why);
   }
   // The start gate of a local dependent would block the pass.

@@ -18,33 +18,38 @@ import {
   servingPhaseOf,
 } from "../../../services/state/service_state.ts";
 
-/** The ready replicas of one node that requires a network. */
+/** The replicas of one node that requires a network. */
 interface Replicas {
   readonly name: string;
   readonly count: number;
   readonly moved: readonly Instance[];
   /** The replicas that will leave another network when they join this network. */
   readonly unmoved: readonly Instance[];
+  /** The replicas that do not serve yet, and will start on this network. */
+  readonly unready: readonly Instance[];
 }
 
-/** Returns the instances on all hosts that must stay on their old network for now. `attributes` has the networks' names. */
+/** Returns the instances on all hosts that must not join their new network yet. `attributes` has the networks' names. */
 export function waitingForNetworkMove(
   state: ServiceState,
   attributes: ReadonlyMap<string, JsonObject>,
 ): ReadonlyMap<string, WaitReason> {
   const { clout } = state.graph!.spec;
   const waiting = new Map<string, WaitReason>();
+  const hold = (instances: readonly Instance[], why: string): void => {
+    for (const { id } of instances) waiting.set(id, { code: "WAIT_TURN", why });
+  };
   for (const network of clout.vertexes.values().filter(resolvesNames)) {
-    const nodes = replicasOn(state, attributes, network.id).filter(({ unmoved }) =>
-      unmoved.length > 0
-    );
-    for (const server of nodes.filter(({ count }) => count > 1)) {
+    const nodes = replicasOn(state, attributes, network.id);
+    for (const server of nodes.filter(({ count, unmoved }) => count > 1 && unmoved.length > 0)) {
       for (const client of nodes.filter((each) => isClient(clout, each, server))) {
-        const [instances, why] = server.moved.length === 0
-          ? [client.unmoved, `a replica of ${server.name} is ready on network "${network.name}"`]
-          : [server.unmoved.slice(-1), `${client.name} has moved to network "${network.name}"`];
-        for (const { id } of instances) {
-          waiting.set(id, { code: "WAIT_TURN", why: `it keeps running until ${why}` });
+        if (server.moved.length === 0) {
+          const event = `a replica of ${server.name} is ready on network "${network.name}"`;
+          hold(client.unmoved, `it keeps running until ${event}`);
+          hold(client.unready, `it waits until ${event}`);
+        } else if (client.unmoved.length > 0) {
+          const event = `${client.name} has moved to network "${network.name}"`;
+          hold(server.unmoved.slice(-1), `it keeps running until ${event}`);
         }
       }
     }
@@ -63,9 +68,10 @@ function replicasOn(
     running.map(({ host, id, vertex }) => [`${host} ${vertex}`, attributes.get(id)?.network_name]),
   );
   const nameOn = (host: string, vertex: string): unknown => names.get(`${host} ${vertex}`);
-  const sideOf = (instance: Instance): "moved" | "unmoved" | "neither" => {
+  const sideOf = (instance: Instance): "moved" | "unmoved" | "unready" | "neither" => {
     const { joined } = observedHere(state, instance)?.attributes ?? {};
-    if (!Array.isArray(joined) || servingPhaseOf(state, instance) !== "ready") return "neither";
+    if (servingPhaseOf(state, instance) !== "ready") return "unready";
+    if (!Array.isArray(joined)) return "neither";
     const name = nameOn(instance.host, network);
     if (joined.some((each) => each === name)) return "moved";
     const wanted = vertexes.get(instance.vertex)!.edges.map(({ target }) =>
@@ -82,8 +88,8 @@ function replicasOn(
   return [...Map.groupBy(members, ({ vertex }) => vertexes.get(vertex)!.name)].map(
     ([name, replicas]) => {
       const sorted = replicas.toSorted((one, other) => one.index - other.index);
-      const { moved = [], unmoved = [] } = Object.groupBy(sorted, sideOf);
-      return { name, count: replicas.length, moved, unmoved };
+      const { moved = [], unmoved = [], unready = [] } = Object.groupBy(sorted, sideOf);
+      return { name, count: replicas.length, moved, unmoved, unready };
     },
   );
 }
