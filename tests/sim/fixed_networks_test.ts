@@ -22,3 +22,15 @@ Deno.test("the plan refuses to modify a network, or to replace it with the same 
     'Cannot create a new network for "anet0" with the subnet 10.120.0.0/16',
   ]);
 });
+
+Deno.test("a refused plan that renames a node has its own error", async () => {
+  const directed = tosca({
+    n0: node("Network", { properties: { elastic: true } }),
+    n1: node("Container", {
+      links: { n0: "Uses" },
+      policies: { Redundancy: { min: 2, max: 2 }, Scattering: { mode: "strict" } },
+    }),
+  }, edit("network", { "n0.properties.elastic": undefined, "n0.renames": 1 }));
+  const { failure, hasRefusal } = await SimWorld.with((world) => playCase(world, directed));
+  deepEqual({ failure, hasRefusal }, { failure: undefined, hasRefusal: true });
+});

@@ -1,6 +1,7 @@
 import {
   fail,
   formatServiceRef,
+  hasErrors,
   isCompose,
   needsConfirmation,
   type Problem,
@@ -75,7 +76,8 @@ function changesOf(
   { service, hosts, clout, state, settings, restarting }: Shown,
 ): readonly InstanceChange[] {
   const changes = withImpliedChanges(service, hosts, clout);
-  if (clout === undefined || state === undefined) return changes;
+  // A refused plan has instances of the current graph, whose nodes `clout` may lack.
+  if (clout === undefined || state === undefined || hasErrors(service.problems)) return changes;
   const serving = state.instances.filter((each) =>
     each.want === "running" && ["ready", "degraded"].includes(phaseOf(state, each))
   );
