@@ -64,7 +64,7 @@ export class Neighbourhood {
 
 /** Tracks the quotas of a Distribution policy, which divides instances among the values of a host label. */
 export class DistributionGroup {
-  readonly #quota: ReadonlyMap<string, number>;
+  readonly #quotas: Quotas;
   readonly #placed = new Map<string, number>();
 
   constructor(
@@ -72,7 +72,7 @@ export class DistributionGroup {
     total: number,
     hostStates: readonly HostState[],
   ) {
-    this.#quota = quotas(policy, total, hostStates);
+    this.#quotas = quotas(policy, total, hostStates);
   }
 
   get strictness(): Strictness {
@@ -82,7 +82,15 @@ export class DistributionGroup {
   /** Whether the quota for the host's label value is used up. */
   isFull(hostState: HostState): boolean {
     const value = hostState.host.labels[this.policy.label];
-    return value === undefined || (this.#placed.get(value) ?? 0) >= (this.#quota.get(value) ?? 0);
+    return value === undefined || (this.#placed.get(value) ?? 0) >= this.#quotaOf(value);
+  }
+
+  #quotaOf(value: string): number {
+    const { fixed, spare, tied } = this.#quotas;
+    const takers = tied.filter((each) =>
+      each !== value && (this.#placed.get(each) ?? 0) > fixed.get(each)!
+    );
+    return (fixed.get(value) ?? 0) + Number(tied.includes(value) && takers.length < spare);
   }
 
   change(hostState: HostState, by: 1 | -1): void {
@@ -101,30 +109,40 @@ export class DistributionGroup {
     }
     return {
       why: `policy "${policy}" allows ${
-        this.#quota.get(value) ?? 0
+        this.#quotaOf(value)
       } instances for "${value}", and they are placed already`,
       lack: { kind: "share", policy, label },
     };
   }
 }
 
-/** Divides a total according to a ratio, by the largest remainder method. Ties are broken by name. */
+interface Quotas {
+  /** By label value. */
+  readonly fixed: ReadonlyMap<string, number>;
+  /** The values with an equal claim to one of the `spare` places. */
+  readonly tied: readonly string[];
+  readonly spare: number;
+}
+
+/** Divides a total according to a ratio, by the largest remainder method. */
 function quotas(
   { label, ratio }: DistributionPolicy,
   total: number,
   hostStates: readonly HostState[],
-): ReadonlyMap<string, number> {
+): Quotas {
   const values = [...new Set(hostStates.flatMap(({ host }) => host.labels[label] ?? []))].sort();
   const shares = values.map((value): [string, number] => [
     value,
     ratio.size === 0 ? 1 : ratio.get(value) ?? 0,
   ]);
   const sum = shares.reduce((all, [, share]) => all + share, 0);
-  if (sum === 0) return new Map();
+  if (sum === 0) return { fixed: new Map(), tied: [], spare: 0 };
   const exact = shares.map(([value, share]) => ({ value, exact: total * share / sum }));
-  const whole = new Map(exact.map(({ value, exact }) => [value, Math.floor(exact)]));
-  const left = total - [...whole.values()].reduce((all, each) => all + each, 0);
-  const byRemainder = [...exact].sort((a, b) => (b.exact % 1) - (a.exact % 1));
-  for (const { value } of byRemainder.slice(0, left)) whole.set(value, whole.get(value)! + 1);
-  return whole;
+  const fixed = new Map(exact.map(({ value, exact }) => [value, Math.floor(exact)]));
+  const left = total - [...fixed.values()].reduce((all, each) => all + each, 0);
+  const least = exact.map(({ exact }) => exact % 1).sort((a, b) => b - a)[left - 1] ?? Infinity;
+  const larger = exact.filter(({ exact }) => exact % 1 > least);
+  for (const { value } of larger) fixed.set(value, fixed.get(value)! + 1);
+  const tied = exact.filter(({ exact }) => exact % 1 === least).map(({ value }) => value);
+  return { fixed, tied, spare: left - larger.length };
 }

@@ -88,4 +88,12 @@ export const operationCases: DirectedCases = {
       policies: { Colocation: { mode: "strict", partner: "n0" } },
     }),
   }, { operation: "drain", node: "n0" }),
+
+  "strict-distribution-allows-an-equally-even-move": tosca(
+    {
+      n0: node("Process", { policies: { Distribution: { label: "zone", mode: "strict" } } }),
+    },
+    { operation: "move", node: "n0" },
+    { operation: "move", node: "n0" },
+  ),
 };
