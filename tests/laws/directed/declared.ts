@@ -49,4 +49,13 @@ export const declaredCases: DirectedCases = {
     n0: node("Process"),
     n2: node("Process", { properties: { schedule: "by-hand" }, scripts: "all" }),
   }, edit("rename", { "n2.renames": 1 })),
+
+  "scripted-process-replaces-the-unit-of-its-package": tosca({
+    n0: node("Process", {
+      properties: { replaces: "law-old-0.service" },
+      links: { n1: "Uses" },
+      scripts: "all",
+    }),
+    n1: node("Package"),
+  }),
 };

@@ -175,13 +175,13 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   const kept = new Map(running.map(({ item }) => [item, records.of(item).held!]));
   pass.hold(pass.rollingUpdate.withUsed(kept), pass.items);
   await releaseRemoved(pass, plan, result);
-  // The steps may only have prepared the item: a long-running command, as with OpenTofu's plan before its apply, or the agent's own
-  // steps for an item whose plugin has deferred the start.
+  // The steps may only have prepared the item: a long-running command, as with OpenTofu's plan before its apply, or the scripts and
+  // the agent's own steps for an item whose plugin has deferred the start.
   const hasMoreSteps = (id: string) => {
     const { again, phase } = records.of(id).answer ?? {};
     const steps = plan.steps.filter(({ item }) => item === id);
     const isDeferred = again !== undefined && phase === "pending" &&
-      steps.every(({ gate }) => gate !== "start");
+      steps.every((each) => each.gate !== "start" || isLongRunning(each));
     return isDeferred || again === true && steps.some(isLongRunning);
   };
   const changed = pass.items.map(({ item }) => item).filter(({ id, want }) =>
