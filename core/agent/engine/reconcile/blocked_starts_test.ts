@@ -31,3 +31,14 @@ Deno.test("instances that depend on an instance waiting for a value are postpone
 Deno.test("an instance that is serving while it waits for a value does not postpone its dependants", () => {
   assert.equal(postponeBlockedStarts(plan, items, (id) => id === "tables"), plan);
 });
+
+Deno.test("the dependants of a deferred instance are postponed, but its own steps run", () => {
+  const answer = { id: "db", phase: "pending", again: { afterMs: 1 } } as const;
+  const { steps } = postponeBlockedStarts(
+    { ...plan, later: [] },
+    items,
+    () => false,
+    new Map([["db", answer]]),
+  );
+  assert.deepEqual(steps.map(({ key }) => key), ["a"]);
+});

@@ -190,7 +190,12 @@ async function beforeStart(pass: PassState, isIncluded: (id: string) => boolean)
 async function runRound(pass: PassState, interimStatus: InterimStatus) {
   const snapshot = await pass.snapshot();
   const { items, answers, plan: fullPlan } = await planRound(pass, snapshot);
-  const unblocked = postponeBlockedStarts(fullPlan, items, (id) => pass.serves(id));
+  const unblocked = postponeBlockedStarts(
+    fullPlan,
+    items,
+    (id) => pass.serves(id),
+    answers.responses,
+  );
   const plan = await withEarlySteps(pass, snapshot, unblocked);
   pass.update(snapshot, items);
   recordAnswers(pass, plan, answers);

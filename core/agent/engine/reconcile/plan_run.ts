@@ -14,6 +14,7 @@ import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type ExecutionResult, isStillRunning } from "../execute/execute.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
+import { isDeferred } from "./blocked_starts.ts";
 import { explainFailedReload, isReload } from "./failed_reload.ts";
 import { isUnknown, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
@@ -178,11 +179,9 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   // The steps may only have prepared the item: a long-running command, as with OpenTofu's plan before its apply, or the scripts and
   // the agent's own steps for an item whose plugin has deferred the start.
   const hasMoreSteps = (id: string) => {
-    const { again, phase } = records.of(id).answer ?? {};
-    const steps = plan.steps.filter(({ item }) => item === id);
-    const isDeferred = again !== undefined && phase === "pending" &&
-      steps.every((each) => each.gate !== "start" || isLongRunning(each));
-    return isDeferred || again === true && steps.some(isLongRunning);
+    const { answer } = records.of(id);
+    return isDeferred(plan, id, answer) ||
+      answer?.again === true && plan.steps.some((each) => each.item === id && isLongRunning(each));
   };
   const changed = pass.items.map(({ item }) => item).filter(({ id, want }) =>
     want === "running" && pass.watch.touched().includes(id) && !records.has(id, "held") &&
