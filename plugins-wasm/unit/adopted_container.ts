@@ -125,6 +125,7 @@ export class AdoptedContainer {
     if (!this.isWritten) return;
     new Step(`disable ${unit}`, item.id, `disable the start of ${item.id} at boot`)
       .exec(systemctl(this.host, ["--no-reload", "disable", unit]));
+    needs.push(this.detach());
     new Step(
       `remove ${unit}`,
       item.id,
@@ -133,6 +134,24 @@ export class AdoptedContainer {
       .needingAll(needs).remove(this.path);
     new Step("daemon-reload after removal", item.id, "reload the systemd configuration")
       .needing(`remove ${unit}`).exec(systemctl(this.host, ["daemon-reload"]));
+  }
+
+  /**
+   * Appends the steps that stop the unit without its container, and returns the last step's key. Otherwise systemd would list the
+   * removed unit as active until the container exits. The unit has no `PIDFile=`, because systemd would delete podman's file.
+   */
+  private detach(): string {
+    const id = this.item.id;
+    const unit = this.unit;
+    const start = `ExecStart=${this.podman} start ${quoteArgument(this.name)}`;
+    const why = `detach container ${this.name} from its unit`;
+    new Step(`detach ${unit}`, id, why).needing(`disable ${unit}`)
+      .write(this.path, "0644", `[Service]\nType=forking\n${start}\nKillMode=none\n`);
+    new Step(`load detached ${unit}`, id, "reload the systemd configuration")
+      .needing(`detach ${unit}`).exec(systemctl(this.host, ["daemon-reload"]));
+    new Step(`stop detached ${unit}`, id, `stop the unit of ${id}, and keep its container`)
+      .needing(`load detached ${unit}`).exec(systemctl(this.host, ["stop", unit]));
+    return `stop detached ${unit}`;
   }
 
   /** Adds the recorded restart policy to the resources that the systemd plugin reported. */

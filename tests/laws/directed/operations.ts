@@ -96,4 +96,8 @@ export const operationCases: DirectedCases = {
     { operation: "move", node: "n0" },
     { operation: "move", node: "n0" },
   ),
+
+  "purge-leaves-no-active-unit-of-an-adopted-container": tosca({
+    n0: node("Unit", { properties: { container: "law-own-n0" } }),
+  }),
 };

@@ -3,6 +3,7 @@ import type { FakeMachine, FakeProcess, ProgramBehaviour } from "../../../core/s
 import { FakePodman } from "../../support/plugins/fake_podman.ts";
 import type { WitnessRecord } from "../world.ts";
 import { setRecords, watchOverlayUnits } from "./container_names.ts";
+import { readText } from "./disk.ts";
 import {
   copyRenderedFiles,
   type Launch,
@@ -10,6 +11,7 @@ import {
   type Namespace,
   removeRenderedFiles,
   unitCommands,
+  unitFolder,
 } from "./launch.ts";
 import { isWitness, Witness, type WitnessHost } from "./witness.ts";
 
@@ -127,7 +129,13 @@ export class HostPrograms {
   /** The unit of an adopted container starts and stops that container. */
   #adopt(unitProcess: FakeProcess): void {
     const container = this.startContainer(unitProcess.argv[2]);
-    this.machine.onExit((ended) => ended === unitProcess && this.machine.exit(container));
+    const isDetached = (): boolean =>
+      /^KillMode=none$/m.test(
+        readText(this.machine.disk, `${unitFolder}/${unitProcess.unit}`) ?? "",
+      );
+    this.machine.onExit((ended) =>
+      ended === unitProcess && !isDetached() && this.machine.exit(container)
+    );
   }
 
   #fail({ unit = "" }: FakeProcess, why: string): ProgramBehaviour {

@@ -18,7 +18,7 @@ const folders = [
 
 export function resourcesOn(
   host: string,
-  { machine: { disk }, podman, tables }: HostPrograms,
+  { machine: { disk, systemd }, podman, tables }: HostPrograms,
 ): Resource[] {
   const of = (kind: string, names: Iterable<string>): Resource[] =>
     [...names].map((name) => ({ host, kind, name }));
@@ -32,6 +32,7 @@ export function resourcesOn(
       ...each,
       text: readText(disk, `${unitFolder}/${each.name}`),
     })),
+    ...of("loaded", systemd!.active()),
     ...of("network", podman.networks),
     ...of("table", tables.keys()),
     ...of("image", podman.images),
