@@ -90,4 +90,9 @@ export const requestCases: DirectedCases = {
     }),
     n3: node("Port"),
   }, edit("count", { "n2.policies.Redundancy": undefined })),
+
+  "site-is-served-while-its-port-is-restricted-again": tosca({
+    n0: node("Process", { links: { n1: "Reserves" }, policies: checked }),
+    n1: node("Port", { properties: { sites: ["s.example.org"], open_to: ["connections"] } }),
+  }, edit("port", { "n1.properties.open_to": undefined }, { isRolledBack: true })),
 };

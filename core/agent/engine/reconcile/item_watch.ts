@@ -416,8 +416,11 @@ export class ItemWatch {
   }
 }
 
-/** Returns the `callers` attribute of an open port. Clients on the listed hosts wait for this attribute. */
+/**
+ * Returns the `callers` attribute of an open port. Clients on the listed hosts wait for this attribute. It is `null` if the port
+ * no longer has a list, because an empty list would mean that the port is closed.
+ */
 function calledBy({ properties, attributes }: Item, { phase }: ItemResponse): JsonObject {
-  const { callers = attributes.callers && [] } = properties;
+  const { callers = attributes.callers && null } = properties;
   return callers !== undefined && isServing(phase) ? { callers } : {};
 }
