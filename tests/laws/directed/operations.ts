@@ -100,4 +100,10 @@ export const operationCases: DirectedCases = {
   "purge-leaves-no-active-unit-of-an-adopted-container": tosca({
     n0: node("Unit", { properties: { container: "law-own-n0" } }),
   }),
+
+  "second-rename-needs-a-confirmation-after-a-rollback": tosca(
+    { n0: node("Process", { links: { n1: "Uses" } }), n1: node("Directory") },
+    edit("rename", { "n0.renames": 1 }, { isRolledBack: true }),
+    edit("rename", { "n0.renames": 1 }),
+  ),
 };

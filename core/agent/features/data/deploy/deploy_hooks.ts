@@ -32,6 +32,7 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
           clout,
           instances,
           draft.isAsBefore ? [] : await returningData(store, state, clout),
+          isRequested,
         ),
         ...emptiedIdleData(state, clout),
         ...await missedKeptData(store, { ...draft, instances }),

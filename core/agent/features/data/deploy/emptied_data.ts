@@ -31,13 +31,14 @@ interface Directory {
 
 /**
  * Returns a warning for each directory with data that the planned instances would no longer use, or that another
- * directory would replace at a mount point.
+ * directory would replace at a mount point. Only a rollback may return a renamed program to its earlier data without a warning.
  */
 export function emptiedData(
   state: ServiceState,
   clout: Clout,
   planned: readonly Instance[],
   returning: readonly HeldData[] = [],
+  isRequested = false,
 ): Problem[] {
   const current = state.graph?.spec.clout;
   if (current === undefined || current === clout || state.asked?.spec.deleting) return [];
@@ -63,10 +64,11 @@ export function emptiedData(
       // Data cannot move to a path that holds the data of another directory.
       ? isAt(next, old) || !before.some((other) => isAt(next, other))
       : isAt(next, old) && !isRelocated(old, after) && !isRelocated(next, before);
-  const fresh = after.filter((each) =>
-    each.mayHoldData && !isHeld(each) && !returning.some(({ directory }) =>
-      directory.id === each.instance.id
-    ) && !before.some((other) => hasDataOf(each, other))
+  const added = after.filter((each) =>
+    each.mayHoldData && !before.some((other) => hasDataOf(each, other))
+  );
+  const fresh = added.filter((each) =>
+    !isHeld(each) && !returning.some(({ directory }) => directory.id === each.instance.id)
   );
   return before.flatMap((old) => {
     const successors = after.filter((each) => hasDataOf(each, old));
@@ -91,8 +93,10 @@ export function emptiedData(
     }
     // A renamed program looks like a removal and an addition, and gets a new directory even of the same node.
     const isRenamed = successors.length === 0 && old.users.every(isRemovedNode);
-    const next = fresh.find(({ instance }) => instance.index === old.instance.index) ?? fresh[0];
-    return isRenamed && next ? [emptied(state, old, next.users, next)] : [];
+    const others = fresh.length > 0 || !isRequested ? fresh : added;
+    const next = others.find(({ instance }) => instance.index === old.instance.index) ?? others[0];
+    if (!isRenamed || !next) return [];
+    return [emptied(state, old, next.users, fresh.includes(next) ? next : undefined)];
   });
 }
 
