@@ -20,6 +20,7 @@ import { isUnknown, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import type { InterimStatus } from "./interim_status.ts";
 import type { PassState } from "./pass_state.ts";
+import { judgeStopped } from "./readiness.ts";
 import { delayRestart, recordFailure, recordStart } from "./restarts/restarts.ts";
 import { busyEveryMs } from "./rolling_update/rolling_update.ts";
 import { skipDamaged } from "../../../store/mod.ts";
@@ -77,8 +78,9 @@ export function runPlan(
     isNewest: (item) => hasNewestData(state, context.host, item),
     explain: (step, error) =>
       (isReload(step) ? explainFailedReload : explainFailedStart)(pass, step, error),
-    gate: (gate, items, signal, { item }) =>
-      watch.wait(gate, items, signal, pass.item(item)?.pod?.id),
+    gate: async (gate, items, signal, { item }) =>
+      gate === "stop" && await findHeldUser(pass, items) ||
+      await watch.wait(gate, items, signal, pass.item(item)?.pod?.id),
     report: (step, outcome) => {
       const { item, key } = step;
       forgetSettled(pass, item);
@@ -98,6 +100,21 @@ export function runPlan(
   }, signal).finally(() => {
     watch.forgetCommands();
     memory.lastPlanAtMs = context.clock.nowMs();
+  });
+}
+
+/** Postpones a stop that waits for a running item which this pass leaves unchanged. Only a later pass can stop that item. */
+async function findHeldUser(
+  { records, watch }: PassState,
+  users: readonly string[],
+): Promise<Problem | undefined> {
+  const held = users.filter((id) => records.has(id, "held"));
+  if (held.length === 0) return undefined;
+  const observations = await watch.observe(held);
+  const running = held.find((id) => !judgeStopped(id, observations.get(id)).passed);
+  return running === undefined ? undefined : problem("AGENT_STEP_LASTS", {
+    severity: "warning",
+    what: `It keeps running until ${running} has stopped`,
   });
 }
 

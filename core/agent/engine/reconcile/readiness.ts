@@ -153,7 +153,7 @@ async function judge(
   }));
 }
 
-function judgeStopped(item: string, observation: Observation | undefined): Verdict {
+export function judgeStopped(item: string, observation: Observation | undefined): Verdict {
   const passed = !observation?.runs ||
     ["absent", "stopped", "pending", "failed"].includes(observation.phase);
   return { item, passed, why: observation?.why ?? "it is still running" };

@@ -1,0 +1,25 @@
+/** A pass must not wait for something that only a later pass does. Such a wait ends at the readiness timeout of 90 seconds. */
+import { equal, ok } from "node:assert/strict";
+import { playCase } from "../laws/checks/play_case.ts";
+import { compose, link, node } from "../laws/directed/notation.ts";
+import { SimWorld } from "../laws/sim/sim_world.ts";
+
+const cases = {
+  "a drain moves a database and its client": compose({
+    n0: node("Network"),
+    n1: node("Container", {
+      links: { n0: "Uses", n2: link("Uses", { properties: { inside: "/data" } }) },
+    }),
+    n2: node("Directory"),
+    n3: node("Container", { links: { n0: "Uses", n1: "Dependency" } }),
+  }, { operation: "drain", node: "n1" }),
+};
+
+for (const [name, directed] of Object.entries(cases)) {
+  Deno.test(`${name} without a readiness timeout`, () =>
+    SimWorld.with(async (world) => {
+      const { failure, hasRefusal } = await playCase(world, directed);
+      equal(failure ?? hasRefusal, false);
+      ok(world.nowMs() < 90_000, `the case took ${world.nowMs()} ms of virtual time`);
+    }));
+}
