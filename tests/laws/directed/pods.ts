@@ -57,4 +57,11 @@ export const podCases: DirectedCases = {
       "n1.links.n0": link("Inside"),
     }),
   ),
+
+  "pod-restarts-first-although-its-member-depends-on-its-client": tosca({
+    n0: node("Process", { links: { n1: "Connection" } }),
+    n1: node("Pod", { links: { n3: inside(8000) }, policies: checked }),
+    n2: node("Container", { links: { n1: "Inside", n0: "Dependency" } }),
+    n3: node("Port", { properties: { sites: ["s.example.org"] } }),
+  }, { operation: "restart", node: "n2" }),
 };

@@ -5,6 +5,7 @@
  */
 import { lowerFirst, problem, upperFirst } from "../../../base/mod.ts";
 import { durationMs, type Instance, isProgram, targetsAllReplicas } from "../../../plan/mod.ts";
+import { leadsToDependentPod } from "../../services/items/start_order.ts";
 import { pendingHandovers } from "../../services/state/handovers.ts";
 import {
   hasPendingChange,
@@ -74,7 +75,9 @@ function findWait(pass: PassState, instance: Instance): string | undefined {
   const needed = new Set([instance]);
   for (const each of needed) {
     for (const link of outgoing.get(instanceKey(each)) ?? []) {
-      if (isOrdering(link)) needed.add(link.target);
+      if (isOrdering(link) && !leadsToDependentPod(graph!.spec.clout, link)) {
+        needed.add(link.target);
+      }
     }
   }
   for (const each of [...needed].slice(1).reverse()) {

@@ -1,3 +1,4 @@
+import type { Clout } from "../../../clout/mod.ts";
 import { followsOf, type Instance, outermost } from "../../../plan/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 import { portOpenedBy } from "../state/open_ports.ts";
@@ -61,11 +62,16 @@ function awaitedBy(values: ItemValues, instance: Instance): readonly Link[] {
 }
 
 /** Whether a link leads from outside to a pod whose health check can pass only after the link's source has started. */
-function precedesPodHealth({ snapshot: { clout } }: ItemValues, { source, target }: Link): boolean {
+function precedesPodHealth({ snapshot: { clout } }: ItemValues, link: Link): boolean {
+  return leadsToDependentPod(clout, link) &&
+    readHealthChecks(clout).has(clout.vertexes.get(link.target.vertex)!.name);
+}
+
+/** Whether a link leads from outside to a pod with a member that depends on the link's source. */
+export function leadsToDependentPod(clout: Clout, { source, target }: Link): boolean {
   const [client, pod] = [source, target].map(({ vertex }) => clout.vertexes.get(vertex));
   return client !== undefined && pod !== undefined && hasTrait(pod, "groupsWorkloads") &&
-    outermost(clout, client) !== pod && readHealthChecks(clout).has(pod.name) &&
-    isNeededByPod(clout, pod, client);
+    outermost(clout, client) !== pod && isNeededByPod(clout, pod, client);
 }
 
 /** Returns the remote dependents that must stop first. A dependent that only moves does not count. */
