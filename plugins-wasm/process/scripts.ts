@@ -19,7 +19,8 @@ export class Scripts {
       given.push(Json.object().setText("id", item.id));
       for (let n = 0; n < stopped.length; n++) {
         if (stopped[n].at("id").asText() != item.id) continue;
-        after.set(item.id, Json.texts(stopped[n].objectOr("data").textsOr("steps", [])));
+        const data = stopped[n].objectOr("data");
+        after.set(item.id, Json.texts(data.textsOr("stopped", data.textsOr("steps", []))));
       }
     }
     if (given.length == 0) return;

@@ -69,8 +69,8 @@ export abstract class Provider {
    * Adds the item's step keys and delegated file changes to the answer, so that the calling plugin can order its own
    * steps.
    */
-  protected withKeys(answer: Answer): Answer {
-    answer.data(Json.object().set("steps", Json.texts(this.keys)).set("files", this.delegated));
+  protected withKeys(answer: Answer, data: Json = Json.object()): Answer {
+    answer.data(data.set("steps", Json.texts(this.keys)).set("files", this.delegated));
     this.delegated = Json.list();
     this.keys = [];
     return answer;

@@ -340,6 +340,8 @@ export class SystemdProvider extends Provider {
       needs.push(`remove ${unit}`);
     }
     this.removeVariableFiles(item, needs, true);
+    // The reload is shared with items that may wait for other hosts, so teardown scripts do not wait for it.
+    const stopped = Json.object().set("stopped", Json.texts(needs));
     // A generated unit outlives its quadlet until the next reload, and the agent may have been killed before that
     // reload.
     if (this.files.has(item.id) || location.isGenerated && state.isKnown) {
@@ -350,7 +352,7 @@ export class SystemdProvider extends Provider {
       this.step(item, `forget ${unit}`, `clear systemd's state of ${item.id}`)
         .needingAll(needs).joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
     }
-    return this.withKeys(new Answer(item.id).phase("absent").owned([]));
+    return this.withKeys(new Answer(item.id).phase("absent").owned([]), stopped);
   }
 
   /**

@@ -1,8 +1,10 @@
 /** A pass must not wait for something that only a later pass does. Such a wait ends at the readiness timeout of 90 seconds. */
 import { equal, ok } from "node:assert/strict";
 import { playCase } from "../laws/checks/play_case.ts";
-import { compose, link, node } from "../laws/directed/notation.ts";
+import { compose, link, node, tosca } from "../laws/directed/notation.ts";
 import { SimWorld } from "../laws/sim/sim_world.ts";
+
+const on = (host: string) => ({ Placement: { hosts: [host] } });
 
 const cases = {
   "a drain moves a database and its client": compose({
@@ -13,6 +15,17 @@ const cases = {
     n2: node("Directory"),
     n3: node("Container", { links: { n0: "Uses", n1: "Dependency" } }),
   }, { operation: "drain", node: "n1" }),
+  "a delete runs a teardown script while another program of its host waits for another host": tosca(
+    {
+      n0: node("Process", {
+        links: { n1: "Dependency" },
+        policies: on("h3"),
+        scripts: "configure",
+      }),
+      n1: node("Process", { links: { n2: "Dependency" }, policies: on("h2") }),
+      n2: node("Process", { policies: on("h3") }),
+    },
+  ),
 };
 
 for (const [name, directed] of Object.entries(cases)) {
