@@ -95,4 +95,13 @@ export const requestCases: DirectedCases = {
     n0: node("Process", { links: { n1: "Reserves" }, policies: checked }),
     n1: node("Port", { properties: { sites: ["s.example.org"], open_to: ["connections"] } }),
   }, edit("port", { "n1.properties.open_to": undefined }, { isRolledBack: true })),
+
+  "replica-that-watches-its-own-node-is-not-replaced-by-a-surge-replica": tosca({
+    n0: node("Process", {
+      links: { n1: "Reserves", n0: "Watch" },
+      policies: checked,
+      isSlow: true,
+    }),
+    n1: site,
+  }, edit("property", { "n0.version": 1 })),
 };

@@ -109,8 +109,9 @@ export function isProcessOrContainer(vertex: Vertex): boolean {
  */
 function needsStableAddress({ vertexes }: Clout, isMember: (vertex: Vertex) => boolean): boolean {
   return vertexes.values().some((client) => {
-    if (isMember(client) || !isProgram(client)) return false;
-    const mayBeProxy = client.edges.some((edge) => hasType(edge, reservesType));
+    if (!isProgram(client)) return false;
+    const mayBeProxy = !isMember(client) &&
+      client.edges.some((edge) => hasType(edge, reservesType));
     return client.edges.some((edge) => {
       const target = vertexes.get(edge.target);
       if (target === undefined || !isMember(target)) return false;
