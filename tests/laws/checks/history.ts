@@ -16,6 +16,8 @@ const masks: readonly (readonly [RegExp, string])[] = [
   // A port's rules list the other hosts of its clients, and the bridges if a client is on its own host.
   [/(ip saddr \{[^}]*\}|iifname \S*podman\*) accept; */g, ""],
   [/\b2\d{4}\b/g, "PORT"],
+  // The placement can limit the number of replicas. The witnesses check that each replica is listed.
+  [/(,ADDRESS:(PORT|\d+))+/g, ""],
   [/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST"],
   [/(-|\\x2d)\d+b?\b/g, "-N"],
   [/\bh[123]\b/g, "HOST"],
