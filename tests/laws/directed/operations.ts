@@ -106,4 +106,14 @@ export const operationCases: DirectedCases = {
     edit("rename", { "n0.renames": 1 }, { isRolledBack: true }),
     edit("rename", { "n0.renames": 1 }),
   ),
+
+  "renamed-directory-keeps-its-mount": tosca({
+    n0: node("Process", { links: { n1: "Uses" } }),
+    n1: node("Directory", {
+      properties: {
+        ...{ path: "/srv/law/a1", content: "scratch" },
+        ...{ source: "tmpfs", filesystem: "tmpfs", options: "size=4m,mode=777" },
+      },
+    }),
+  }, edit("rename", { "n1.renames": 1 }, { isRolledBack: true })),
 };

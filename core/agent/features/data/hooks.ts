@@ -4,7 +4,7 @@ import type { DataContext } from "./directories/data_context.ts";
 import type { DataCounter } from "./directories/data_counter.ts";
 import { DirectoryTracker } from "./directories/directory_tracker.ts";
 import { DisposalPlanner } from "./directories/disposal_planner.ts";
-import { inheritedDirectories } from "./directories/inherit_directories.ts";
+import { inheritedDirectories, inheritedMounts } from "./directories/inherit_directories.ts";
 import type { StaleScriptFolders } from "./directories/stale_script_folders.ts";
 import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
 import { restoreData } from "./restore/restore_data.ts";
@@ -41,6 +41,10 @@ async function passHooks(
       if (state.instances.some(({ host, want }) => host === context.host && want === "absent")) {
         const inherited = inheritedDirectories(await snapshot(), context.host);
         if (inherited.length > 0) await context.own.ledger.add(state.ref, inherited);
+        for (const { from, to } of inheritedMounts(await snapshot(), context.host)) {
+          await context.own.ledger.add(state.ref, [to]);
+          await context.own.ledger.removeResources(state.ref, [from]);
+        }
       }
       const hasRestores = state.instances.some(({ restores }) => restores !== undefined);
       if (tracker.records.all.length === 0 && !hasRestores) return [];

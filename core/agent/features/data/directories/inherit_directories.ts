@@ -21,3 +21,27 @@ export function inheritedDirectories(
     return resources.length > 0 && !isOwner ? [{ item, resources }] : [];
   });
 }
+
+/** Ledger entries that pass from a removed item to another item. */
+export interface Transfer {
+  readonly from: Owned;
+  readonly to: Owned;
+}
+
+/** Returns the mounts that directory nodes take over from removed nodes with the same path. The removal would otherwise unmount them. */
+export function inheritedMounts(
+  { attributes, instances, owned }: Pick<ServiceSnapshot, "attributes" | "instances" | "owned">,
+  host: string,
+): Transfer[] {
+  const local = instances.filter((each) => each.host === host);
+  return local.filter(({ want }) => want === "absent").flatMap(({ id }) => {
+    const resources = owned.get(id) ?? [];
+    const { path } = attributes.get(id) ?? {};
+    const heir = local.find((each) =>
+      each.want !== "absent" && path !== undefined && attributes.get(each.id)?.path === path
+    );
+    return heir && resources.some((each) => /^unit:.*\.mount$/.test(each))
+      ? [{ from: { item: id, resources }, to: { item: heir.id, resources } }]
+      : [];
+  });
+}
