@@ -62,9 +62,16 @@ export function allowPrivateLowPorts(options: Options, item: Item, form: Contain
   // Podman refuses the setting for a namespace that the container only joins.
   const mayJoin = item.properties.booleanOr("host_network", false) || words.includes("--net");
   if (!needsSetting || mayJoin || words.includes(lowPorts) || hasLowPort(item, true)) return;
-  if (!form.hasRevision(item.revision) || form.text.includes(lowPorts)) {
+  if (!form.hasRevision(item.revision) || !lacksLowPorts(item, form.text)) {
     options.add("", "--sysctl", `${lowPorts}=0`);
   }
+}
+
+/** Whether a unit lacks the setting although it needs the setting, as a unit of version 0.1.0 does. */
+function lacksLowPorts(item: Item, text: string): bool {
+  if (text.includes(lowPorts)) return false;
+  return item.types.includes(podType) || text.includes("--cap-drop=ALL") &&
+      !text.includes("--pod=") && !text.toLowerCase().includes("network=host");
 }
 
 function hasLowPort(item: Item, isInside: bool): bool {

@@ -58,4 +58,9 @@ export const declaredCases: DirectedCases = {
     }),
     n1: node("Package"),
   }),
+
+  "container-that-gets-a-service-user-may-listen-on-low-ports": tosca(
+    { n0: node("Container") },
+    edit("property", { "n0.properties.service_user": true }),
+  ),
 };
