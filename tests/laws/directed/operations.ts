@@ -116,4 +116,13 @@ export const operationCases: DirectedCases = {
       },
     }),
   }, edit("rename", { "n1.renames": 1 }, { isRolledBack: true })),
+
+  "drain-moves-a-database-and-a-client-that-starts-late": tosca({
+    n0: node("Process", { links: { n1: "Uses" } }),
+    n1: node("Directory"),
+    n2: node("Process", {
+      links: { n0: link("Dependency", { scripts: "grant" }) },
+      policies: { Colocation: { partner: "n0", mode: "preferred" } },
+    }),
+  }, { operation: "drain", node: "n0" }),
 };

@@ -69,7 +69,10 @@ async function planWithoutDraining(pass: PassState, snapshot: ServiceSnapshot) {
 
 /** Plans, holding instances that are fenced, wait for their successor, or wait for their turn in a rolling update. */
 export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapshot) {
-  const serving = pass.rollingUpdate.stillNeeded();
+  const stopping = snapshot.instances.filter(({ host, want }) =>
+    host === pass.context.host && want === "stopped"
+  );
+  const serving = pass.rollingUpdate.stillNeeded(new Set(stopping.map(({ id }) => id)));
   const fenced = await pass.fenced.blocked();
   const items = pass.context.planner.items(snapshot);
   pass.hold(serving, items);

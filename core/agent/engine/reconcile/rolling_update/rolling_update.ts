@@ -38,6 +38,7 @@ import {
   ReplicaProgress,
   summarisedProgress,
 } from "./replica_progress.ts";
+import { awaitsStoppingDependency } from "./stopping_dependencies.ts";
 import { surgeWait } from "./surge.ts";
 
 /**
@@ -247,9 +248,10 @@ export class RollingUpdate {
 
   /**
    * Returns the moved and removed instances that keep running until their successors are ready, including their local dependencies.
-   * An instance is not kept if it was not serving, or if one of its dependencies cannot be kept.
+   * An instance is not kept if it was not serving, or if one of its dependencies cannot be kept. `stopping` has the local instances
+   * that this pass stops without removing them.
    */
-  stillNeeded(): ReadonlyMap<string, WaitReason> {
+  stillNeeded(stopping: ReadonlySet<string>): ReadonlyMap<string, WaitReason> {
     const leaving = this.#state.instances.filter((each) =>
       each.want === "absent" && !isRemoved(this.#state, each)
     );
@@ -268,6 +270,9 @@ export class RollingUpdate {
     for (const predecessor of serving) {
       const next = this.#awaitedSuccessor(predecessor);
       if (next === undefined || !this.#hasServed(predecessor)) continue;
+      const isBlocked = !this.#replicas.isReady(next) &&
+        awaitsStoppingDependency(this.#state, next, stopping);
+      if (isBlocked) continue;
       const used = this.#withUsed(predecessor, [...serving, ...ending, ...followers]);
       if (ending.some((each) => used.has(each))) continue;
       const why = `it keeps running until ${predecessor.id} is ready on host "${next.host}"`;
