@@ -1,6 +1,7 @@
 /** A pass must not wait for something that only a later pass does. Such a wait ends at the readiness timeout of 90 seconds. */
 import { equal, ok } from "node:assert/strict";
 import { playCase } from "../laws/checks/play_case.ts";
+import { directedCases } from "../laws/directed/mod.ts";
 import { compose, link, node, tosca } from "../laws/directed/notation.ts";
 import { SimWorld } from "../laws/sim/sim_world.ts";
 
@@ -26,6 +27,17 @@ const cases = {
       n2: node("Process", { policies: on("h3") }),
     },
   ),
+  "a stop waits for an idle job whose host waits for another program": tosca({
+    n0: node("Process", {
+      properties: { schedule: "*-02-29 03:00" },
+      links: { n1: "Dependency" },
+      policies: on("h3"),
+    }),
+    n1: node("Process", { links: { n2: "Dependency" }, policies: on("h2") }),
+    n2: node("Process", { policies: on("h3") }),
+  }, { operation: "stop-start", node: "n1" }),
+  "a drain moves a database whose client has relationship scripts":
+    directedCases["drain-moves-a-database-and-a-client-that-starts-late"],
 };
 
 for (const [name, directed] of Object.entries(cases)) {

@@ -15,12 +15,12 @@ import { executePlan } from "../execute/execute_plan.ts";
 import { type ExecutionResult, isStillRunning } from "../execute/execute.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
 import { isDeferred } from "./blocked_starts.ts";
+import { whyGateStaysClosed } from "./closed_gates.ts";
 import { explainFailedReload, isReload } from "./failed_reload.ts";
 import { isUnknown, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import type { InterimStatus } from "./interim_status.ts";
 import type { PassState } from "./pass_state.ts";
-import { judgeStopped } from "./readiness.ts";
 import { delayRestart, recordFailure, recordStart } from "./restarts/restarts.ts";
 import { busyEveryMs } from "./rolling_update/rolling_update.ts";
 import { skipDamaged } from "../../../store/mod.ts";
@@ -45,6 +45,11 @@ export function runPlan(
   const lastGated = new Map(
     plan.steps.flatMap(({ gate, item, key }) => gate ? [[`${item} ${gate}`, key]] : []),
   );
+  // An idle job stops without a gated step, but other hosts may wait for its status too.
+  for (const { item: { id, properties, want } } of pass.items) {
+    const isIdleJob = properties.job !== undefined && !lastGated.has(`${id} stop`);
+    if (want !== "running" && isIdleJob && stepsLeft.has(id)) interimStatus.follow(id, "stop");
+  }
   const recordLeaving = leavingRecorder(context.own, state.ref);
   const steps = pass.drainer.withSeparateStops(plan.steps);
   return executePlan(context, state.ref, { ...plan, steps }, {
@@ -79,8 +84,8 @@ export function runPlan(
     explain: (step, error) =>
       (isReload(step) ? explainFailedReload : explainFailedStart)(pass, step, error),
     gate: async (gate, items, signal, { item }) =>
-      gate === "stop" && await findHeldUser(pass, items) ||
-      await watch.wait(gate, items, signal, pass.item(item)?.pod?.id),
+      await whyGateStaysClosed(pass, gate, items) ??
+        await watch.wait(gate, items, signal, pass.item(item)?.pod?.id),
     report: (step, outcome) => {
       const { item, key } = step;
       forgetSettled(pass, item);
@@ -100,21 +105,6 @@ export function runPlan(
   }, signal).finally(() => {
     watch.forgetCommands();
     memory.lastPlanAtMs = context.clock.nowMs();
-  });
-}
-
-/** Postpones a stop that waits for a running item which this pass leaves unchanged. Only a later pass can stop that item. */
-async function findHeldUser(
-  { records, watch }: PassState,
-  users: readonly string[],
-): Promise<Problem | undefined> {
-  const held = users.filter((id) => records.has(id, "held"));
-  if (held.length === 0) return undefined;
-  const observations = await watch.observe(held);
-  const running = held.find((id) => !judgeStopped(id, observations.get(id)).passed);
-  return running === undefined ? undefined : problem("AGENT_STEP_LASTS", {
-    severity: "warning",
-    what: `It keeps running until ${running} has stopped`,
   });
 }
 
