@@ -2,7 +2,7 @@
  * Keeps the rendered files of a load balancer current while it waits for its removal, as in a scale-down or a move. It still serves
  * requests, so it must stop sending them to a replica that is draining.
  */
-import { type Instance, isProgram } from "../../../../plan/mod.ts";
+import { type Instance, isInside, isProgram } from "../../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { reloadsUntilRemoval } from "../../../services/items/replica_clients.ts";
 import { executePlan } from "../../execute/execute_plan.ts";
@@ -33,21 +33,26 @@ export async function reloadLeavingBalancers(pass: PassState): Promise<void> {
   await executePlan(context, state.ref, { ...plan, steps }, hooks, signal);
 }
 
-/** Returns a snapshot in which the balancers stay on this host, with their ports, directories and networks. */
+/** Returns a snapshot in which the balancers stay on this host, with their pods, ports, directories and networks. */
 function withBalancers(snapshot: ServiceSnapshot, balancers: readonly Instance[]): ServiceSnapshot {
   const { clout: { vertexes }, instances } = snapshot;
-  const isUsedBy = (user: Instance, { host, vertex, want }: Instance): boolean =>
-    host === user.host && want === "absent" && !isProgram(vertexes.get(vertex)) &&
-    vertexes.get(user.vertex)!.edges.some(({ target }) => target === vertex);
-  const kept = instances.filter((each) =>
-    balancers.some((user) => user.id === each.id && user.host === each.host || isUsedBy(user, each))
+  const leaving = instances.filter(({ host, want }) =>
+    host === balancers[0].host && want === "absent"
   );
-  const ids = new Set(kept.map(({ id }) => id));
+  const kept = new Set(leaving.filter(({ id }) => balancers.some((each) => each.id === id)));
+  for (const user of kept) {
+    const used = vertexes.get(user.vertex)!.edges
+      .filter((edge) => isInside(edge) || !isProgram(vertexes.get(edge.target)));
+    for (const each of leaving) {
+      if (used.some(({ target }) => target === each.vertex)) kept.add(each);
+    }
+  }
+  const ids = new Set([...kept].map(({ id }) => id));
   return {
     ...snapshot,
     instances: [
       ...instances.filter(({ id }) => !ids.has(id)),
-      ...kept.map(({ handsOver: _, ...each }): Instance => ({ ...each, want: "running" })),
+      ...[...kept].map(({ handsOver: _, ...each }): Instance => ({ ...each, want: "running" })),
     ],
   };
 }
