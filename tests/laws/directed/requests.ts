@@ -104,4 +104,43 @@ export const requestCases: DirectedCases = {
     }),
     n1: site,
   }, edit("property", { "n0.version": 1 })),
+
+  "load-balancer-in-a-pod-follows-its-servers-until-its-removal": tosca(
+    {
+      n0: node("Pod", { links: { n6: "Reserves" }, policies: checked }),
+      n1: node("Container", {
+        properties: { reload_signal: "HUP" },
+        links: { n0: "Inside", n4: link("Connections", { lookup: "file" }) },
+      }),
+      n4: node("Process", {
+        links: { n7: "Reserves" },
+        policies: { ...checked, Redundancy: { max: 2 } },
+      }),
+      n6: site,
+      n7: node("Port"),
+    },
+    { operation: "scale", node: "n0", replicas: 3 },
+    edit("property", { "n4.version": 1 }),
+  ),
+
+  "next-replica-waits-for-the-minimum-uptime-during-a-long-pass": tosca(
+    {
+      n0: node("Pod", {
+        links: { n6: "Reserves" },
+        policies: { ...checked, Placement: { hosts: ["h1", "h2"] } },
+      }),
+      n1: node("Container", {
+        properties: { reload_signal: "HUP" },
+        links: { n0: "Inside", n4: link("Connections", { lookup: "file" }) },
+      }),
+      n4: node("Process", {
+        links: { n7: "Reserves" },
+        policies: { ...checked, Redundancy: { max: 2 }, Placement: { hosts: ["h1", "h3"] } },
+      }),
+      n6: site,
+      n7: node("Port"),
+    },
+    { operation: "scale", node: "n0", replicas: 2 },
+    edit("property", { "n4.version": 1 }),
+  ),
 };

@@ -109,7 +109,7 @@ export class InterimStatus {
   }
 
   async #follow({ id, epoch, revision }: Item, gate: "start" | "stop"): Promise<void> {
-    const { context: { clock }, rollingUpdate, watch } = this.#pass;
+    const { context: { clock }, generation, memory, rollingUpdate, subject, watch } = this.#pass;
     const { signal } = this.#finished;
     const problem = await watch.wait(gate, [id], signal);
     if (problem !== undefined || signal.aborted) return;
@@ -119,8 +119,11 @@ export class InterimStatus {
     const attributes = { ...this.#pass.attributes.get(id), ...observation?.attributes };
     const since = formatRfc3339(clock.nowMs());
     // A surge replica or a successor gets no traffic before it has passed its minimum-uptime check.
-    const trial = (rollingUpdate.isSurge(id) || rollingUpdate.isSuccessor(id)) &&
-      { trial: rollingUpdate.request };
+    // Nor does the next replica get its turn, which it would if this host has already acknowledged the generation.
+    const isOnTrial = rollingUpdate.isSurge(id) || rollingUpdate.isSuccessor(id) ||
+      gate === "start" && subject.previousStatus?.acted === generation &&
+        memory.uptimeChecks.isPending(id, rollingUpdate.request);
+    const trial = isOnTrial && { trial: rollingUpdate.request };
     this.#updates.set(id, { id, phase, since, attributes, epoch, revision, ...trial });
     await this.#write();
     this.#pass.notifyStatus();
