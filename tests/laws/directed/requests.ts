@@ -143,4 +143,19 @@ export const requestCases: DirectedCases = {
     { operation: "scale", node: "n0", replicas: 2 },
     edit("property", { "n4.version": 1 }),
   ),
+
+  "plan-announces-the-restarts-of-a-load-balancer-without-a-reload-signal": tosca({
+    n0: node("Process", {
+      links: { n1: "Reserves" },
+      policies: { ...checked, Redundancy: { max: 2 } },
+    }),
+    n1: site,
+    n2: node("Process", {
+      links: { n3: "Reserves", n0: link("Connections", { lookup: "file" }) },
+      policies: checked,
+      isSlow: true,
+    }),
+    n3: node("Port"),
+    n4: node("Process", { links: { n2: "Connection" } }),
+  }, edit("property", { "n0.version": 1 })),
 };

@@ -30,6 +30,7 @@ import type {
   SavedPlan,
   ShownHostPlan,
 } from "./requests.ts";
+import { withBalancerRestarts } from "./balancer_restarts.ts";
 import { withUpdateOrder } from "./start_first.ts";
 
 type Shown =
@@ -89,11 +90,19 @@ function changesOf(
     hosts,
     ...withCertificateChanges({ ...service, changes }, graphs),
   };
-  const marked = markDowntime({ ...known, rules: readUpdateRules(clout, settings?.update) });
+  const later = known.restarting.union(restarting ?? new Set<string>());
+  const interrupted = markInterruptions({ ...known, restarting: later, whyNotDrained });
+  const balancers = withBalancerRestarts(known.changes, interrupted, service.instances);
+  const marked = markDowntime({
+    ...known,
+    changes: balancers.changes,
+    restarting: known.restarting.union(balancers.restarting),
+    rules: readUpdateRules(clout, settings?.update),
+  });
   return markInterruptions({
     ...known,
     changes: withUpdateOrder(marked, { service, restarting }),
-    restarting: new Set([...known.restarting ?? [], ...restarting ?? []]),
+    restarting: later.union(balancers.restarting),
     whyNotDrained,
   });
 }
