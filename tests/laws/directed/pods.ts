@@ -64,4 +64,13 @@ export const podCases: DirectedCases = {
     n2: node("Container", { links: { n1: "Inside", n0: "Dependency" } }),
     n3: node("Port", { properties: { sites: ["s.example.org"] } }),
   }, { operation: "restart", node: "n2" }),
+
+  "members-of-two-pods-depend-on-each-others-pod": tosca({
+    n0: node("Pod", { links: { n1: inside(8000) }, policies: checked }),
+    n1: node("Port"),
+    n2: node("Container", { links: { n0: "Inside", n3: "Connection" } }),
+    n3: node("Pod", { links: { n4: inside(8000) }, policies: checked }),
+    n4: node("Port"),
+    n5: node("Container", { links: { n3: "Inside", n0: "Connection" } }),
+  }, { operation: "restart", node: "n2" }),
 };

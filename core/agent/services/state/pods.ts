@@ -33,21 +33,29 @@ export function sharesPodCheck(clout: Clout, member: Vertex): boolean {
 
 /** Whether a long-running member of a pod depends on a node. Such a node must not wait for the pod's health. */
 export function isNeededByPod(clout: Clout, pod: Vertex, node: Vertex): boolean {
-  return clout.vertexes.values().some((each) =>
-    outermost(clout, each) === pod && scheduleOf(each) === undefined &&
-    dependenciesOf(clout, each).has(node)
-  );
+  return membersOf(clout, pod).some((each) => dependenciesOf(clout, each).has(node));
 }
 
-/** Returns a node's transitive dependencies. */
-function dependenciesOf({ vertexes }: Clout, start: Vertex): ReadonlySet<Vertex> {
+/** Returns a node's transitive dependencies. A client of another pod also depends on the members that make that pod healthy. */
+function dependenciesOf(clout: Clout, start: Vertex): ReadonlySet<Vertex> {
   const found = new Set([start]);
-  for (const { edges } of found) {
-    for (const edge of edges) {
-      const target = vertexes.get(edge.target);
-      if (target && hasType(edge, dependencyType)) found.add(target);
+  for (const user of found) {
+    for (const edge of user.edges) {
+      const target = clout.vertexes.get(edge.target);
+      if (!target || !hasType(edge, dependencyType)) continue;
+      found.add(target);
+      const isOwn = [start, user].some((each) => outermost(clout, each) === target);
+      if (isOwn || !hasTrait(target, "groupsWorkloads")) continue;
+      for (const member of membersOf(clout, target)) found.add(member);
     }
   }
   found.delete(start);
   return found;
+}
+
+/** Returns a pod and its long-running members. */
+function membersOf(clout: Clout, pod: Vertex): Vertex[] {
+  return [...clout.vertexes.values()].filter((each) =>
+    outermost(clout, each) === pod && scheduleOf(each) === undefined
+  );
 }
