@@ -158,4 +158,14 @@ export const requestCases: DirectedCases = {
     n3: node("Port"),
     n4: node("Process", { links: { n2: "Connection" } }),
   }, edit("property", { "n0.version": 1 })),
+
+  "plan-announces-the-downtime-of-a-changed-path": tosca({
+    n0: node("Process", {
+      links: { n1: "Reserves", n2: "Uses" },
+      policies: { ...checked, Redundancy: { max: 2 } },
+      isSlow: true,
+    }),
+    n1: site,
+    n2: node("Directory"),
+  }, edit("mount", { "n2.properties.path": "/srv/law/a2" })),
 };

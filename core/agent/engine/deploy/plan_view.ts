@@ -31,6 +31,7 @@ import type {
   ShownHostPlan,
 } from "./requests.ts";
 import { withBalancerRestarts } from "./balancer_restarts.ts";
+import { withRenamedPaths } from "./renamed_paths.ts";
 import { withUpdateOrder } from "./start_first.ts";
 
 type Shown =
@@ -97,7 +98,7 @@ function changesOf(
     ...known,
     changes: balancers.changes,
     restarting: known.restarting.union(balancers.restarting),
-    rules: readUpdateRules(clout, settings?.update),
+    rules: withRenamedPaths(readUpdateRules(clout, settings?.update), graphs.before, clout),
   });
   return markInterruptions({
     ...known,
