@@ -19,7 +19,7 @@ const masks: readonly (readonly [RegExp, string])[] = [
   // The placement can limit the number of replicas. The witnesses check that each replica is listed.
   [/(,ADDRESS:(PORT|\d+))+/g, ""],
   [/(?<![a-z\d])[\da-f]{8,}\b/g, "DIGEST"],
-  [/(-|\\x2d)\d+b?\b/g, "-N"],
+  [/(-|\\x2d)\d+b*\b/g, "-N"],
   [/\bh[123]\b/g, "HOST"],
 ];
 
