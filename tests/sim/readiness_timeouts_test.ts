@@ -38,6 +38,14 @@ const cases = {
   }, { operation: "stop-start", node: "n1" }),
   "a drain moves a database whose client has relationship scripts":
     directedCases["drain-moves-a-database-and-a-client-that-starts-late"],
+  "a scale-down runs the teardown scripts of relationships on other hosts": tosca({
+    n0: node("Process", { links: { n1: "Reserves" }, policies: { Redundancy: { max: 3 } } }),
+    n1: node("Port"),
+    n2: node("Process", {
+      links: { n0: link("Connections", { scripts: "grant" }) },
+      policies: { Redundancy: { max: 3 } },
+    }),
+  }, { operation: "scale", node: "n2", replicas: 1 }),
 };
 
 for (const [name, directed] of Object.entries(cases)) {

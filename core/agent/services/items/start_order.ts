@@ -94,5 +94,9 @@ export function isAwaitedElsewhere(values: ItemValues, instance: Instance): bool
     other.host !== instance.host && (other.want === "running") === (instance.want === "running");
   return instance.want === "running"
     ? values.incoming(instance).some((link) => isOrdering(link) && isRemoteDependent(link.source))
-    : values.outgoing(instance).some((link) => isOrdering(link) && isRemoteDependent(link.target));
+    : values.outgoing(instance).some((link) =>
+      isOrdering(link) && (isRemoteDependent(link.target) ||
+        // The teardown script of a relationship may run on its target's host.
+        link.target.host !== instance.host && scriptsOf(values, link, ["target"]).length > 0)
+    );
 }
