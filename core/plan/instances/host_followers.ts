@@ -133,10 +133,15 @@ class PerHostIndexes implements Indexes {
     this.#vertex = vertex;
     this.#held = held;
     const there = existingInstances(vertex, before);
-    const all = spansHosts(vertex)
-      ? before?.instances.filter((each) => each.vertex === vertex.id) ?? []
-      : [];
-    this.#byHost = new Map([...all, ...there].map(({ host, index }) => [host, index]));
+    const withRemoved = before?.instances.filter((each) => each.vertex === vertex.id) ?? [];
+    const all = spansHosts(vertex) ? withRemoved : [];
+    // After a rollback, old replicas may still use an instance that their host has yet to remove.
+    const returning = withRemoved.filter(({ index }) =>
+      !mayHoldData(vertex) && !there.some((each) => each.index === index)
+    );
+    this.#byHost = new Map(
+      [...returning, ...all, ...there].map(({ host, index }) => [host, index]),
+    );
     this.#taken = new Set(all.map(({ index }) => index));
   }
 

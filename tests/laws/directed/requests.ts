@@ -168,4 +168,26 @@ export const requestCases: DirectedCases = {
     n1: site,
     n2: node("Directory"),
   }, edit("mount", { "n2.properties.path": "/srv/law/a2" })),
+
+  "automatic-rollback-keeps-the-mounts-of-old-replicas": tosca(
+    {
+      n0: node("Process", {
+        links: { n1: "Reserves", n2: "Uses" },
+        policies: { ...checked, Placement: { hosts: ["h3"] } },
+        isSlow: true,
+      }),
+      n1: site,
+      n2: node("Directory", {
+        properties: {
+          ...{ content: "scratch", source: "tmpfs" },
+          ...{ filesystem: "tmpfs", options: "size=4m,mode=777" },
+        },
+      }),
+    },
+    edit("count", {
+      "n0.policies.Placement": undefined,
+      "n0.policies.Redundancy": { properties: { max: 2 } },
+    }),
+    edit("mount", { "n0.links.n2": undefined, "n3": node("Process") }, { breaks: "n0" }),
+  ),
 };
