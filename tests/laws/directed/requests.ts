@@ -190,4 +190,18 @@ export const requestCases: DirectedCases = {
     }),
     edit("mount", { "n0.links.n2": undefined, "n3": node("Process") }, { breaks: "n0" }),
   ),
+
+  "client-with-a-site-starts-first-for-the-endpoints-of-a-renamed-server": tosca({
+    n0: node("Container", {
+      links: { n1: "Reserves" },
+      policies: { ...checked, Placement: { hosts: ["h1"] } },
+    }),
+    n1: node("Port"),
+    n2: node("Process", {
+      links: { n3: "Reserves", n0: "Connections" },
+      policies: { ...checked, Placement: { hosts: ["h3"] } },
+      isSlow: true,
+    }),
+    n3: site,
+  }, edit("rename", { "n0.renames": 1, "n0.policies.Placement.properties.hosts": ["h2"] })),
 };

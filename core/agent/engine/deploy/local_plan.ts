@@ -103,8 +103,8 @@ async function snapshotOf(
 }
 
 /**
- * Returns the observed attributes, except for remote instances whose claims change. Their attributes are predicted from
- * the new claims.
+ * Returns the observed attributes, except for remote instances whose claims or hosts change. Their attributes are predicted from
+ * the new placement.
  */
 function stillObserved(
   state: ServiceState,
@@ -112,6 +112,14 @@ function stillObserved(
   here: string,
 ): ReadonlyMap<string, JsonObject> {
   const attributes = observedAttributes(state);
+  const hosts = new Map(
+    state.instances.filter(({ want }) => want !== "absent").map(({ host, id }) => [id, host]),
+  );
+  for (const { id, host, want } of planned) {
+    if (want !== "absent" && host !== here && (hosts.get(id) ?? host) !== host) {
+      attributes.delete(id);
+    }
+  }
   const claimed = new Map(
     state.instances.map(({ id, epoch, claims }) => [`${id} ${epoch}`, claims]),
   );
