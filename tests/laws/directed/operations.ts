@@ -125,4 +125,16 @@ export const operationCases: DirectedCases = {
       policies: { Colocation: { partner: "n0", mode: "preferred" } },
     }),
   }, { operation: "drain", node: "n0" }),
+
+  "process-moves-together-with-an-exclusive-server": tosca({
+    n0: node("Pod", {
+      properties: { exclusive: true },
+      links: { n1: "Reserves" },
+      policies: { Colocation: { partner: "n3" } },
+    }),
+    n1: node("Port"),
+    n2: node("Container", { links: { n0: "Inside" } }),
+    n3: node("Process"),
+    n4: node("Container", { links: { n0: "Connections" }, policies: { Redundancy: { max: 3 } } }),
+  }, { operation: "move", node: "n3" }),
 };
