@@ -63,4 +63,24 @@ export const declaredCases: DirectedCases = {
     { n0: node("Container") },
     edit("property", { "n0.properties.service_user": true }),
   ),
+
+  "mount-starts-while-the-client-of-a-deferred-process-is-postponed": tosca({
+    n0: node("Process", {
+      properties: { replaces: "law-old-0.service" },
+      links: { n1: "Uses", n2: "Uses" },
+      policies: { Placement: { hosts: ["h3"] } },
+      scripts: "configure",
+    }),
+    n1: node("Package"),
+    n2: node("Directory", {
+      properties: {
+        ...{ content: "scratch", source: "tmpfs" },
+        ...{ filesystem: "tmpfs", options: "size=4m,mode=777" },
+      },
+    }),
+    n3: node("Process", {
+      links: { n0: "Dependency" },
+      policies: { Placement: { hosts: ["h3"] } },
+    }),
+  }),
 };

@@ -1,3 +1,4 @@
+import type { WaitReason } from "../../../base/mod.ts";
 import { type HostPlan, isLongRunning } from "../../../plan/mod.ts";
 import type { ItemResponse } from "../../../plugin/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
@@ -20,47 +21,34 @@ export function isDeferred(
 }
 
 /**
- * Postpones the steps of instances whose dependency is deferred, or cannot start until a value is known or its fence opens. A later
- * round or pass plans both instances. Otherwise this round would wait for a dependency that it never starts.
+ * Returns the items whose dependency is deferred, or cannot start until a value is known or its fence opens. A later round or pass
+ * plans them. Otherwise this round would wait for a dependency that it never starts.
  */
-export function postponeBlockedStarts(
+export function blockedStarts(
   plan: HostPlan,
   items: readonly Pick<BuiltItem, "item" | "needs">[],
   serves: (id: string) => boolean,
   answers: ReadonlyMap<string, ItemResponse> = new Map(),
-): HostPlan {
-  const unknown = plan.later.filter(({ code, item }) => lastingWaits.has(code) && !serves(item));
-  const deferred = [...answers].filter(([id, answer]) => isDeferred(plan, id, answer));
-  if (unknown.length === 0 && deferred.length === 0) return plan;
-  const late = new Map(unknown.map(({ item }) => [item, item]));
+): ReadonlyMap<string, WaitReason> {
+  const late = new Set([
+    ...plan.later.filter(({ code, item }) => lastingWaits.has(code) && !serves(item))
+      .map(({ item }) => item),
+    ...answers.keys().filter((id) => isDeferred(plan, id, answers.get(id))),
+  ]);
+  const blocked = new Map<string, WaitReason>();
+  if (late.size === 0) return blocked;
   const users = Map.groupBy(
     items.filter(({ item }) => item.want === "running").flatMap(({ item, needs }) =>
       needs.map((need) => ({ need, id: item.id }))
     ),
     ({ need }) => need,
   );
-  const postponeUsersOf = (need: string): void => {
-    for (const { id } of users.get(need) ?? []) late.getOrInsert(id, need);
-  };
-  for (const [id] of deferred) postponeUsersOf(id);
-  for (const [id] of late) postponeUsersOf(id);
-  const keys = new Set(plan.steps.filter(({ item }) => late.has(item)).map(({ key }) => key));
-  if (keys.size === 0) return plan;
-  // Also postpone every step that depends on a postponed step.
-  for (const key of keys) {
-    for (const step of plan.steps) if (step.needs.includes(key)) keys.add(step.key);
+  for (const need of late) {
+    for (const { id } of users.get(need) ?? []) {
+      late.add(id);
+      blocked.getOrInsert(id, { code: "WAIT_READY", why: `it waits for ${need}` });
+    }
   }
-  const left = new Set(plan.steps.filter(({ key }) => keys.has(key)).map(({ item }) => item));
-  return {
-    ...plan,
-    steps: plan.steps.filter(({ key }) => !keys.has(key)),
-    later: [
-      ...plan.later,
-      ...[...left].map((item) => ({
-        item,
-        code: "WAIT_READY" as const,
-        why: `it waits for ${late.get(item) ?? "a step of the next planning round"}`,
-      })),
-    ],
-  };
+  const changing = new Set(plan.steps.map(({ item }) => item));
+  return new Map([...blocked].filter(([id]) => changing.has(id)));
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HostPlan, Step } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import { postponeBlockedStarts } from "./blocked_starts.ts";
+import { blockedStarts } from "./blocked_starts.ts";
 
 function step(key: string, item: string, needs: readonly string[] = []): Step {
   const rest = { why: "", owns: [], timeoutMs: 1, do: { exec: { argv: ["true"] } } };
@@ -19,26 +19,24 @@ const plan = {
 } as unknown as HostPlan;
 
 Deno.test("instances that depend on an instance waiting for a value are postponed to a later round", () => {
-  const { steps, later } = postponeBlockedStarts(plan, items, () => false);
-  assert.deepEqual(steps.map(({ key }) => key), ["a"]);
-  assert.deepEqual(later.slice(1).map(({ item, why }) => `${item}: ${why}`), [
+  const blocked = blockedStarts(plan, items, () => false);
+  assert.deepEqual([...blocked].map(([id, { why }]) => `${id}: ${why}`), [
     "web: it waits for tables",
     "front: it waits for web",
-    "other: it waits for a step of the next planning round",
   ]);
 });
 
 Deno.test("an instance that is serving while it waits for a value does not postpone its dependants", () => {
-  assert.equal(postponeBlockedStarts(plan, items, (id) => id === "tables"), plan);
+  assert.equal(blockedStarts(plan, items, (id) => id === "tables").size, 0);
 });
 
 Deno.test("the dependants of a deferred instance are postponed, but its own steps run", () => {
   const answer = { id: "db", phase: "pending", again: { afterMs: 1 } } as const;
-  const { steps } = postponeBlockedStarts(
+  const blocked = blockedStarts(
     { ...plan, later: [] },
     items,
     () => false,
     new Map([["db", answer]]),
   );
-  assert.deepEqual(steps.map(({ key }) => key), ["a"]);
+  assert.deepEqual([...blocked.keys()], ["web", "front"]);
 });

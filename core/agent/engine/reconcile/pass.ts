@@ -15,7 +15,6 @@ import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
 import { markBusy, releaseRemoved, runPlan, settlePlan } from "./plan_run.ts";
 import { delayRestart, markUnhealthy, recordFailure } from "./restarts/restarts.ts";
-import { postponeBlockedStarts } from "./blocked_starts.ts";
 import { holdForDependencies } from "./release_order.ts";
 import { recordRepairs } from "./repair_events.ts";
 
@@ -189,13 +188,7 @@ async function beforeStart(pass: PassState, isIncluded: (id: string) => boolean)
 /** Plans and executes one round of steps. `isDone` is true if no further round is needed. */
 async function runRound(pass: PassState, interimStatus: InterimStatus) {
   const snapshot = await pass.snapshot();
-  const { items, answers, plan: fullPlan } = await planRound(pass, snapshot);
-  const unblocked = postponeBlockedStarts(
-    fullPlan,
-    items,
-    (id) => pass.serves(id),
-    answers.responses,
-  );
+  const { items, answers, plan: unblocked } = await planRound(pass, snapshot);
   const plan = await withEarlySteps(pass, snapshot, unblocked);
   pass.update(snapshot, items);
   recordAnswers(pass, plan, answers);

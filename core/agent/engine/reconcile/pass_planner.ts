@@ -1,9 +1,12 @@
 /** Plans the steps of a pass. Each function holds the items that must not change yet for one reason, and plans the rest. */
+import type { WaitReason } from "../../../base/mod.ts";
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
 import { runningPhases } from "../../services/state/current_status.ts";
+import type { HostPlanner } from "../host_plan/host_planner.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
+import { blockedStarts } from "./blocked_starts.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 import { holdForPredecessors } from "./predecessors.ts";
@@ -17,10 +20,22 @@ import { packageTurns } from "./rolling_update/package_turns.ts";
 const fencePollMinMs = 1_000;
 const fencePollMaxMs = 15_000;
 
+type Planned = Awaited<ReturnType<HostPlanner["plan"]>>;
+
 const heldReason = { code: "WAIT_TURN", why: "the update is held" } as const;
 
+/** Plans a round, without the items whose dependencies start in a later round. Such items are not held for the rest of the pass. */
+export async function planRound(pass: PassState, snapshot: ServiceSnapshot): Promise<Planned> {
+  const planned = await planWithoutRefused(pass, snapshot);
+  const { answers, items, plan } = planned;
+  const blocked = blockedStarts(plan, items, (id) => pass.serves(id), answers.responses);
+  if (blocked.size === 0) return planned;
+  const current = { ...snapshot, state: pass.drainer.currentState };
+  return { ...planned, plan: (await planUnheld(pass, current, blocked)).plan };
+}
+
 /** Plans, holding items that a feature blocks, such as instances whose data is missing. */
-export async function planRound(pass: PassState, snapshot: ServiceSnapshot) {
+async function planWithoutRefused(pass: PassState, snapshot: ServiceSnapshot) {
   let planned = await planWithoutExited(pass, snapshot);
   if (holdForPredecessors(pass, planned)) planned = await planWithoutDraining(pass, snapshot);
   const changing = new Set(planned.plan.steps.map(({ item }) => item));
@@ -165,8 +180,12 @@ async function planWithoutIdle(pass: PassState, snapshot: ServiceSnapshot) {
   return await planUnheld(pass, snapshot);
 }
 
-function planUnheld(pass: PassState, snapshot: ServiceSnapshot) {
-  return pass.context.planner.plan(snapshot, pass.records.all("held"), {
+function planUnheld(
+  pass: PassState,
+  snapshot: ServiceSnapshot,
+  postponed: ReadonlyMap<string, WaitReason> = new Map(),
+): Promise<Planned> {
+  return pass.context.planner.plan(snapshot, new Map([...postponed, ...pass.records.all("held")]), {
     takes: true,
     commands: pass.watch.commands,
     settled: pass.memory.settled,

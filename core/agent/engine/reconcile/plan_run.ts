@@ -187,9 +187,7 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   // the agent's own steps for an item whose plugin has deferred the start.
   const hasMoreSteps = (id: string) => {
     const { answer } = records.of(id);
-    // An item loses its start if that needs a shared step of a postponed item.
-    const isPostponed = plan.later.some(({ code, item }) => item === id && code === "WAIT_READY");
-    return isPostponed || isDeferred(plan, id, answer) ||
+    return isDeferred(plan, id, answer) ||
       answer?.again === true && plan.steps.some((each) => each.item === id && isLongRunning(each));
   };
   const changed = pass.items.map(({ item }) => item).filter(({ id, want }) =>
