@@ -190,6 +190,9 @@ function hasReasonForDowntime(before: Nodes, after: Nodes, id: string): boolean 
   const portsOf = (nodes: Nodes): string =>
     JSON.stringify(targetsOf(nodes, id, "Port").map((port) => [port, nodes[port]]));
   if (!(id in before && id in after) || portsOf(before) !== portsOf(after)) return true;
+  const isRemounted = (directory: string): boolean =>
+    before[directory]?.properties.options !== after[directory].properties.options;
+  if (targetsOf(after, id, "Directory").some(isRemounted)) return true;
   return [before, after].some((nodes) => {
     const { type, properties, policies, scripts, links } = nodes[id];
     const ports = targetsOf(nodes, id, "Port").map((port) => nodes[port]);

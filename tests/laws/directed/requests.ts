@@ -204,4 +204,15 @@ export const requestCases: DirectedCases = {
     }),
     n3: site,
   }, edit("rename", { "n0.renames": 1, "n0.policies.Placement.properties.hosts": ["h2"] })),
+
+  "plan-announces-the-downtime-of-changed-mount-options": tosca({
+    n0: node("Process", { links: { n1: "Reserves", n2: "Uses" }, policies: checked, isSlow: true }),
+    n1: site,
+    n2: node("Directory", {
+      properties: {
+        ...{ content: "scratch", source: "tmpfs" },
+        ...{ filesystem: "tmpfs", options: "size=4m,mode=777" },
+      },
+    }),
+  }, edit("mount", { "n2.properties.options": "size=8m,mode=777" })),
 };

@@ -30,9 +30,8 @@ import type {
   SavedPlan,
   ShownHostPlan,
 } from "./requests.ts";
-import { withBalancerRestarts } from "./balancer_restarts.ts";
-import { withRenamedPaths } from "./renamed_paths.ts";
 import { withUpdateOrder } from "./start_first.ts";
+import { balancerRestarts, directoryRestarts, withRestarts } from "./unplanned_restarts.ts";
 
 type Shown =
   & Pick<Draft, "service" | "hosts" | "problems" | "clout" | "redactor">
@@ -93,17 +92,22 @@ function changesOf(
   };
   const later = known.restarting.union(restarting ?? new Set<string>());
   const interrupted = markInterruptions({ ...known, restarting: later, whyNotDrained });
-  const balancers = withBalancerRestarts(known.changes, interrupted, service.instances);
+  const together = directoryRestarts(graphs.before, clout);
+  const reasons = new Map([...balancerRestarts(interrupted, service.instances), ...together]);
+  const unplanned = withRestarts(known.changes, reasons, service.instances);
+  const rules = [...readUpdateRules(clout, settings?.update)].map(([node, rule]) =>
+    [node, together.has(node) ? { ...rule, parallel: Infinity, min: 0 } : rule] as const
+  );
   const marked = markDowntime({
     ...known,
-    changes: balancers.changes,
-    restarting: known.restarting.union(balancers.restarting),
-    rules: withRenamedPaths(readUpdateRules(clout, settings?.update), graphs.before, clout),
+    changes: unplanned.changes,
+    restarting: known.restarting.union(unplanned.restarting),
+    rules: new Map(rules),
   });
   return markInterruptions({
     ...known,
     changes: withUpdateOrder(marked, { service, restarting }),
-    restarting: later.union(balancers.restarting),
+    restarting: later.union(unplanned.restarting),
     whyNotDrained,
   });
 }
