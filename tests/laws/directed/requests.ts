@@ -215,4 +215,14 @@ export const requestCases: DirectedCases = {
       },
     }),
   }, edit("mount", { "n2.properties.options": "size=8m,mode=777" })),
+
+  "plan-names-an-interrupted-client-with-an-unrelated-rendered-file": tosca({
+    n0: node("Process", {
+      properties: { reload_signal: "HUP" },
+      links: { n1: "Connections", n3: link("Connection", { lookup: "file" }) },
+    }),
+    n1: node("Process", { links: { n2: "Reserves" }, policies: checked, isSlow: true }),
+    n2: site,
+    n3: node("Elsewhere"),
+  }, edit("property", { "n1.version": 1 })),
 };

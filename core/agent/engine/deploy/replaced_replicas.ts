@@ -3,15 +3,7 @@
  * If anything depends on those, the surge replica is temporary, and the old replica restarts in place.
  */
 import { hasCapability, type ServiceRef } from "../../../base/mod.ts";
-import {
-  Call,
-  type Clout,
-  type Edge,
-  hasType,
-  readGraphCall,
-  type Value,
-  type Vertex,
-} from "../../../clout/mod.ts";
+import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   externalNodeOf,
@@ -31,7 +23,7 @@ import { hasTrait } from "../../../plugin/mod.ts";
 import { skipDamaged, type Store } from "../../../store/mod.ts";
 import { isRendered } from "../../services/items/artifact_names.ts";
 import { readConsumerServices } from "../../services/items/find_callers.ts";
-import { isLoadBalancer } from "../../services/items/replica_clients.ts";
+import { isLoadBalancer, readsRelationship } from "../../services/items/replica_clients.ts";
 import { reservesType } from "../../services/state/open_ports.ts";
 import { allAlive, type ServiceState } from "../../services/state/service_state.ts";
 import { hasFiles } from "../../services/state/trusted_ends.ts";
@@ -122,16 +114,4 @@ function needsStableAddress({ vertexes }: Clout, isMember: (vertex: Vertex) => b
       return mayBeProxy && scheduleOf(client) === undefined;
     });
   });
-}
-
-/** Whether a value reads an attribute of one of its node's relationships, such as `endpoints`. */
-function readsRelationship(value: Value, edge: Edge): boolean {
-  const read = value instanceof Call ? readGraphCall(value)?.path.edge : undefined;
-  if (read) return read.name === edge.name && read.index === edge.index;
-  const parts = value instanceof Call
-    ? value.args
-    : value instanceof Map
-    ? [...value.values()]
-    : value;
-  return Array.isArray(parts) && parts.some((each) => readsRelationship(each, edge));
 }

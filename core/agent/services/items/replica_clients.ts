@@ -1,5 +1,12 @@
 import type { ServiceRef } from "../../../base/mod.ts";
-import type { Clout, Edge, Vertex } from "../../../clout/mod.ts";
+import {
+  Call,
+  type Clout,
+  type Edge,
+  readGraphCall,
+  type Value,
+  type Vertex,
+} from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   externalNodeOf,
@@ -56,7 +63,20 @@ export function whyNotDrained(
   // A replica that waits for its turn gets no rendered files, so it keeps the addresses of its peers.
   if (client.name === server.name) return "address";
   if (!targetsAllReplicas(edge) || !client.artifacts.values().some(isRendered)) return "address";
+  if (readsRelationship(client.properties, edge)) return "address";
   return client.properties.has("reload_signal") ? undefined : "no-reload";
+}
+
+/** Whether a value reads an attribute of one of its node's relationships, such as `endpoints`. */
+export function readsRelationship(value: Value, edge: Edge): boolean {
+  const read = value instanceof Call ? readGraphCall(value)?.path.edge : undefined;
+  if (read) return read.name === edge.name && read.index === edge.index;
+  const parts = value instanceof Call
+    ? value.args
+    : value instanceof Map
+    ? [...value.values()]
+    : value;
+  return Array.isArray(parts) && parts.some((each) => readsRelationship(each, edge));
 }
 
 function sendsToAllReplicas(edge: Edge): boolean {
