@@ -69,7 +69,8 @@ export function whyNotDrained(
 
 /** Whether a value reads an attribute of one of its node's relationships, such as `endpoints`. */
 export function readsRelationship(value: Value, edge: Edge): boolean {
-  const read = value instanceof Call ? readGraphCall(value)?.path.edge : undefined;
+  const isAttribute = value instanceof Call && value.name === "get_attribute";
+  const read = isAttribute ? readGraphCall(value)?.path.edge : undefined;
   if (read) return read.name === edge.name && read.index === edge.index;
   const parts = value instanceof Call
     ? value.args
