@@ -119,7 +119,7 @@ export class InterimStatus {
     const attributes = { ...this.#pass.attributes.get(id), ...observation?.attributes };
     const since = formatRfc3339(clock.nowMs());
     // A surge replica or a successor gets no traffic before it has passed its minimum-uptime check.
-    // Nor does the next replica get its turn, which it would if this host has already acknowledged the generation.
+    // If this host has acknowledged the generation, only the pending check keeps the next replica from restarting.
     const isOnTrial = rollingUpdate.isSurge(id) || rollingUpdate.isSuccessor(id) ||
       gate === "start" && subject.previousStatus?.acted === generation &&
         memory.uptimeChecks.isPending(id, rollingUpdate.request);
