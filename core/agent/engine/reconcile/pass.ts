@@ -105,7 +105,9 @@ export async function stopForbidden(pass: PassState, forbidden: readonly Instanc
   pass.update(snapshot, items);
   for (const [id, response] of answers.responses) pass.records.of(id).answer = response;
   if (plan.steps.length > 0 && !pass.signal.aborted) {
-    await releaseRemoved(pass, plan, await runPlan(pass, interimStatus, plan));
+    // A late interim status would overwrite the status of the next pass.
+    const result = await runPlan(pass, interimStatus, plan).finally(() => interimStatus.settle());
+    await releaseRemoved(pass, plan, result);
   }
   const unknown = answers.problems.values().find(isUnknown);
   if (unknown) throw new ProblemError(unknown);
