@@ -137,4 +137,35 @@ export const operationCases: DirectedCases = {
     n3: node("Process"),
     n4: node("Container", { links: { n0: "Connections" }, policies: { Redundancy: { max: 3 } } }),
   }, { operation: "move", node: "n3" }),
+
+  "rebooted-host-reports-the-removal-of-an-exclusive-pod": tosca(
+    {
+      n0: node("Pod", { properties: { exclusive: true }, links: { n7: inside(8000) } }),
+      n1: node("Container", { links: { n0: "Inside" } }),
+      n2: node("Container", {
+        links: { n0: link("Connections", { scripts: "register" }) },
+        policies: { Redundancy: { min: 2, max: 3 } },
+      }),
+      n3: node("Pod", { properties: { memory: "32 MiB" } }),
+      n4: node("Container", { links: { n3: "Inside" } }),
+      n7: node("Port", { properties: { open_to: ["connections"], sites: ["s7.example.org"] } }),
+    },
+    { operation: "move", node: "n3" },
+    { operation: "drain", node: "n4" },
+    { operation: "reboot", node: "n1" },
+  ),
+
+  "purge-deletes-kept-scratch-directory-of-a-removed-node": tosca(
+    {
+      n0: node("Process", { links: { n1: "Uses" } }),
+      n1: node("Directory", { properties: { keep: true, content: "scratch" } }),
+    },
+    edit("remove", { n1: undefined }, { isRolledBack: true }),
+    edit("remove", { n1: undefined }),
+  ),
+
+  "purge-deletes-kept-scratch-directory-of-a-removed-replica": tosca({
+    n0: node("Process", { links: { n1: "Uses" }, policies: { Redundancy: { max: 3 } } }),
+    n1: node("Directory", { properties: { keep: true, content: "scratch" } }),
+  }, { operation: "scale", node: "n0", replicas: 1 }),
 };

@@ -24,7 +24,10 @@ export function dataHooks(
     previewSteps: (snapshot) => plannedRenames(context, snapshot),
     forPass: (state) => passHooks(context, state, counter),
     beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
-    beforeRelease: (ref, items) => staleFolders.beforeRelease(ref, items),
+    async beforeRelease(ref, items) {
+      await staleFolders.beforeRelease(ref, items);
+      await context.keptStore.keepUntracked(ref, items);
+    },
     setAside: (ref, item, effect, facts) => copies.setAside(ref, item, effect, facts),
     afterSetAside: () => copies.publish(),
   };

@@ -137,7 +137,7 @@ export class DirectoryRecords {
       const isMountPoint = this.#users.isMountPoint(record);
       const isDiskMissing = await this.#directories.isDiskMissing(record);
       if (isRemoved) await this.#recordIfKept(record, owned, isDiskMissing);
-      else await this.#parts.keptStore.reuse(this.#state.ref, record);
+      else await this.#parts.keptStore.reuse(this.#state.ref, id, record.path);
       // Do this before the ledger releases the directory: the agent may be killed afterwards, and the disk may return.
       if (isRemoved && isDiskMissing && wasCreated) await this.awaitDisk(record);
       if (isRemoved && owned.length === 0) {

@@ -185,6 +185,10 @@ export class DirectoryTracker {
    * Records and publishes the directories of running and starting instances. No instance may start before this returns.
    */
   async bind(users: ReadonlySet<string>, pathOf: PathOf): Promise<void> {
+    for (const { id } of this.#users.keptScratch(users)) {
+      const path = pathOf(id);
+      if (path !== undefined) await this.#parts.keptStore.reuse(this.#state.ref, id, path);
+    }
     let records = this.records.all;
     for (const directory of this.#users.usedBy(users)) {
       const path = pathOf(directory.id);

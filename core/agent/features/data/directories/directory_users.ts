@@ -27,6 +27,15 @@ export class DirectoryUsers {
     return this.#find(users, mayHoldData);
   }
 
+  /** Like `usedBy`, but returns the scratch directories that outlive their instances. */
+  keptScratch(users: ReadonlySet<string>): Instance[] {
+    return this.#find(
+      users,
+      ({ properties }) =>
+        properties.get("content") === "scratch" && properties.get("keep") === true,
+    );
+  }
+
   /** Like `usedBy`, but includes the directories with shared content. By default, all instances count as users. */
   persistent(
     users: ReadonlySet<string> = new Set(this.#state.instances.map(({ id }) => id)),

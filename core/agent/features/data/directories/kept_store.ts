@@ -61,15 +61,31 @@ export class KeptStore {
     });
   }
 
+  /** Records the `keep: true` directories of released items that no instance's data pins, such as scratch directories. */
+  async keepUntracked(ref: ServiceRef, items: readonly string[]): Promise<void> {
+    if (items.length === 0) return;
+    const { own } = this.context;
+    const ledger = await own.ledger.of(ref);
+    for (const id of items) {
+      const owned = ledger.get(id) ?? [];
+      for (const resource of owned.filter((each) => each.startsWith(keptPrefix))) {
+        const path = resource.slice(keptPrefix.length);
+        if ((await own.marks(ref).read())?.marks.some((each) => each.path === path)) continue;
+        const { hadFiles, inode } = await new LocalDirectories(this.context).inspect(path);
+        const isRecorded = (await this.#all()).some(({ copy }) => copy === this.#idOf(ref, path));
+        if (inode === undefined || isRecorded) continue;
+        const record = { directory: directoryOf(id), users: [], path };
+        await this.keep(ref, record, owned, { isEmpty: !hadFiles });
+      }
+    }
+  }
+
   /** Returns a kept directory to the instance that uses it again. The plugin would treat the directory as an administrator's. */
-  async reuse(ref: ServiceRef, { directory, path }: DataDirectorySpec): Promise<void> {
+  async reuse(ref: ServiceRef, id: string, path: string): Promise<void> {
     const record = (await this.#all()).find(({ copy }) => copy === this.#idOf(ref, path));
     if (record === undefined) return;
     if (record.isMade) {
-      await this.context.own.ledger.add(ref, [{
-        item: directory.id,
-        resources: [keptPrefix + path],
-      }]);
+      await this.context.own.ledger.add(ref, [{ item: id, resources: [keptPrefix + path] }]);
     }
     await this.forget(ref, path);
   }
@@ -175,15 +191,7 @@ export class KeptStore {
       if (item === undefined || records.some((each) => each.path === path)) continue;
       const { id, ref } = item;
       if ((await own.ledger.of(ref)).size > 0 || await own.marks(ref).read()) continue;
-      const { index, node } = partsOfInstanceId(id);
-      const directory = {
-        id,
-        vertex: node,
-        index,
-        epoch: 0,
-        plugin: "directory",
-        pluginDigest: "",
-      };
+      const directory = directoryOf(id);
       found.push({ ...ref, copy: this.#idOf(ref, path), directory, users: [], path });
     }
     return found;
@@ -237,6 +245,12 @@ export class KeptStore {
       this.#records = directories;
     });
   }
+}
+
+/** Describes a directory of which only the instance id is known. */
+function directoryOf(id: string): DataDirectorySpec["directory"] {
+  const { index, node } = partsOfInstanceId(id);
+  return { id, vertex: node, index, epoch: 0, plugin: "directory", pluginDigest: "" };
 }
 
 /** An empty directory that has received files is no longer Khutulun's to delete, because no listing has shown these files. */
