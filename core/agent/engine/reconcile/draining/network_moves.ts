@@ -13,6 +13,7 @@ import type { Clout } from "../../../../clout/mod.ts";
 import { type Instance, outermost, scheduleOf } from "../../../../plan/mod.ts";
 import { resolvesNames } from "../../../services/items/network_members.ts";
 import {
+  isUnprovenSurge,
   observedHere,
   type ServiceState,
   servingPhaseOf,
@@ -71,7 +72,8 @@ function replicasOn(
   const sideOf = (instance: Instance): "moved" | "unmoved" | "unready" | "neither" => {
     const { joined } = observedHere(state, instance)?.attributes ?? {};
     if (servingPhaseOf(state, instance) !== "ready") return "unready";
-    if (!Array.isArray(joined)) return "neither";
+    // No name leads to a surge replica before it has passed its minimum-uptime check.
+    if (!Array.isArray(joined) || isUnprovenSurge(state, instance)) return "neither";
     const name = nameOn(instance.host, network);
     if (joined.some((each) => each === name)) return "moved";
     const wanted = vertexes.get(instance.vertex)!.edges.map(({ target }) =>
