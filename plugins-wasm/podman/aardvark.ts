@@ -26,6 +26,13 @@ export function linesOf(path: string): string[] {
   return file.text.trimEnd().split("\n");
 }
 
+/** Returns the IPv4 addresses in a line. */
+export function addressesIn(line: string): string[] {
+  const fields = line.split(" ");
+  if (fields.length < 2) return [];
+  return fields[1].split(",");
+}
+
 /** Omits the names that contain the file's separators, which are not valid in DNS either. */
 export function validNames(names: string[]): string[] {
   return names.filter((name: string) =>

@@ -46,7 +46,7 @@ export class ElasticSegment extends VxlanSegment {
     if (!this.needsUnit()) return;
     this.peers = this.addressesOf("peers").concat(this.addressesOf("leavingPeers"));
     this.observePeers();
-    const lines = this.names.lines("isListed");
+    const lines = this.names.currentLines(this.network + elasticSuffix);
     if (this.names.has(lines)) return;
     this.newNames = this.names.withLeavingMembers(lines, this.network + elasticSuffix);
   }
@@ -63,7 +63,7 @@ export class ElasticSegment extends VxlanSegment {
       [
         `ExecStart=${this.addVxlan()}`,
         `ExecStart=${quoteAll(["sh", "-ec", attach, network, this.vxlan, gateway])}`,
-        `ExecStartPost=${quoteAll(this.names.bootCommand(this.names.lines("isWanted")))}`,
+        `ExecStartPost=${quoteAll(this.names.bootCommand(this.names.wantedLines()))}`,
       ],
       this.addressesOf("peers"),
       [

@@ -135,7 +135,7 @@ function localAliases(node: string, aliases: string[]): string[] {
 }
 
 /** Returns an item's addresses on cross-host networks. Empty until the address claim is granted. */
-function addressesOf(item: Item): Json {
+export function addressesOf(item: Item): Json {
   const found = Json.object();
   if (!item.claims.has(claim)) return found;
   const number = I64.parseInt(item.claims.at(claim).asText());
@@ -150,7 +150,7 @@ function addressesOf(item: Item): Json {
   return found;
 }
 
-function isElastic(network: Relation): bool {
+export function isElastic(network: Relation): bool {
   return network.other.at("attributes").textOr(overlayUnit, "").length > 0;
 }
 
@@ -176,6 +176,6 @@ function nodeOf(relation: Relation): string {
 }
 
 /** Returns the node name of an instance id, such as `web` for `web-0`. */
-function nodeNameOf(id: string): string {
+export function nodeNameOf(id: string): string {
   return id.substring(0, id.lastIndexOf("-"));
 }

@@ -26,6 +26,7 @@ import { imageVolumeLines } from "./image_volumes";
 import { isolationLines } from "./isolation";
 import { isJob, mayExit } from "./job";
 import { dropNeedlessLimit, reportIneffectiveLimits, showLimits } from "./limits";
+import { membershipLine } from "./local_members";
 import { withAliasSuffix } from "./local_names";
 import { isLoopbackRule, LoopbackGuard, removeLoopbackRules } from "./loopback_guard";
 import { ArchiveNames, borrowedBy, restoreName } from "./archive_names";
@@ -188,7 +189,7 @@ class Podman extends Plugin {
       } else if (item.want == "stopped") {
         unit.set("artifacts", unmountedArtifacts(item, new Container(item, request.host, label)));
       }
-      adaptUnitText(unit, item, files[i], rules);
+      adaptUnitText(unit, item, files[i], membershipLine(item, request.host) + rules);
     }
     const processAnswers = callPlugin(
       "process",

@@ -4,8 +4,9 @@
  * Podman's DNS server answers a container from all files that list the container's address. The remote members get a
  * file of their own, because podman's file exists only while a local container runs.
  */
-import { Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
-import { aardvarkFolder, linesOf, podmanLines, validNames } from "./aardvark";
+import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
+import { aardvarkFolder, addressesIn, linesOf, podmanLines, validNames } from "./aardvark";
+import { currentAddresses, wantedAddresses } from "./local_members";
 import { podmanName } from "./names";
 import { Subnet } from "./subnet";
 
@@ -32,8 +33,17 @@ export class RemoteNames {
     this.path = remoteNamesPath(host, item.name);
   }
 
-  /** Returns the file's lines for the members whose flag is set: `isWanted` or `isListed`. */
-  lines(flag: string): string[] {
+  /** Returns the file's lines according to the graph alone. */
+  wantedLines(): string[] {
+    return this.remoteLines("isWanted").concat(this.localLines(""));
+  }
+
+  /** Returns the file's lines for the reported phases, and for the containers that run in podman's `network`. */
+  currentLines(network: string): string[] {
+    return this.remoteLines("isListed").concat(this.localLines(network));
+  }
+
+  private remoteLines(flag: string): string[] {
     const id = this.id;
     // The server requires an address for each file. No container uses this loopback address.
     const lines = [`127.${64 + (id >> 16) % 128}.${(id >> 8) & 255}.${id & 255}`];
@@ -46,7 +56,7 @@ export class RemoteNames {
       const address = subnet.at(members[i].at("number").asInteger());
       lines.push(this.record(address, [name].concat(members[i].textsOr("aliases", []))));
     }
-    return lines.concat(this.localLines());
+    return lines;
   }
 
   /** Whether the file has these lines. The line of a former local member needs no step of its own. */
@@ -92,13 +102,15 @@ export class RemoteNames {
     return ["sh", "-ec", `[ ! -e "$0" ] || exit 0; ${script}`, this.path].concat(lines);
   }
 
-  /** Lists each local member with its addresses on all networks, because a query can come from any of them. */
-  private localLines(): string[] {
+  /** Lists each local member with its addresses. If `network` is empty, the running containers are ignored. */
+  private localLines(network: string): string[] {
     const lines: string[] = [];
     for (let i = 0; i < this.item.relations.length; i++) {
       const relation = this.item.relations[i];
       if (relation.side != "target" || relation.other.at("host").asText() != this.host.id) continue;
-      const addresses = valuesOf(relation.other.at("attributes").objectOr("network_addresses"));
+      const addresses = network == ""
+        ? wantedAddresses(this.item, relation.other)
+        : currentAddresses(this.item, network, relation.other, this.host);
       // The file format requires a name. Podman's own file has the member's real names.
       const name = `${relation.other.at("id").asText()}.${this.item.service}`;
       if (addresses.length > 0) lines.push(this.record(addresses.join(","), [name]));
@@ -112,24 +124,11 @@ export class RemoteNames {
   }
 }
 
-function addressesOf(line: string): string[] {
-  const fields = line.split(" ");
-  if (fields.length < 2) return [];
-  return fields[1].split(",");
-}
-
 function sharesAddress(line: string, others: string[]): bool {
-  const own = addressesOf(line);
+  const own = addressesIn(line);
   for (let i = 0; i < others.length; i++) {
-    const addresses = addressesOf(others[i]);
+    const addresses = addressesIn(others[i]);
     for (let k = 0; k < own.length; k++) if (addresses.includes(own[k])) return true;
   }
   return false;
-}
-
-function valuesOf(map: Json): string[] {
-  const keys = map.keys().sort();
-  const values: string[] = [];
-  for (let i = 0; i < keys.length; i++) values.push(map.at(keys[i]).asText());
-  return values;
 }

@@ -15,12 +15,15 @@ interface Connected {
   /** The client's relationship to the server. */
   readonly type?: "Connection" | "Watch";
   readonly clients?: number;
+  readonly servers?: number;
   /** The nodes that are on a second network. */
   readonly onSecond?: readonly string[];
 }
 
 /** The client n3 calls the replicated server n1 by name on the network n0. */
-function connected({ type = "Connection", clients = 1, onSecond = [] }: Connected = {}): Nodes {
+function connected(
+  { type = "Connection", clients = 1, servers = 3, onSecond = [] }: Connected = {},
+): Nodes {
   const networksOf = (id: string): Record<string, Link> => ({
     n0: link("Uses"),
     ...onSecond.includes(id) && { n4: link("Uses") },
@@ -29,7 +32,7 @@ function connected({ type = "Connection", clients = 1, onSecond = [] }: Connecte
     n0: node("Network"),
     n1: node("Container", {
       links: { ...networksOf("n1"), n2: inside(8000) },
-      policies: { ...checked, Redundancy: { max: 3 } },
+      policies: { ...checked, Redundancy: { max: servers } },
     }),
     n2: node("Port"),
     n3: node("Container", {
@@ -85,5 +88,23 @@ export const networkCases: DirectedCases = {
   "new-client-waits-for-its-server-on-a-renamed-network": compose(
     connected(),
     edit("rename", { "n0.renames": 1, "n3.policies.Redundancy": { properties: { max: 3 } } }),
+  ),
+
+  "client-moves-after-the-minimum-uptime-of-a-surge-replica": compose(
+    {
+      ...connected({ clients: 3, servers: 2 }),
+      n2: node("Port", { properties: { sites: ["s2.example.org"] } }),
+    },
+    edit("rename", { "n0.renames": 1 }),
+  ),
+
+  "client-on-a-further-network-follows-its-server-to-a-renamed-network": compose(
+    connected({ clients: 3, onSecond: ["n3"] }),
+    edit("rename", { "n0.renames": 1 }),
+  ),
+
+  "client-leaves-a-network-that-its-server-is-not-on": compose(
+    connected({ clients: 3, servers: 2, onSecond: ["n3"] }),
+    edit("network", { "n3.links.n4": undefined, n4: undefined }),
   ),
 };

@@ -27,16 +27,37 @@ export function setRecords(
   }
 }
 
-/** Returns a name's addresses in all files that list an address of the client. */
+/**
+ * Returns a name's addresses in the files that list the client by its id, or by the source address of the query. A client may send
+ * the query from any of its addresses, so the name counts as unknown if one of them gets no answer.
+ */
 export function resolveName(disk: MemoryDisk, client: Namespace, name: string): string[] {
-  const own = client.networks.map(({ address }) => address);
-  return namesIn(disk, folder).map((file) => recordsIn(disk, file))
-    .filter((records) =>
-      records.some(([, list]) => list.split(",").some((each) => own.includes(each)))
-    )
-    .flat().filter(([, , , names]) => names.split(",").includes(name)).flatMap(([, list]) =>
-      list.split(",")
-    );
+  const files = namesIn(disk, folder).map((file) => recordsIn(disk, file));
+  const answers = client.networks.map(({ address }) =>
+    files.filter((records) =>
+      records.some(([id, list]) => id === client.name || list.split(",").includes(address))
+    ).flat().filter(([, , , names]) => names.split(",").includes(name))
+      .flatMap(([, list]) => list.split(","))
+  );
+  return answers.some((each) => each.length === 0) ? [] : answers.flat();
+}
+
+/** Models the command of `plugins-wasm/podman/local_members.ts` that runs before the start of a container on several networks. */
+export function updateMembership(machine: FakeMachine, unit: string | undefined): void {
+  const { disk } = machine;
+  const argv = unitCommands(machine, unit, "ExecStartPre").find((each) => each[3] === folder);
+  if (argv === undefined) return;
+  const own = argv[4].split(",");
+  for (const file of namesIn(disk, folder).filter((each) => each.endsWith(".remote%int"))) {
+    const lines = readText(disk, `${folder}/${file}`)!.split("\n").flatMap((line) => {
+      const [id, list = "", , name] = line.split(" ");
+      const [first, ...others] = list.split(",");
+      if (!own.includes(first)) return others.some((each) => own.includes(each)) ? [] : line;
+      const addresses = [...new Set([first, ...own])];
+      return `${id.split("/")[0]}/${addresses} ${addresses}  ${name}`;
+    });
+    writeText(disk, `${folder}/${file}`, lines.join("\n"));
+  }
 }
 
 /** Models the unit of an elastic network, which writes the file of remote names if it is missing, and removes the file at its stop. */

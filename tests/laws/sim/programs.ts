@@ -2,7 +2,7 @@
 import type { FakeMachine, FakeProcess, ProgramBehaviour } from "../../../core/sim/mod.ts";
 import { FakePodman } from "../../support/plugins/fake_podman.ts";
 import type { WitnessRecord } from "../world.ts";
-import { setRecords, watchOverlayUnits } from "./container_names.ts";
+import { setRecords, updateMembership, watchOverlayUnits } from "./container_names.ts";
 import { readText } from "./disk.ts";
 import {
   copyRenderedFiles,
@@ -100,6 +100,7 @@ export class HostPrograms {
       return this.#fail(process, `cannot listen on ${taken.socket}: address already in use`);
     }
     if (own) {
+      updateMembership(this.machine, process.unit);
       setRecords(this.machine.disk, own, true);
       this.machine.onExit((ended) =>
         ended === process && setRecords(this.machine.disk, own, false)

@@ -1,9 +1,9 @@
 /**
  * Keeps the DNS names usable while containers join or leave a network.
  *
- * A host's records for an elastic network list each local container with the addresses of all its networks. So a container resolves the
- * network's names shortly before it joins and after it leaves, but cannot reach those addresses. A name is therefore withheld on that
- * network meanwhile, if every local container also finds it on another network.
+ * A host's records for an elastic network list each local container with the addresses of all its networks. So a container that keeps
+ * one address still resolves the network's names shortly after it leaves, but cannot reach them. A name is therefore withheld on that
+ * network during the change, if every local container also finds it on another network.
  */
 import type { Json, JsonObject } from "../../../base/mod.ts";
 import { type Instance, slotOf } from "../../../plan/mod.ts";
