@@ -43,6 +43,8 @@ function connected(
   };
 }
 
+const sitePort = node("Port", { properties: { sites: ["s2.example.org"] } });
+
 export const networkCases: DirectedCases = {
   "network-becomes-elastic-and-plain-again": tosca(
     connected(),
@@ -90,12 +92,11 @@ export const networkCases: DirectedCases = {
     edit("rename", { "n0.renames": 1, "n3.policies.Redundancy": { properties: { max: 3 } } }),
   ),
 
-  "client-moves-after-the-minimum-uptime-of-a-surge-replica": compose(
-    {
-      ...connected({ clients: 3, servers: 2 }),
-      n2: node("Port", { properties: { sites: ["s2.example.org"] } }),
-    },
+  "clients-follow-a-surge-replica-to-a-renamed-network": compose(
+    { ...connected({ clients: 3, servers: 1 }), n2: sitePort },
     edit("rename", { "n0.renames": 1 }),
+    edit("count", { "n1.policies.Redundancy.properties.max": 2 }),
+    edit("rename", { "n0.renames": 2 }),
   ),
 
   "client-on-a-further-network-follows-its-server-to-a-renamed-network": compose(

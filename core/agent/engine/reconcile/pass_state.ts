@@ -26,7 +26,7 @@ import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
 import type { PassHooks, PathOf } from "../hooks.ts";
 import { ConnectionDrainer } from "./draining/connection_draining.ts";
-import { waitingForNetworkMove } from "./draining/network_moves.ts";
+import { waitingForNetworkMove } from "../../services/items/network_moves.ts";
 import { FencedInstances } from "./fenced_instances.ts";
 import { PredictedAttributes } from "./predicted_attributes.ts";
 import { isPartOf, isUnknown, ItemRecords, reasonOf } from "./item_records.ts";
@@ -136,7 +136,10 @@ export class PassState {
 
   /** The instances that do not join their new container network yet. Read it after the first `update`, which predicts attributes. */
   get networkWaits(): ReadonlyMap<string, WaitReason> {
-    return this.#networkWaits ??= waitingForNetworkMove(this.subject.state, this.attributes);
+    return this.#networkWaits ??= waitingForNetworkMove(
+      this.subject.state,
+      ({ id }) => this.attributes.get(id),
+    );
   }
 
   /** Returns the names of the items' units. */

@@ -4,7 +4,13 @@
  * The pass does not wait, because the other host may be waiting for this host's status.
  */
 import { lowerFirst, problem, upperFirst } from "../../../base/mod.ts";
-import { durationMs, type Instance, isProgram, targetsAllReplicas } from "../../../plan/mod.ts";
+import {
+  durationMs,
+  type Instance,
+  isProgram,
+  partsOfInstanceId,
+  targetsAllReplicas,
+} from "../../../plan/mod.ts";
 import { leadsToDependentPod } from "../../services/items/start_order.ts";
 import { pendingHandovers } from "../../services/state/handovers.ts";
 import {
@@ -94,8 +100,9 @@ function whyUnfinished(
 ): string | undefined {
   const { context: { host }, records, subject: { state } } = pass;
   if (dependency.onHold || !hasPendingChange(state, dependency)) return undefined;
-  // The dependency may be waiting for its clients to move to a new network.
-  if (pass.networkWaits.has(dependency.id)) return undefined;
+  // The dependency, or a replica that is updated before it, may be waiting for its clients to move to a new network.
+  const { node } = partsOfInstanceId(dependency.id);
+  if (pass.networkWaits.keys().some((id) => partsOfInstanceId(id).node === node)) return undefined;
   const isJob = isOnceJob(state.graph!.spec.clout, dependency);
   if (dependency.host === host) {
     if (turns === "all" && !isJob) {

@@ -1,10 +1,12 @@
 /** Decides from the hosts' statuses which start-first updates are complete. */
 import { type Instance, isProgram, outermost, surgeNodesOf } from "../../../plan/mod.ts";
+import { waitingForNetworkMove } from "../items/network_moves.ts";
 import {
   haveActed,
   isDraining,
   isOnTrial,
   isUnprovenSurge,
+  observedHere,
   phaseOf,
   type ServiceState,
   whyOutdated,
@@ -43,7 +45,10 @@ export function completeUpdates(state: ServiceState): CompleteUpdates {
       whyOutdated(state, old) !== undefined && surges.some(({ replaces }) => replaces === old.id);
     const isProven = (surge: Instance): boolean =>
       !isUnprovenSurge(state, surge) && !isUpdating(surge);
-    if (updating.every(isReplaced) && surges.every(isProven)) complete.promoted.add(node);
+    if (!updating.every(isReplaced) || !surges.every(isProven)) continue;
+    // The replaced replica is the last one on a network that the update leaves.
+    const waiting = waitingForNetworkMove(state, (each) => observedHere(state, each)?.attributes);
+    if (!updating.some(({ id }) => waiting.has(id))) complete.promoted.add(node);
   }
   return complete;
 }

@@ -8,16 +8,18 @@
  * A server is a node with several replicas. Its clients are the nodes that require it. Names need no relationship, so each node
  * with one replica counts as a client too. If a server requires its client, directly or not, no order helps, and neither waits.
  */
-import type { JsonObject, WaitReason } from "../../../../base/mod.ts";
-import type { Clout } from "../../../../clout/mod.ts";
-import { type Instance, outermost, scheduleOf } from "../../../../plan/mod.ts";
-import { resolvesNames } from "../../../services/items/network_members.ts";
+import type { JsonObject, WaitReason } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { type Instance, outermost, scheduleOf } from "../../../plan/mod.ts";
+import { resolvesNames } from "./network_members.ts";
 import {
   isUnprovenSurge,
   observedHere,
   type ServiceState,
   servingPhaseOf,
-} from "../../../services/state/service_state.ts";
+} from "../state/service_state.ts";
+
+type AttributesOf = (instance: Instance) => JsonObject | undefined;
 
 /** The replicas of one node that requires a network. */
 interface Replicas {
@@ -30,10 +32,10 @@ interface Replicas {
   readonly unready: readonly Instance[];
 }
 
-/** Returns the instances on all hosts that must not join their new network yet. `attributes` has the networks' names. */
+/** Returns the instances on all hosts that must not join their new network yet. `attributesOf` provides the networks' names. */
 export function waitingForNetworkMove(
   state: ServiceState,
-  attributes: ReadonlyMap<string, JsonObject>,
+  attributesOf: AttributesOf,
 ): ReadonlyMap<string, WaitReason> {
   const { clout } = state.graph!.spec;
   const waiting = new Map<string, WaitReason>();
@@ -41,7 +43,7 @@ export function waitingForNetworkMove(
     for (const { id } of instances) waiting.set(id, { code: "WAIT_TURN", why });
   };
   for (const network of clout.vertexes.values().filter(resolvesNames)) {
-    const nodes = replicasOn(state, attributes, network.id);
+    const nodes = replicasOn(state, attributesOf, network.id);
     for (const server of nodes.filter(({ count, unmoved }) => count > 1 && unmoved.length > 0)) {
       for (const client of nodes.filter((each) => isClient(clout, each, server))) {
         if (server.moved.length === 0) {
@@ -60,13 +62,13 @@ export function waitingForNetworkMove(
 
 function replicasOn(
   state: ServiceState,
-  attributes: ReadonlyMap<string, JsonObject>,
+  attributesOf: AttributesOf,
   network: string,
 ): Replicas[] {
   const { vertexes } = state.graph!.spec.clout;
   const running = state.instances.filter(({ want }) => want === "running");
   const names = new Map(
-    running.map(({ host, id, vertex }) => [`${host} ${vertex}`, attributes.get(id)?.network_name]),
+    running.map((each) => [`${each.host} ${each.vertex}`, attributesOf(each)?.network_name]),
   );
   const nameOn = (host: string, vertex: string): unknown => names.get(`${host} ${vertex}`);
   const sideOf = (instance: Instance): "moved" | "unmoved" | "unready" | "neither" => {
