@@ -31,9 +31,6 @@ const restartFreeDirectives = [
  */
 export const lowPorts = "AmbientCapabilities=CAP_NET_BIND_SERVICE";
 
-/** Marks the command that updates a container's DNS records (`podman/local_members.ts`). The agent does that for a running container. */
-const remoteNamesFiles = "*.remote%%int";
-
 /** The `env` prefix that SELinux requires. It is ignored in comparisons, because it does not change the program. */
 const throughEnv = "ExecStart=/usr/bin/env ";
 
@@ -54,8 +51,7 @@ export function programText(text: string): string {
     const isHead = line.length == 0 || line.startsWith("[") || line.startsWith(replacedMark);
     const at = line.indexOf("=");
     const isRestartFree = at >= 0 && restartFreeDirectives.includes(line.substring(0, at)) ||
-      line == lowPorts || line.startsWith("BindsTo=") && line.endsWith(".mount") ||
-      line.startsWith("ExecStartPre=") && line.includes(remoteNamesFiles);
+      line == lowPorts || line.startsWith("BindsTo=") && line.endsWith(".mount");
     if (!isHead && !isRestartFree) kept.push(withoutEnvPrefix(withBareWildcards(line)));
   }
   return kept.join("\n");
