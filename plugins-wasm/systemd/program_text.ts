@@ -45,6 +45,8 @@ export function programText(text: string): string {
   ).split(
     "\n",
   );
+  // The first line names the item, but a mount passes to a renamed node. A remount would restart its users, and empty a tmpfs.
+  if (lines.includes("[Mount]")) lines.shift();
   const kept: string[] = [];
   for (let i = 0; i < lines.length; i++) {
     const line = lines[i];

@@ -108,7 +108,9 @@ export const operationCases: DirectedCases = {
   ),
 
   "renamed-directory-keeps-its-mount": tosca({
-    n0: node("Process", { links: { n1: "Uses" } }),
+    n0: node("Process", { links: { n1: "Uses", n2: "Reserves" }, policies: checked, isSlow: true }),
+    n2: node("Port"),
+    n3: node("Process", { links: { n0: "Connection" } }),
     n1: node("Directory", {
       properties: {
         ...{ path: "/srv/law/a1", content: "scratch" },
