@@ -65,6 +65,8 @@ export interface ReconcileHooks extends PlanHooks {
   readonly onEmptyHost?: PlanHooks;
   /** Returns steps for a printed plan that the feature would run outside the plan. */
   previewSteps?(snapshot: ServiceSnapshot): Promise<readonly Step[]>;
+  /** Returns the ledger for a printed plan, if resources pass from removed items to the items that replace them. */
+  previewLedger?(snapshot: ServiceSnapshot): ServiceSnapshot["owned"] | undefined;
   /** Returns the `jobOrders` for a printed plan. */
   previewJobOrders?(snapshot: ServiceSnapshot): Promise<ReadonlyMap<string, JsonObject>>;
 

@@ -25,7 +25,8 @@ export async function planLocalHost(
 ): Promise<HostPlan> {
   const planner = request.isFresh ? context.freshPlanner : context.planner;
   const snapshot = await snapshotOf(context, request, clout);
-  const { snapshot: predicted } = await planner.predictAttributes(snapshot);
+  const { snapshot: known } = await planner.predictAttributes(snapshot);
+  const predicted = { ...known, owned: context.hooks.first("previewLedger", known) ?? known.owned };
   await planner.hooks.run("beforePrintedPlan", planner.items(predicted));
   const { plan: basePlan, items, answers } = await planner.plan(predicted, undefined, {
     keeps: true,

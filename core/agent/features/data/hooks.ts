@@ -4,7 +4,11 @@ import type { DataContext } from "./directories/data_context.ts";
 import type { DataCounter } from "./directories/data_counter.ts";
 import { DirectoryTracker } from "./directories/directory_tracker.ts";
 import { DisposalPlanner } from "./directories/disposal_planner.ts";
-import { inheritedDirectories, inheritedMounts } from "./directories/inherit_directories.ts";
+import {
+  inheritedDirectories,
+  inheritedMounts,
+  withInheritedMounts,
+} from "./directories/inherit_directories.ts";
 import type { StaleScriptFolders } from "./directories/stale_script_folders.ts";
 import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
 import { restoreData } from "./restore/restore_data.ts";
@@ -22,6 +26,7 @@ export function dataHooks(
     beforePluginCall: () => staleFolders.cleanUp(),
     protectData: (planned) => disposals.protect(planned),
     previewSteps: (snapshot) => plannedRenames(context, snapshot),
+    previewLedger: (snapshot) => withInheritedMounts(snapshot, context.host),
     forPass: (state) => passHooks(context, state, counter),
     beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
     async beforeRelease(ref, items) {

@@ -45,3 +45,18 @@ export function inheritedMounts(
       : [];
   });
 }
+
+/** Returns the ledger after the transfers of `inheritedMounts`, or `undefined` if there are none. */
+export function withInheritedMounts(
+  snapshot: Pick<ServiceSnapshot, "attributes" | "instances" | "owned">,
+  host: string,
+): ServiceSnapshot["owned"] | undefined {
+  const transfers = inheritedMounts(snapshot, host);
+  if (transfers.length === 0) return undefined;
+  const owned = new Map(snapshot.owned);
+  for (const { from, to } of transfers) {
+    owned.set(to.item, [...new Set([...owned.get(to.item) ?? [], ...to.resources])]);
+    owned.set(from.item, []);
+  }
+  return owned;
+}
