@@ -108,4 +108,17 @@ export const networkCases: DirectedCases = {
     connected({ clients: 3, servers: 2, onSecond: ["n3"] }),
     edit("network", { "n3.links.n4": undefined, n4: undefined }),
   ),
+
+  "leaving-host-resolves-the-new-replica-of-a-server": compose(
+    {
+      ...connected({ servers: 1, type: "Watch" }),
+      n2: sitePort,
+      n3: node("Container", {
+        links: { n0: "Uses", n1: link("Watch", { lookup: "name" }), n4: inside(8000) },
+      }),
+      n4: node("Port", { properties: { sites: ["s4.example.org"] } }),
+    },
+    { operation: "move", node: "n3" },
+    edit("rename", { "n3.renames": 1, "n1.version": 1 }),
+  ),
 };

@@ -4,7 +4,7 @@ import type { BuiltItem } from "../../services/items/built_item.ts";
 import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
 import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
 import type { PluginResponses } from "../host_plan/response_cache.ts";
-import { reloadLeavingBalancers } from "./draining/leaving_balancers.ts";
+import { updateLeavingClients } from "./draining/leaving_clients.ts";
 import { withEarlySteps } from "./early_steps.ts";
 import { isPartOf, isUnknown, type ItemRecord, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
@@ -53,7 +53,7 @@ export async function runPass(pass: PassState): Promise<PassResult> {
   for (let count = 1; count < roundsMax && !round.isDone; count++) {
     round = await runRound(pass, interimStatus);
   }
-  await reloadLeavingBalancers(pass);
+  await updateLeavingClients(pass);
   const hasInterimStatus = await interimStatus.settle();
   if (pass.signal.aborted) return { generation, problems: [] };
   const { steps } = round.plan;

@@ -108,7 +108,20 @@ export function networksListing(state: ServiceState, replica: Instance): Instanc
       replica.handover?.uses.includes(part.id) ||
       member !== undefined && hasJoined(state, member, part))
   ).flatMap((part) => hasSubnet(part) ? partsOf(service, part.vertex) : [part])
-    .filter(({ host, want }) => want === "running" && !state.away.has(host));
+    .filter((part) =>
+      !state.away.has(part.host) &&
+      (part.want === "running" || part.host !== replica.host && staysConnected(state, part))
+    );
+}
+
+/** Whether a network's instance that a host is removing still reaches the members on all hosts that keep the network. */
+export function staysConnected(state: ServiceState, part: Instance): boolean {
+  if (part.want !== "absent" || !hasSubnet(part)) return false;
+  const staying = state.instances.filter(({ vertex, want }) =>
+    vertex === part.vertex && want === "running"
+  );
+  return staying.length > 0 &&
+    [part, ...staying].every((each) => observedHere(state, each)?.attributes.has_overlay === true);
 }
 
 /**
