@@ -225,4 +225,19 @@ export const requestCases: DirectedCases = {
     n2: site,
     n3: node("Elsewhere"),
   }, edit("property", { "n1.version": 1 })),
+
+  "plan-announces-a-site-that-moves-to-a-new-port": tosca(
+    {
+      n0: node("Process", {
+        links: { n1: "Reserves" },
+        policies: { ...checked, Redundancy: { max: 2 } },
+      }),
+      n1: node("Port", { properties: { sites: ["s1.example.org"] } }),
+    },
+    edit("port", {
+      "n1.properties.sites": undefined,
+      n2: node("Port", { properties: { sites: ["s1.example.org"] } }),
+      "n0.links.n2": link("Reserves"),
+    }),
+  ),
 };

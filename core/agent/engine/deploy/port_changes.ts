@@ -1,7 +1,7 @@
-/** Finds the replicas that an update cuts off from their clients, because it renames, renumbers or removes one of their ports. */
-import { type Problem, problem } from "../../../base/mod.ts";
+/** Finds the replicas that an update cuts off from their clients, because it renames, renumbers or removes one of their ports, or moves a site to a new port. */
+import { formatSite, type Problem, problem } from "../../../base/mod.ts";
 import { type Clout, hasType } from "../../../clout/mod.ts";
-import type { Instance } from "../../../plan/mod.ts";
+import { type Instance, sitesIn } from "../../../plan/mod.ts";
 import { reservesType } from "../../services/state/open_ports.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { instanceKey, wire } from "../../services/state/wiring.ts";
@@ -16,26 +16,47 @@ export function portChangesOf(
   planned: readonly Instance[],
   restarting: ReadonlyMap<string, readonly Instance[]>,
 ): ReadonlyMap<string, string> {
-  const portsOf = (graph: Clout, instances: readonly Instance[], replica: Instance): string[] =>
-    (wire(graph, instances).outgoing.get(instanceKey(replica)) ?? [])
-      .filter(({ edge }) => hasType(edge, reservesType))
-      .flatMap(({ target }) =>
-        target.claims.map(({ kind, key }) => `${key}/${kind} of "${target.id}"`)
-      );
   const changes = new Map<string, string>();
+  if (restarting.size === 0) return changes;
+  const before = state.graph!.spec.clout;
+  const [oldSites, newSites] = [before, clout].map((each) =>
+    new Map(sitesIn(each).map((site) => [formatSite(site), site.ports]))
+  );
   for (const [node, replicas] of restarting) {
     for (const replica of replicas) {
-      const kept = portsOf(clout, planned, replica);
-      const lost = portsOf(state.graph!.spec.clout, state.instances, replica)
-        .find((each) => !kept.includes(each));
-      if (lost === undefined) continue;
-      changes.set(
-        node,
-        `"${replica.id}" loses port ${lost}, so clients cannot reach its old version`,
+      const [old, kept] = [
+        portsOf(before, state.instances, replica),
+        portsOf(clout, planned, replica),
+      ];
+      const lost = numbersOf(old).difference(numbersOf(kept)).values().next().value;
+      const added = kept.filter(({ id }) => !old.some((each) => each.id === id));
+      const moved = newSites.keys().find((site) =>
+        isAmong(newSites.get(site), added) && isAmong(oldSites.get(site), old)
       );
+      const event = lost !== undefined
+        ? `loses port ${lost}`
+        : moved && `serves the site ${moved} on a new port`;
+      if (event) {
+        changes.set(node, `"${replica.id}" ${event}, so clients cannot reach its old version`);
+      }
     }
   }
   return changes;
+}
+
+function portsOf(clout: Clout, instances: readonly Instance[], replica: Instance): Instance[] {
+  return (wire(clout, instances).outgoing.get(instanceKey(replica)) ?? [])
+    .filter(({ edge }) => hasType(edge, reservesType)).map(({ target }) => target);
+}
+
+function numbersOf(ports: readonly Instance[]): ReadonlySet<string> {
+  return new Set(
+    ports.flatMap(({ claims, id }) => claims.map(({ kind, key }) => `${key}/${kind} of "${id}"`)),
+  );
+}
+
+function isAmong(vertexes: readonly string[] | undefined, ports: readonly Instance[]): boolean {
+  return ports.some(({ vertex }) => vertexes?.includes(vertex));
 }
 
 /** Returns the warnings for rolling updates. The plan already reports the downtime of a single replica, and of a start-first node. */
