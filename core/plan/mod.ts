@@ -84,7 +84,7 @@ export {
 } from "./instances/held_data.ts";
 export { insideEdges, isInside, outermost } from "./graph/inside.ts";
 export { hashText } from "./placement/hash.ts";
-export { followsOf, isProgram, isWorkload } from "./graph/node_kinds.ts";
+export { followsOf, isExistingUnit, isProgram, isWorkload } from "./graph/node_kinds.ts";
 export { lacksReplicas, minimumReplicas } from "./instances/instantiate.ts";
 export {
   type HeldClaim,

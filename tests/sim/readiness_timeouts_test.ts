@@ -36,6 +36,14 @@ const cases = {
     n1: node("Process", { links: { n2: "Dependency" }, policies: on("h2") }),
     n2: node("Process", { policies: on("h3") }),
   }, { operation: "stop-start", node: "n1" }),
+  "a delete releases an adopted container whose host waits for another program": tosca({
+    n0: node("Unit", {
+      properties: { container: "law-own-n0" },
+      links: { n1: "Dependency" },
+    }),
+    n1: node("Process", { links: { n2: "Dependency" }, policies: on("h2") }),
+    n2: node("Process", { policies: on("h1") }),
+  }),
   "a drain moves a database whose client has relationship scripts":
     directedCases["drain-moves-a-database-and-a-client-that-starts-late"],
   "a scale-down runs the teardown scripts of relationships on other hosts": tosca({

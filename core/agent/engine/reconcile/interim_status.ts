@@ -1,4 +1,5 @@
 import { Mutex, type WaitReason } from "../../../base/mod.ts";
+import { isExistingUnit } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
@@ -108,10 +109,11 @@ export class InterimStatus {
     return this.#isWritten;
   }
 
-  async #follow({ id, epoch, revision }: Item, gate: "start" | "stop"): Promise<void> {
+  async #follow(item: Item, gate: "start" | "stop"): Promise<void> {
+    const { id, epoch, revision } = item;
     const { context: { clock }, generation, memory, rollingUpdate, subject, watch } = this.#pass;
     const { signal } = this.#finished;
-    const problem = await watch.wait(gate, [id], signal);
+    const problem = isReleased(item) ? undefined : await watch.wait(gate, [id], signal);
     if (problem !== undefined || signal.aborted) return;
     await clock.sleep(passEndsMs, signal);
     const observation = (await watch.observe([id])).get(id);
@@ -166,4 +168,9 @@ export class InterimStatus {
     this.#isWritten = true;
     await store.observed(state.ref, host).write(spec);
   }
+}
+
+/** Whether an item is an adopted program that is being removed. It keeps running, but counts as stopped. */
+export function isReleased(item: Item): boolean {
+  return item.want === "absent" && isExistingUnit(item);
 }

@@ -19,7 +19,7 @@ import { whyGateStaysClosed } from "./closed_gates.ts";
 import { explainFailedReload, isReload } from "./failed_reload.ts";
 import { isUnknown, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
-import type { InterimStatus } from "./interim_status.ts";
+import { type InterimStatus, isReleased } from "./interim_status.ts";
 import type { PassState } from "./pass_state.ts";
 import { delayRestart, recordFailure, recordStart } from "./restarts/restarts.ts";
 import { busyEveryMs } from "./rolling_update/rolling_update.ts";
@@ -45,10 +45,14 @@ export function runPlan(
   const lastGated = new Map(
     plan.steps.flatMap(({ gate, item, key }) => gate ? [[`${item} ${gate}`, key]] : []),
   );
-  // An idle job stops without a gated step, but other hosts may wait for its status too.
-  for (const { item: { id, properties, want } } of pass.items) {
-    const isIdleJob = properties.job !== undefined && !lastGated.has(`${id} stop`);
-    if (want !== "running" && isIdleJob && stepsLeft.has(id)) interimStatus.follow(id, "stop");
+  // An idle job and an adopted program need no gated step, but other hosts may wait for their statuses too.
+  for (const { item } of pass.items) {
+    const { id, properties, want } = item;
+    if (want === "running" || lastGated.has(`${id} stop`)) continue;
+    const isPlanned = isReleased(item)
+      ? !plan.later.some((each) => each.item === id)
+      : properties.job !== undefined && stepsLeft.has(id);
+    if (isPlanned) interimStatus.follow(id, "stop");
   }
   const recordLeaving = leavingRecorder(context.own, state.ref);
   const steps = pass.drainer.withSeparateStops(plan.steps);
