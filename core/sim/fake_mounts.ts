@@ -37,8 +37,12 @@ export class FakeMounts {
     }
     const known = disk.find(mountinfo);
     const text = known?.kind === "file" ? new TextDecoder().decode(known.bytes) : "";
-    const others = text.split("\n").filter((line) => line !== "" && line.split(" ")[4] !== where);
-    const own = isMounted ? [`40 20 0:40 / ${where} rw - ${type} ${what} rw`] : [];
+    const at = where!.replaceAll(
+      /[ \t\n\\]/g,
+      (each) => `\\${each.charCodeAt(0).toString(8).padStart(3, "0")}`,
+    );
+    const others = text.split("\n").filter((line) => line !== "" && line.split(" ")[4] !== at);
+    const own = isMounted ? [`40 20 0:40 / ${at} rw - ${type} ${what} rw`] : [];
     disk.removeAll(mountinfo);
     disk.makeDirectory("/proc/self", 0o555, true);
     const lines = [...others, ...own].map((line) => `${line}\n`);

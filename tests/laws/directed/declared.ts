@@ -83,4 +83,19 @@ export const declaredCases: DirectedCases = {
       policies: { Placement: { hosts: ["h3"] } },
     }),
   }),
+
+  "directory-with-an-escaped-name-gets-a-mount": {
+    ...tosca(
+      {
+        n0: node("Process", { links: { n1: "Uses" } }),
+        n1: node("Directory", { properties: { mode: "1777", content: "scratch" } }),
+      },
+      edit("mount", {
+        "n1.properties.source": "tmpfs",
+        "n1.properties.filesystem": "tmpfs",
+        "n1.properties.options": "mode=777",
+      }),
+    ),
+    packaging: { separator: "." },
+  },
 };
