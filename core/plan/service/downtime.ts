@@ -31,12 +31,15 @@ export function markDowntime(input: MarkDowntimeInput): readonly InstanceChange[
   const away = new Map<string, "only" | "together">();
   const nodeOf = ({ vertex }: Instance) => clout.vertexes.get(vertex)?.name ?? "";
   const removed = new Set(changes.flatMap(({ change, id }) => change === "remove" ? id : []));
+  const moved = new Set(changes.flatMap(({ change, id }) => change === "move" ? id : []));
   const staying = serving.filter(({ id }) => !removed.has(id));
   for (const [node, replicas] of Map.groupBy(staying, nodeOf)) {
     const rule = rules.get(node);
     if (rule === undefined || !replicas.every(({ id }) => stops.has(id))) continue;
+    // Moving replicas do not take turns.
     const isTogether = replicas.length > 1 &&
-      maxUnavailable(replicas.length, rule) === replicas.length;
+      (maxUnavailable(replicas.length, rule) === replicas.length ||
+        replicas.every(({ id }) => moved.has(id)));
     if (replicas.length > 1 && !isTogether) continue;
     for (const { id } of replicas) away.set(id, isTogether ? "together" : "only");
   }
