@@ -2,7 +2,7 @@
 import { equal, ok } from "node:assert/strict";
 import { playCase } from "../laws/checks/play_case.ts";
 import { directedCases } from "../laws/directed/mod.ts";
-import { compose, link, node, tosca } from "../laws/directed/notation.ts";
+import { checked, compose, edit, link, node, tosca } from "../laws/directed/notation.ts";
 import { SimWorld } from "../laws/sim/sim_world.ts";
 
 const on = (host: string) => ({ Placement: { hosts: [host] } });
@@ -44,6 +44,15 @@ const cases = {
     n1: node("Process", { links: { n2: "Dependency" }, policies: on("h2") }),
     n2: node("Process", { policies: on("h1") }),
   }),
+  "an exclusive server moves away from its client": tosca({
+    n0: node("Process", {
+      properties: { exclusive: true },
+      links: { n1: "Reserves" },
+      policies: { ...checked, Redundancy: { max: 3 }, Placement: { hosts: ["h3"] } },
+    }),
+    n1: node("Port", { properties: { sites: ["s.example.org"] } }),
+    n2: node("Process", { links: { n0: "Connection" }, policies: on("h3") }),
+  }, edit("policy", { "n0.policies.Placement.properties.hosts": ["h1"] })),
   "a drain moves a database whose client has relationship scripts":
     directedCases["drain-moves-a-database-and-a-client-that-starts-late"],
   "a scale-down runs the teardown scripts of relationships on other hosts": tosca({
