@@ -2,7 +2,7 @@
 import { equal, ok } from "node:assert/strict";
 import { playCase } from "../laws/checks/play_case.ts";
 import { directedCases } from "../laws/directed/mod.ts";
-import { checked, compose, edit, link, node, tosca } from "../laws/directed/notation.ts";
+import { checked, compose, edit, inside, link, node, tosca } from "../laws/directed/notation.ts";
 import { SimWorld } from "../laws/sim/sim_world.ts";
 
 const on = (host: string) => ({ Placement: { hosts: [host] } });
@@ -53,6 +53,17 @@ const cases = {
     n1: node("Port", { properties: { sites: ["s.example.org"] } }),
     n2: node("Process", { links: { n0: "Connection" }, policies: on("h3") }),
   }, edit("policy", { "n0.policies.Placement.properties.hosts": ["h1"] })),
+  "a client indirectly needs a local replica that awaits its image": tosca({
+    n0: node("Process", { links: { n1: "Connection" }, policies: on("h3") }),
+    n1: node("Process", { links: { n2: "Connections", n4: "Reserves" }, policies: on("h2") }),
+    n2: node("Container", {
+      links: { n3: inside(8000) },
+      policies: { Redundancy: { max: 2 }, Placement: { hosts: ["h1", "h3"] } },
+      isBuilt: true,
+    }),
+    n3: node("Port"),
+    n4: node("Port"),
+  }),
   "a drain moves a database whose client has relationship scripts":
     directedCases["drain-moves-a-database-and-a-client-that-starts-late"],
   "a scale-down runs the teardown scripts of relationships on other hosts": tosca({

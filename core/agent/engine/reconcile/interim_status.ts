@@ -13,7 +13,7 @@ const writeEveryMs = 5_000;
 /** If the pass ends within this time, its final status replaces the interim write. */
 const passEndsMs = 50;
 
-/** The first pass after a boot usually ends within this time, unless it waits for another host. */
+/** A pass that starts nothing usually ends within this time, unless it waits for another host. */
 const confirmAfterMs = 1_000;
 
 /**
@@ -23,6 +23,7 @@ const confirmAfterMs = 1_000;
 export class InterimStatus {
   readonly #pass: PassState;
   readonly #updates = new Map<string, ObservedItem>();
+  readonly #postponed = new Set<string>();
   readonly #finished = new AbortController();
   readonly #followed: Promise<void>[] = [];
   readonly #mutex = new Mutex();
@@ -71,6 +72,27 @@ export class InterimStatus {
     }
   }
 
+  /** Notifies the hosts that wait for an item that only a later pass starts. They then end their passes, for which this pass may wait. */
+  postpone(id: string, why: string): void {
+    const { item, isAwaitedElsewhere } = this.#pass.item(id) ?? {};
+    if (item?.want !== "running" || !isAwaitedElsewhere || this.#pass.serves(id)) return;
+    this.#postponed.add(id);
+    // Ignore errors, because the final status of the pass covers the item.
+    this.#followed.push(this.#reportBusy(item, why).catch(() => {}));
+  }
+
+  async #reportBusy({ id, epoch, revision }: Item, why: string): Promise<void> {
+    const { attributes: known, context: { clock } } = this.#pass;
+    await clock.sleep(confirmAfterMs, this.#finished.signal);
+    // A later round of this pass has started the item.
+    if (!this.#postponed.has(id)) return;
+    const [since, attributes] = [formatRfc3339(clock.nowMs()), known.get(id) ?? {}];
+    const busy = this.#pass.redact(why);
+    this.#updates.set(id, { id, phase: "pending", busy, since, attributes, epoch, revision });
+    await this.#write();
+    this.#pass.notifyStatus();
+  }
+
   /** After a reboot, confirms the ready items that systemd has started, because two hosts may wait for each other's items. */
   followBootedItems(): void {
     const { boot, subject: { previousStatus } } = this.#pass;
@@ -113,6 +135,7 @@ export class InterimStatus {
     const { id, epoch, revision } = item;
     const { context: { clock }, generation, memory, rollingUpdate, subject, watch } = this.#pass;
     const { signal } = this.#finished;
+    this.#postponed.delete(id);
     const problem = isReleased(item) ? undefined : await watch.wait(gate, [id], signal);
     if (problem !== undefined || signal.aborted) return;
     await clock.sleep(passEndsMs, signal);

@@ -98,8 +98,12 @@ export function runPlan(
         stepsLeft.set(item, stepsLeft.get(item)! - 1);
         if (stepsLeft.get(item) === 0 && isOpenPort(item)) interimStatus.follow(item, "start");
       }
+      const isPostponed = outcome.kind === "skipped" && isWaitingFor(outcome);
+      if (isPostponed && step.gate === "start") {
+        interimStatus.postpone(item, (outcome.problem.cause ?? outcome.problem).what);
+      }
       // Do not report a running background command, or the steps that wait for it, in every pass.
-      if (outcome.kind === "begun" || outcome.kind === "skipped" && isWaitingFor(outcome)) return;
+      if (outcome.kind === "begun" || isPostponed) return;
       const at = formatRfc3339(context.clock.nowMs());
       const details = outcome.kind === "done"
         ? { message: stepText(step) }
