@@ -1,13 +1,14 @@
-import type { Problem } from "../../base/mod.ts";
+import { formatServiceRef, type Problem, sameJson } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { CurrentService } from "./current_service.ts";
 import { type HeldData, mayHoldData } from "../instances/held_data.ts";
 import type { Claim, Instance } from "../instances/instance.ts";
 import type { Wanted, WantedInstance } from "../instances/instantiate.ts";
-import { isDownOrLeft } from "../placement/inventory.ts";
+import { type HostInventory, isDownOrLeft } from "../placement/inventory.ts";
 import { place } from "../placement/placer.ts";
 import type { PlacementPolicies } from "../policies/placement_policies.ts";
 import { occupiedHosts } from "./occupied_paths.ts";
+import { repurposedPorts } from "./repurposed_ports.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
 import type { Placement } from "../placement/types.ts";
 import { makeUnits } from "../placement/make_units.ts";
@@ -30,6 +31,8 @@ export interface PlacedInstance extends Pick<WantedInstance, "id" | "vertex" | "
   readonly replaces?: Instance;
 }
 
+type Places = ReadonlyMap<string, Pick<Instance, "host" | "claims">>;
+
 /**
  * Chooses a host for each instance, except for host followers. `pinned` overrides the current place of instances, and
  * binds further instances to a host.
@@ -39,22 +42,46 @@ export function placeInstances(
   input: ServicePlanInput,
   current: CurrentService,
   pinned?: {
-    readonly places: ReadonlyMap<string, Pick<Instance, "host" | "claims">>;
+    readonly places: Places;
     readonly hosts: ReadonlyMap<string, readonly string[]>;
   },
 ): { readonly placement: Placement; readonly placed: PlacedInstance[]; problems: Problem[] } {
   const { units, problems } = makeUnits({
+    ...withNewNumbers(input, current, pinned?.places ?? current.instances),
     ref: input.ref,
-    hosts: [...current.hosts.values()],
     instances: wanted.instances,
     policies: wanted.policies,
     needs: input.needs ?? new Map(),
-    current: pinned?.places ?? current.instances,
     dataOn: new Map([...pinned?.hosts ?? [], ...boundHosts(wanted, input, current)]),
     excluded: occupiedHosts(wanted.clout, input),
   });
   const placement = place(units, { isAsBefore: input.isAsBefore });
   return { placement, placed: placedInstances(wanted.instances, placement), problems };
+}
+
+/** Returns the hosts and the current places, in which the automatic numbers of repurposed Ports belong to no instance. */
+function withNewNumbers(
+  input: ServicePlanInput,
+  { hosts, instances }: CurrentService,
+  places: Places,
+): { readonly hosts: HostInventory[]; readonly current: Places } {
+  const ids = repurposedPorts(input);
+  if (ids.size === 0) return { hosts: [...hosts.values()], current: places };
+  const isOld = (claim: HostInventory["claims"][number]): boolean =>
+    ids.has(claim.instance) && formatServiceRef(claim) === formatServiceRef(input.ref);
+  const isUnchanged = (id: string): boolean =>
+    sameJson(places.get(id)!.claims, instances.get(id)?.claims);
+  return {
+    hosts: [...hosts.values()].map((host) => ({
+      ...host,
+      claims: host.claims.map((each) => isOld(each) ? { ...each, instance: "" } : each),
+    })),
+    current: new Map(
+      [...places].map((
+        [id, each],
+      ) => [id, ids.has(id) && isUnchanged(id) ? { ...each, claims: [] } : each]),
+    ),
+  };
 }
 
 /** Returns the hosts to which instances are bound by their data or by a user's choice. */

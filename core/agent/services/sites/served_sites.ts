@@ -131,7 +131,11 @@ function atPort(
   const isClosed = frontHost !== undefined && isOpenToConnections(vertex) &&
     replica.host !== frontHost &&
     Array.isArray(callers) && !callers.includes(frontHost);
-  if (port === undefined || replica.address === "" || isClosed) return undefined;
+  // Until its host reports a new number, the old number may lead to another site's content.
+  const isRenumbered = reserved.claims.some(({ key, kind }) =>
+    kind === "tcp" && Number(key) !== port
+  );
+  if (port === undefined || replica.address === "" || isClosed || isRenumbered) return undefined;
   // A front may belong to another namespace, and needs no attributes.
   return { ...replica, service: state.ref.service, port, attributes: {} };
 }
