@@ -121,4 +121,16 @@ export const networkCases: DirectedCases = {
     { operation: "move", node: "n3" },
     edit("rename", { "n3.renames": 1, "n1.version": 1 }),
   ),
+
+  "two-networks-stay-on-a-host-that-removes-a-third": compose(
+    {
+      ...connected({ onSecond: ["n1"] }),
+      n3: node("Container", {
+        links: { n0: "Uses", n4: "Uses", n5: "Uses", n1: link("Connection", { lookup: "name" }) },
+      }),
+      n5: node("Network"),
+      n6: node("Container", { links: { n5: "Uses" }, policies: { Redundancy: { max: 3 } } }),
+    },
+    edit("remove", { n0: undefined }),
+  ),
 };

@@ -9,7 +9,7 @@ import type { Json, JsonObject } from "../../../base/mod.ts";
 import { type Instance, slotOf } from "../../../plan/mod.ts";
 import { isDraining, observedHere } from "../state/service_state.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
-import { hasJoined, hasSubnet } from "./network_members.ts";
+import { hasJoined, hasSubnet, resolvesNames } from "./network_members.ts";
 
 type Service = Pick<ServiceSnapshot, "clout" | "instances" | "nameOf" | "state">;
 
@@ -30,7 +30,7 @@ export function isWithheldInTransition(
 }
 
 /**
- * Describes the networks that a host is removing, for the plugin of a network that stays and has the given members.
+ * Describes the networks that a host is removing, for the plugin of each network that stays. All get the same description.
  *
  * - `gone`: the remote members that the names must no longer lead to.
  * - `left`: the ids of the local members that have left the network.
@@ -39,12 +39,15 @@ export function isWithheldInTransition(
 export function formerNetworks(
   service: Service,
   host: string,
-  members: readonly Instance[],
   aliasesOf: (instance: Instance) => Json[],
 ): JsonObject[] {
   const { nameOf, state } = service;
   if (state === undefined) return [];
   const here = service.instances.filter((each) => each.host === host);
+  const { vertexes } = service.clout;
+  const isMember = ({ handover, vertex }: Instance): boolean =>
+    handover !== undefined ||
+    (vertexes.get(vertex)?.edges ?? []).some(({ target }) => resolvesNames(vertexes.get(target)));
   return here.filter(({ want }) => want === "absent").flatMap((network) => {
     const name = observedHere(state, network)?.attributes.network_name;
     if (typeof name !== "string") return [];
@@ -53,7 +56,7 @@ export function formerNetworks(
       parts.some((part) => part.host === member.host && hasJoined(state, member, part));
     const joined = here.filter(isOn);
     const { local = [], remote = [] } = Object.groupBy(
-      members,
+      service.instances.filter(isMember),
       (each) => each.host === host ? "local" : "remote",
     );
     const isGone = (each: Instance): boolean =>

@@ -50,7 +50,6 @@ export function networkProperties(values: ItemValues, network: Instance): JsonOb
   const former = formerNetworks(
     snapshot,
     network.host,
-    members.map(({ instance }) => instance),
     (each) => aliasesOf(values, each),
   );
   const local: JsonObject = {
