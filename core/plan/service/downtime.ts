@@ -1,6 +1,7 @@
 import { type Clout, type Edge, hasType, type Vertex } from "../../clout/mod.ts";
 import { dependencyType } from "../graph/dependency_order.ts";
 import { outermost } from "../graph/inside.ts";
+import { followsOf } from "../graph/node_kinds.ts";
 import type { Instance } from "../instances/instance.ts";
 import { Targets } from "../instances/targets.ts";
 import type { HostPlan, InstanceChange, Interruption } from "./service_plan.ts";
@@ -32,7 +33,11 @@ export function markDowntime(input: MarkDowntimeInput): readonly InstanceChange[
   const nodeOf = ({ vertex }: Instance) => clout.vertexes.get(vertex)?.name ?? "";
   const removed = new Set(changes.flatMap(({ change, id }) => change === "remove" ? id : []));
   const moved = new Set(changes.flatMap(({ change, id }) => change === "move" ? id : []));
-  const staying = serving.filter(({ id }) => !removed.has(id));
+  // A network or a directory is no replica of a program.
+  const staying = serving.filter(({ id, vertex }) => {
+    const node = clout.vertexes.get(vertex);
+    return !removed.has(id) && node !== undefined && followsOf(node) === undefined;
+  });
   for (const [node, replicas] of Map.groupBy(staying, nodeOf)) {
     const rule = rules.get(node);
     if (rule === undefined || !replicas.every(({ id }) => stops.has(id))) continue;

@@ -19,7 +19,7 @@ function away(
     handsOver?: string;
   } = {},
 ): Record<string, string> {
-  const clout = graph({ web: {} });
+  const clout = graph({ web: {}, data: { type: "Directory" } });
   const instances = serving.split(" ").map((id) => {
     const name = id.split("-")[0];
     return { id, vertex: [...clout.vertexes.values()].find((each) => each.name === name)!.id };
@@ -81,4 +81,8 @@ Deno.test("markDowntime() marks a move only if the old instance stops first", ()
 
 Deno.test("markDowntime() does not count the replicas that the change removes", () => {
   assert.deepEqual(away("web-0 web-1", "web-0 update, web-1 remove"), { "web-0": "only" });
+});
+
+Deno.test("markDowntime() does not count a network or a directory as a replica", () => {
+  assert.deepEqual(away("data-0", "data-0 update"), {});
 });
