@@ -3,6 +3,7 @@ import {
   exclusiveWaitMs,
   type Instance,
   isExclusive,
+  outermost,
   scheduleOf,
 } from "../plan/mod.ts";
 import type { Clout } from "../clout/mod.ts";
@@ -61,11 +62,15 @@ export function estimateDowntime(input: DowntimeEstimateInput): DowntimeEstimate
   if (others > 0 && !isJob) return { awayMs: 0, reason: "others", others };
   const isLeft = to.length === 0 || left === "waits";
   if (isLeft) return isLost || isRebooted ? { reason: "waits" } : { awayMs: 0, reason: "runs-on" };
-  const mustRunOnce = isExclusive(clout, instance);
+  // The programs inside an exclusive pod stop and start with it.
+  const vertex = clout.vertexes.get(instance.vertex);
+  const root = { vertex: vertex ? outermost(clout, vertex).id : instance.vertex };
+  const exclusive = [instance, root].find((each) => isExclusive(clout, each));
+  const mustRunOnce = exclusive !== undefined;
   const start = startMs === undefined ? {} : { startMs };
   if (!isLost && movesData) return { awayMs: startMs ?? 0, reason: "data", ...start };
   if (!isLost && !mustRunOnce) return { awayMs: 0, reason: "runs-on" };
-  const waitMs = !isLost ? 0 : mustRunOnce ? exclusiveWaitMs(stopMsOf(clout, instance)) : knownMs;
+  const waitMs = !isLost ? 0 : mustRunOnce ? exclusiveWaitMs(stopMsOf(clout, exclusive)) : knownMs;
   return {
     awayMs: waitMs + (startMs ?? 0),
     reason: mustRunOnce ? "exclusive" : "lost",
@@ -74,6 +79,6 @@ export function estimateDowntime(input: DowntimeEstimateInput): DowntimeEstimate
   };
 }
 
-function stopMsOf(clout: Clout, { vertex }: Instance): number | undefined {
+function stopMsOf(clout: Clout, { vertex }: Pick<Instance, "vertex">): number | undefined {
   return durationMs(clout.vertexes.get(vertex)?.properties.get("stop_timeout"));
 }

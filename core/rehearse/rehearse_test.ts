@@ -155,6 +155,7 @@ Deno.test("estimateDowntime() adds up the wait and start times of an instance", 
   const clout = graph({
     web: {},
     only: { properties: { exclusive: true } },
+    member: { to: { inside: "only" } },
     nightly: { properties: { schedule: "daily" } },
   });
   const instance = { id: "web-0", vertex: "web", want: "running" } as Instance;
@@ -179,4 +180,6 @@ Deno.test("estimateDowntime() adds up the wait and start times of an instance", 
   const only = { ...outcome, instance: { ...instance, vertex: "only" } };
   assert.equal(estimateDowntime({ ...known, outcome: only }).awayMs, 92_000);
   assert.equal(estimateDowntime({ ...known, outcome: only, isLost: false }).awayMs, 2_000);
+  const member = { ...outcome, instance: { ...instance, vertex: "member" } };
+  assert.equal(estimateDowntime({ ...known, outcome: member, isLost: false }).awayMs, 2_000);
 });
