@@ -4,6 +4,7 @@ import type { MemoryDisk } from "./memory_disk.ts";
 import { splitPaths } from "./unit_values.ts";
 
 const mountinfo = "/proc/self/mountinfo";
+const hiddenFolder = "/below-mounts";
 
 /** The mount units of a service manager. */
 export class FakeMounts {
@@ -32,9 +33,7 @@ export class FakeMounts {
   show({ file: { mount } }: LoadedUnit, disk: MemoryDisk, isMounted: boolean): void {
     const [where, what, type] = ["Where", "What", "Type"].map((key) => mount.get(key)?.at(-1));
     disk.makeDirectory(where!, 0o755, true);
-    if (!isMounted && type === "tmpfs") {
-      for (const name of disk.list(where!)) disk.removeAll(`${where}/${name}`);
-    }
+    if (type === "tmpfs") replaceDirectory(disk, where!, isMounted);
     const known = disk.find(mountinfo);
     const text = known?.kind === "file" ? new TextDecoder().decode(known.bytes) : "";
     const at = where!.replaceAll(
@@ -59,6 +58,18 @@ export class FakeMounts {
       ActiveEnterTimestampMonotonic: String((mount.sinceMs ?? 0) * 1_000),
     };
   }
+}
+
+/** A tmpfs starts empty, and hides the directory at its mount point until it is unmounted. */
+function replaceDirectory(disk: MemoryDisk, path: string, isMounted: boolean): void {
+  const hidden = `${hiddenFolder}/${mountUnitOf(path)}`;
+  const isHidden = disk.find(hidden) !== undefined;
+  if (isHidden) disk.removeAll(path);
+  if (isMounted) {
+    disk.makeDirectory(hiddenFolder, 0o700, true);
+    if (!isHidden) disk.rename(path, hidden);
+    disk.makeDirectory(path, 0o755, false);
+  } else if (isHidden) disk.rename(hidden, path);
 }
 
 /** Returns the unit name for a mount point: `/srv/a-b` becomes `srv-a\x2db.mount`. */
