@@ -34,12 +34,16 @@ export class EligibleHosts {
   readonly #open: ReadonlySet<HostState>;
   readonly #narrowed: ReadonlySet<HostState>;
 
-  /** `current` lists the hosts in use. They are preferred if a policy limits the number of hosts. */
+  /**
+   * `current` lists the hosts in use. If a policy limits the number of hosts, it prefers the hosts with the highest of its `weights`,
+   * and then the hosts in use.
+   */
   constructor(
     readonly demand: HostDemand,
     /** All hosts, including ineligible hosts. */
     readonly all: readonly HostState[],
     current: ReadonlySet<string>,
+    weights: (selector: SelectorPolicy) => ReadonlyMap<string, number> = () => new Map(),
   ) {
     const open = all.filter((hostState) =>
       whyNotHost(hostState.host, demand) === undefined ||
@@ -47,7 +51,7 @@ export class EligibleHosts {
     );
     this.#open = new Set(open);
     const narrowed = demand.selectors.reduce<readonly HostState[]>(
-      (hostStates, selector) => narrow(hostStates, selector, current),
+      (hostStates, selector) => narrow(hostStates, selector, current, weights),
       open,
     );
     this.#narrowed = new Set(narrowed);
@@ -108,11 +112,12 @@ function keepsInstances(
     undefined;
 }
 
-/** Applies a policy's `count` or `ratio` limit. Prefers the hosts in use, then chooses by hash. */
+/** Applies a policy's `count` or `ratio` limit. Prefers the weighted hosts and the hosts in use, then chooses by hash. */
 function narrow(
   hostStates: readonly HostState[],
   selector: SelectorPolicy,
   current: ReadonlySet<string>,
+  weights: (selector: SelectorPolicy) => ReadonlyMap<string, number>,
 ): readonly HostState[] {
   const part = selector.ratio === undefined
     ? Infinity
@@ -120,8 +125,11 @@ function narrow(
   const count = Math.min(selector.count ?? Infinity, part);
   if (hostStates.length <= count) return hostStates;
   const rank = (hostState: HostState) => hashText(`${selector.name}/${hostState.host.id}`);
+  const weighted = weights(selector);
+  const weight = ({ host: { id } }: HostState): number =>
+    (weighted.get(id) ?? 0) + Number(current.has(id)) / 2;
   return [...hostStates].sort((a, b) =>
-    Number(current.has(b.host.id)) - Number(current.has(a.host.id)) || rank(a) - rank(b) ||
+    weight(b) - weight(a) || rank(a) - rank(b) ||
     a.index - b.index
   ).slice(0, count);
 }

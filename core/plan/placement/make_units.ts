@@ -9,7 +9,11 @@ import type { WantedInstance } from "../instances/instantiate.ts";
 import type { HostInventory, Resources } from "./inventory.ts";
 import { requestsOf } from "../graph/resources.ts";
 import { machineRequirements, sourceOfMachine } from "../graph/machines.ts";
-import type { HostExclusion, PlacementPolicies } from "../policies/placement_policies.ts";
+import type {
+  HostExclusion,
+  PlacementPolicies,
+  SelectorPolicy,
+} from "../policies/placement_policies.ts";
 import type { Member, PlacementUnit } from "./types.ts";
 import { isExistingUnit, isWorkload } from "../graph/node_kinds.ts";
 
@@ -229,9 +233,27 @@ class UnitBuilder {
       return new EligibleHosts({ ...demand, outlastsDrain }, [home], inUse);
     }
     const same = [...this.#eligible.values()].find((each) => isSameDemand(each.demand, demand));
-    const eligible = same ?? new EligibleHosts(demand, this.#hostStates, this.#hostsInUse);
+    const eligible = same ??
+      new EligibleHosts(
+        demand,
+        this.#hostStates,
+        this.#hostsInUse,
+        (each) => this.#weightsFor(each),
+      );
     this.#eligible.set(kind, eligible);
     return eligible;
+  }
+
+  /** Weighs the hosts of a policy's own instances. A host counts most if data or a requested move binds an instance to it. */
+  #weightsFor({ templates }: SelectorPolicy): ReadonlyMap<string, number> {
+    const { current, dataOn, instances } = this.#input;
+    const weights = new Map<string, number>();
+    for (const { id } of instances.filter(({ vertex }) => templates.includes(vertex.name))) {
+      const bound = dataOn?.get(id);
+      const host = bound?.[0] ?? current.get(id)?.host;
+      if (host !== undefined) weights.set(host, Math.max(weights.get(host) ?? 0, bound ? 2 : 1));
+    }
+    return weights;
   }
 }
 

@@ -170,4 +170,20 @@ export const operationCases: DirectedCases = {
     n0: node("Process", { links: { n1: "Uses" }, policies: { Redundancy: { max: 3 } } }),
     n1: node("Directory", { properties: { keep: true, content: "scratch" } }),
   }, { operation: "scale", node: "n0", replicas: 1 }),
+
+  "placement-count-follows-a-moved-replica": tosca(
+    {
+      n0: node("Process", {
+        policies: {
+          Redundancy: { max: 3 },
+          Distribution: { mode: "strict", label: "zone" },
+          Placement: { labels: { zone: ["*"] }, count: 2 },
+        },
+        scripts: "start",
+      }),
+      n1: node("Unit", { properties: { container: "law-own-n1" } }),
+    },
+    { operation: "move", node: "n0" },
+    edit("file", { "n0.revision": 1 }),
+  ),
 };
