@@ -133,6 +133,10 @@ export class DirectoryRecords {
         if (isLeft) await this.#parts.keptStore.keep(this.#state.ref, record, owned);
         continue;
       }
+      if (!isRemoved && this.#users.isCovered(record, owned)) {
+        records.push(record);
+        continue;
+      }
       const { rests: _, isMade: wasCreated, isMountPoint: _was, ...rest } = record;
       const isMountPoint = this.#users.isMountPoint(record);
       const isDiskMissing = await this.#directories.isDiskMissing(record);

@@ -282,6 +282,8 @@ export class DirectoryTracker {
         continue;
       }
       if (this.#isMounting(record) && !await this.#directories.isMounted(record.path)) continue;
+      const owned = (await this.#parts.own.ledger.of(this.#state.ref)).get(id) ?? [];
+      if (this.#users.isCovered(record, owned)) continue;
       const why = await this.#whyMissing(record);
       if (why === undefined) {
         await this.#acceptReplaced(record);

@@ -9,6 +9,7 @@ import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { usersOf } from "../../../services/data/held_data.ts";
+import { isMountUnit } from "./inherit_directories.ts";
 import type { Vertex } from "../../../../clout/mod.ts";
 
 /** Finds a service's directories on one host, and the instances that use them, in the service's graph. */
@@ -79,6 +80,15 @@ export class DirectoryUsers {
   mayStayUnused({ directory }: DataDirectorySpec): boolean {
     const node = this.#state.graph?.spec.clout.vertexes.get(directory.vertex);
     return node !== undefined && mayHoldData(node);
+  }
+
+  /**
+   * Whether the service has mounted a file system without data over a recorded directory. The record then describes the hidden files,
+   * which a rollback uncovers. `owned` are the directory's resources in the ledger.
+   */
+  isCovered(record: DataDirectorySpec, owned: readonly string[]): boolean {
+    return !record.isMountPoint && owned.some(isMountUnit) &&
+      !(this.isMountPoint(record) && this.mayStayUnused(record));
   }
 
   /** Whether the directory's plugin mounts a file system there. Uses the record if the node has left the template. */

@@ -40,7 +40,7 @@ export function inheritedMounts(
     const heir = local.find((each) =>
       each.want !== "absent" && path !== undefined && attributes.get(each.id)?.path === path
     );
-    return heir && resources.some((each) => /^unit:.*\.mount$/.test(each))
+    return heir && resources.some(isMountUnit)
       ? [{ from: { item: id, resources }, to: { item: heir.id, resources } }]
       : [];
   });
@@ -59,4 +59,8 @@ export function withInheritedMounts(
     owned.set(from.item, []);
   }
   return owned;
+}
+
+export function isMountUnit(resource: string): boolean {
+  return /^unit:.*\.mount$/.test(resource);
 }
