@@ -193,11 +193,7 @@ export function findNeeded(item: Item, units: string[], going: string[] = []): s
   const needed: string[] = [];
   const own = item.name.substring(0, item.name.lastIndexOf(".") + 1);
   for (let i = 0; i < units.length; i++) {
-    const result = probe(["systemctl", "show", "--property=RequiredBy", "--", units[i]]);
-    const line = result.stdout.trim();
-    // systemctl quotes unit names that contain escapes.
-    const names = line.substring(line.indexOf("=") + 1).split('"').join("");
-    const users = names.split("\\\\").join("\\").split(" ");
+    const users = unitsRequiring(units[i]);
     for (let u = 0; u < users.length; u++) {
       const isOther = users[u].length > 0 && !isServiceUnit(own, users[u]) &&
         !users[u].endsWith(".target") && !going.includes(users[u]);
@@ -205,6 +201,22 @@ export function findNeeded(item: Item, units: string[], going: string[] = []): s
     }
   }
   return needed;
+}
+
+/** Returns Khutulun's running programs that systemd stops together with a mount. A job's unit is never in the state "running". */
+export function findRunningUsers(unit: string): string[] {
+  return unitsRequiring(unit).filter((user: string): bool =>
+    user.startsWith("khutulun.") && user.endsWith(".service") &&
+    probe(["systemctl", "show", "--property=SubState", "--", user]).stdout.trim() ==
+      "SubState=running"
+  );
+}
+
+function unitsRequiring(unit: string): string[] {
+  const line = probe(["systemctl", "show", "--property=RequiredBy", "--", unit]).stdout.trim();
+  // systemctl quotes unit names that contain escapes.
+  const names = line.substring(line.indexOf("=") + 1).split('"').join("");
+  return names.split("\\\\").join("\\").split(" ");
 }
 
 /**

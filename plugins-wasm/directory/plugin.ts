@@ -20,6 +20,7 @@ import { noSuchPath, probe } from "../_shared/probe";
 import { mountUnitOf, sourceOf } from "./mount_point";
 import {
   findNeeded,
+  findRunningUsers,
   mountLogs,
   mountPointPrefix,
   Mounts,
@@ -36,6 +37,9 @@ const keptPrefix = "other:kept-directory:";
 /** Resource prefix for a one-time change to a pre-existing directory: `mode 0750 PATH` or `owner ann PATH`. */
 const oneTimeChangePrefix = "other:set-directory:";
 
+/** Marks a directory that this plugin has created, and that is now hidden by a scratch mount. Its files are removed with the mount. */
+const coveredPrefix = "other:covered-directory:";
+
 const templateMode = "other:directory-mode:";
 
 /** The default mode. It is not applied to a pre-existing directory, because the template may not have asked for it. */
@@ -51,7 +55,11 @@ class Directory extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       const path = pathOf(item, request.host);
-      answers.push(new Answer(item.id).attribute("path", Json.text(path)));
+      const answer = new Answer(item.id).attribute("path", Json.text(path));
+      const unit = mountUnitOf(path);
+      if (sourceOf(item).length == 0) forgetUnit(item, answer);
+      else if (mountUnitsOf(item).includes(unit)) answer.attribute("unit", Json.text(unit));
+      answers.push(answer);
     }
     return answers;
   }
@@ -149,6 +157,10 @@ function unmount(
     const path = item.owned[i].substring(mountPointPrefix.length);
     const unit = mountUnitOf(path);
     if (path == inUse || !units.includes(unit) || needed.includes(unit)) continue;
+    if (item.owns(coveredPrefix + path)) {
+      removeDirectory(item, path, keys.slice(0), false);
+      continue;
+    }
     new Step(`remove mount point ${path}`, item.id, `remove the directory "${path}" if it is empty`)
       .needingAll(keys).exec(["rmdir", "--", path], [1]);
   }
@@ -170,9 +182,14 @@ function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
   const mounts = new Mounts(request, paths);
   const observed = observePaths(paths);
   const needed: string[][] = [];
+  const stopped: string[][] = [];
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
     needed.push(isChanging ? findNeeded(item, mounts.formerUnits(item)) : []);
+    const unit = mountUnitOf(paths[i]);
+    const isUncovered = isChanging && mounts.formerUnits(item).includes(unit) &&
+      !needed[i].includes(unit);
+    stopped.push(isUncovered ? findRunningUsers(unit) : []);
     if (isChanging && observed.has(paths[i]) && observed.get(paths[i]).isLink) {
       rejectLink(item, paths[i]);
     }
@@ -191,8 +208,15 @@ function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
     const path = paths[i];
     const found = observed.has(path) ? observed.get(path) : null;
     const answer = new Answer(item.id).attribute("path", Json.text(pathOf(item, request.host)));
-    if (isChanging) unmount(item, mounts.formerUnits(item), needed[i], request, path);
+    if (isChanging) {
+      startUsers(
+        item,
+        stopped[i],
+        unmount(item, mounts.formerUnits(item), needed[i], request, path),
+      );
+    }
     if (!mounts.has(item)) {
+      forgetUnit(item, answer);
       if (isChanging) change(item, path, found);
       answers.push(report(answer, item, path, found, mounts));
       continue;
@@ -202,6 +226,22 @@ function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
     answers.push(answer.owned(ownedNow(item, path, mounts)));
   }
   return answers;
+}
+
+/**
+ * Appends the steps that start the programs that an unmount has stopped, because their restart policies would leave them stopped. A
+ * step may fail for a program whose unit is still bound to the mount. That unit changes, so the program's own plugin starts it.
+ */
+function startUsers(item: Item, units: string[], after: string[]): void {
+  for (let i = 0; i < units.length; i++) {
+    new Step(`start ${units[i]} after unmount`, item.id, `start ${units[i]}, which uses ${item.id}`)
+      .needingAll(after.slice(0)).exec(["systemctl", "--no-block", "start", units[i]], [1, 5]);
+  }
+}
+
+/** The users of a directory must no longer be bound to the unit of its former mount. */
+function forgetUnit(item: Item, answer: Answer): void {
+  if (item.attributes.has("unit")) answer.attribute("unit", Json.text(""));
 }
 
 /**
@@ -383,6 +423,10 @@ function ownedNow(item: Item, path: string, mounts: Mounts): string[] {
   const isMade = item.owns(mountPointPrefix + path);
   if (mounts.has(item)) {
     if (isMade || isOwned(item, path)) owned.push(mountPointPrefix + path);
+    const hasFiles = item.owns(ownedPrefix + path) || item.owns(coveredPrefix + path);
+    if (hasFiles && item.properties.textOr("content", "") == "scratch") {
+      owned.push(coveredPrefix + path);
+    }
   } else if (isOwned(item, path) || (isMade && !former.includes(mountUnitOf(path)))) {
     owned.push(resourceOf(item, path));
   }

@@ -10,6 +10,8 @@ commands:
   - observe: [find, "/\\/.+/", -maxdepth, "0", "!", -empty]
   - observe: [find, "/\\/.+/", -maxdepth, "2", -type, d, "!", -uid, "/[0-9]+/", -print, -quit]
   - observe: [systemctl, show, --property=RequiredBy, --, "/[^-].*\\.mount/"]
+  - observe: [systemctl, show, --property=SubState, --, "/khutulun\\..+\\.service/"]
+  - change: [systemctl, --no-block, start, "/khutulun\\..+\\.service/"]
   - change: [mkdir, -p, -m, "/[0-7]{3,4}/", --, "/\\/.+/"]
   - change: [chmod, "/[0-7]{3,4}/", --, "/\\/.+/"]
   - change: [chown, "/[\\w.][\\w.:-]*/", --, "/\\/.+/"]

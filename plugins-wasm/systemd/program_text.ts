@@ -59,6 +59,19 @@ export function programText(text: string): string {
   return kept.join("\n");
 }
 
+/** Whether a unit is bound to a mount that its new text lacks. systemd stops the unit when the mount is removed. */
+export function losesMount(known: string, asked: string): bool {
+  const before = boundMounts(known);
+  const after = boundMounts(asked);
+  for (let i = 0; i < before.length; i++) if (!after.includes(before[i])) return true;
+  return false;
+}
+
+function boundMounts(text: string): string[] {
+  return text.split("\n").filter((line: string): bool => line.startsWith("BindsTo=")).join(" ")
+    .split("BindsTo=").join("").split(" ").filter((name: string): bool => name.endsWith(".mount"));
+}
+
 /** Earlier versions did not escape a file's path. `*`, `?` and an unclosed `[` match themselves, so the file was loaded. */
 function withBareWildcards(line: string): string {
   if (!line.startsWith("EnvironmentFile=")) return line;

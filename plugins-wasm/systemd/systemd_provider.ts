@@ -34,7 +34,7 @@ import { probeExists } from "../_shared/probe";
 import { runDependency, runDescription } from "../_shared/unit_syntax";
 import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
-import { programText } from "./program_text";
+import { losesMount, programText } from "./program_text";
 import { findReplaced, replacedIn, ReplacedUnit } from "./replaced_unit";
 import { fragilePath, fragilePathsFrom } from "./sandbox";
 import { sandboxedCommand } from "./sandboxed_command";
@@ -428,7 +428,8 @@ export class SystemdProvider extends Provider {
     const asked = unitText(item, current, this.request.host);
     const hasOtherVariables = inline === null && anyNeedsWrite(this.variableFiles.get(item.id));
     if (this.generatorErrors.has(item.id) && known == asked && !hasOtherVariables) return;
-    const needsRestart = hasOtherVariables || programText(known) != programText(asked);
+    const needsRestart = hasOtherVariables || programText(known) != programText(asked) ||
+      losesMount(known, asked);
     if (needsRestart) this.checkEnvironment(item, definition);
     const isStarted = needsRestart || definition.needs.length > 0 ||
       (state.isLive

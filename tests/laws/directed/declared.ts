@@ -1,6 +1,11 @@
 /** Directed cases for the laws "a service runs as declared" and "history does not matter". */
 import { type DirectedCases, edit, inside, link, node, tosca } from "./notation.ts";
 
+const scratchMount = {
+  ...{ mode: "0777", content: "scratch" },
+  ...{ source: "tmpfs", filesystem: "tmpfs", options: "mode=777" },
+};
+
 export const declaredCases: DirectedCases = {
   "rendered-file-is-no-build-input": tosca({
     n0: node("Container", {
@@ -98,4 +103,13 @@ export const declaredCases: DirectedCases = {
     ),
     packaging: { separator: "." },
   },
+
+  "rollback-uncovers-the-data-below-a-scratch-mount": tosca(
+    {
+      n0: node("Process", { links: { n1: "Uses" }, policies: { Redundancy: { max: 2 } } }),
+      n1: node("Directory", { properties: { mode: "0777" } }),
+    },
+    edit("mount", { "n1.properties": scratchMount }, { breaks: "n0" }),
+    edit("mount", { "n1.properties": scratchMount }, { isRolledBack: true }),
+  ),
 };

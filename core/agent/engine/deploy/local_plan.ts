@@ -25,8 +25,9 @@ export async function planLocalHost(
 ): Promise<HostPlan> {
   const planner = request.isFresh ? context.freshPlanner : context.planner;
   const snapshot = await snapshotOf(context, request, clout);
-  const { snapshot: known } = await planner.predictAttributes(snapshot);
-  const predicted = { ...known, owned: context.hooks.first("previewLedger", known) ?? known.owned };
+  let { snapshot: predicted } = await planner.predictAttributes(snapshot);
+  const owned = context.hooks.first("previewLedger", predicted);
+  if (owned) predicted = (await planner.predictAttributes({ ...snapshot, owned })).snapshot;
   await planner.hooks.run("beforePrintedPlan", planner.items(predicted));
   const { plan: basePlan, items, answers } = await planner.plan(predicted, undefined, {
     keeps: true,
