@@ -60,7 +60,10 @@ function withDisk(systemd: "system" | "user") {
     options: { own: "/own", hostName: "a", systemd },
     keptStore: { reuse() {}, keep() {}, forget() {} },
     setAsideStore: { setAsidePending: () => Promise.resolve(), list: () => Promise.resolve([]) },
-    own: { marks: () => document, ledger: { services: () => Promise.resolve([]) } },
+    own: {
+      marks: () => document,
+      ledger: { of: () => Promise.resolve(new Map()), services: () => Promise.resolve([]) },
+    },
     store: { observed: () => ({ read: () => Promise.resolve(), write: () => Promise.resolve() }) },
     recorder: { record: () => Promise.resolve() },
   } as unknown as Parameters<typeof DirectoryTracker.of>[0];
