@@ -31,7 +31,9 @@ export function dataHooks(
     beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
     async beforeRelease(ref, items) {
       await staleFolders.beforeRelease(ref, items);
-      await context.keptStore.keepUntracked(ref, items);
+      for (const { id, path } of await disposals.keptScratch(ref, items)) {
+        await context.keptStore.keepScratch(ref, id, path);
+      }
     },
     setAside: (ref, item, effect, facts) => copies.setAside(ref, item, effect, facts),
     afterSetAside: () => copies.publish(),

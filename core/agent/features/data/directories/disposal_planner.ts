@@ -81,6 +81,27 @@ export class DisposalPlanner {
     return disposals;
   }
 
+  /** Returns the scratch directories with `keep: true` that released items leave, unless another item uses them. */
+  async keptScratch(
+    ref: ServiceRef,
+    released: readonly string[],
+  ): Promise<{ readonly id: string; readonly path: string }[]> {
+    if (released.length === 0) return [];
+    const { own } = this.#parts;
+    const ledger = await own.ledger.of(ref);
+    const kept = released.flatMap((id) =>
+      (ledger.get(id) ?? []).filter((each) => each.startsWith(keptPrefix))
+        .map((each) => ({ id, path: each.slice(keptPrefix.length) }))
+    );
+    if (kept.length === 0) return [];
+    const applied = itemsIn((await own.placements(ref).read().catch(skipDamaged))?.items ?? []);
+    const others = applied.filter(({ id }) => !released.includes(id));
+    return kept.filter(({ id, path }) =>
+      applied.find((each) => each.id === id)?.properties.content === "scratch" &&
+      usersOf(others, path).length === 0
+    );
+  }
+
   async #disposalOf(
     path: string,
     item: Item,

@@ -61,23 +61,13 @@ export class KeptStore {
     });
   }
 
-  /** Records the `keep: true` directories of released items that no instance's data pins, such as scratch directories. */
-  async keepUntracked(ref: ServiceRef, items: readonly string[]): Promise<void> {
-    if (items.length === 0) return;
-    const { own } = this.context;
-    const ledger = await own.ledger.of(ref);
-    for (const id of items) {
-      const owned = ledger.get(id) ?? [];
-      for (const resource of owned.filter((each) => each.startsWith(keptPrefix))) {
-        const path = resource.slice(keptPrefix.length);
-        if ((await own.marks(ref).read())?.marks.some((each) => each.path === path)) continue;
-        const { hadFiles, inode } = await new LocalDirectories(this.context).inspect(path);
-        const isRecorded = (await this.#all()).some(({ copy }) => copy === this.#idOf(ref, path));
-        if (inode === undefined || isRecorded) continue;
-        const record = { directory: directoryOf(id), users: [], path };
-        await this.keep(ref, record, owned, { isEmpty: !hadFiles });
-      }
-    }
+  /** Records a scratch directory whose instance is being removed. Such a directory has no data record. */
+  async keepScratch(ref: ServiceRef, id: string, path: string): Promise<void> {
+    const directories = new LocalDirectories(this.context);
+    const { hadFiles, inode } = await directories.inspect(path);
+    if (inode === undefined || !await directories.isPersistent(path)) return;
+    const record = { directory: directoryOf(id), users: [], path };
+    await this.keep(ref, record, [keptPrefix + path], { isEmpty: !hadFiles });
   }
 
   /** Returns a kept directory to the instance that uses it again. The plugin would treat the directory as an administrator's. */
