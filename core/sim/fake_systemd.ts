@@ -93,6 +93,7 @@ export class FakeSystemd {
         this.#staleEnabled.clear();
         this.#units.reload((unit) => this.#links.stateOf(unit) === "enabled");
         this.#timers.reschedule();
+        this.#stopUnbound();
         return ok("");
       case "start":
       case "stop":
@@ -242,6 +243,17 @@ export class FakeSystemd {
   }
 
   /** Simulates `systemctl reload`. The program's reaction to the reload is not simulated. */
+  /** After a reload, systemd stops each running unit that is bound to an inactive mount. */
+  #stopUnbound(): void {
+    for (const unit of this.#units.all().filter(({ state }) => state === "active")) {
+      const bound = (unit.file.unit.get("BindsTo") ?? []).flatMap((each) => each.split(" "));
+      const isUnbound = bound.some((name) =>
+        name.endsWith(".mount") && this.#mounts.propertiesOf(name)?.ActiveState !== "active"
+      );
+      if (isUnbound) this.#jobs.stop(unit);
+    }
+  }
+
   #reload(name: string): CommandResult {
     const unit = this.#units.get(name);
     if (unit?.state !== "active") return failed(1, `${name} is not active, cannot reload.`);

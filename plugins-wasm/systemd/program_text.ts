@@ -67,7 +67,7 @@ export function losesMount(known: string, asked: string): bool {
   return false;
 }
 
-function boundMounts(text: string): string[] {
+export function boundMounts(text: string): string[] {
   return text.split("\n").filter((line: string): bool => line.startsWith("BindsTo=")).join(" ")
     .split("BindsTo=").join("").split(" ").filter((name: string): bool => name.endsWith(".mount"));
 }

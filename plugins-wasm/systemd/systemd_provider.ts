@@ -34,7 +34,7 @@ import { probeExists } from "../_shared/probe";
 import { runDependency, runDescription } from "../_shared/unit_syntax";
 import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
-import { losesMount, programText } from "./program_text";
+import { boundMounts, losesMount, programText } from "./program_text";
 import { findReplaced, replacedIn, ReplacedUnit } from "./replaced_unit";
 import { fragilePath, fragilePathsFrom } from "./sandbox";
 import { sandboxedCommand } from "./sandboxed_command";
@@ -202,6 +202,9 @@ export class SystemdProvider extends Provider {
       const isDue = item.want == "running" && item.properties.has("replacedUnit") &&
         replacedIn(this.textOf(item)) != item.properties.at("replaces").asText();
       if (isDue) this.replaced.set(item.id, findReplaced(item, host));
+    }
+    for (let i = 0; i < this.request.items.length; i++) {
+      mounts = mounts.concat(this.addedMounts(this.request.items[i]));
     }
     this.mounts = showUnits(host, mounts);
     if (isReloaded) this.sinceBootMs = uptimeMs();
@@ -429,7 +432,7 @@ export class SystemdProvider extends Provider {
     const hasOtherVariables = inline === null && anyNeedsWrite(this.variableFiles.get(item.id));
     if (this.generatorErrors.has(item.id) && known == asked && !hasOtherVariables) return;
     const needsRestart = hasOtherVariables || programText(known) != programText(asked) ||
-      losesMount(known, asked);
+      losesMount(known, asked) || this.precedesMount(item);
     if (needsRestart) this.checkEnvironment(item, definition);
     const isStarted = needsRestart || definition.needs.length > 0 ||
       (state.isLive
@@ -820,6 +823,28 @@ export class SystemdProvider extends Provider {
     // The fence stops a program cleanly, so a clean exit does not mean that the program finished.
     if (definition.fenced && definition.restart != "no") return true;
     return definition.restart == "on-failure" && (state.isFailed || this.hasMountReturned(state));
+  }
+
+  /** Returns the mounts to which a running program's unit is not bound yet. */
+  private addedMounts(item: Item): string[] {
+    const wanted = item.properties.textsOr("boundTo", []);
+    if (wanted.length == 0 || !this.stateOf(item).isLive) return [];
+    const bound = boundMounts(this.textOf(item));
+    const added: string[] = [];
+    for (let i = 0; i < wanted.length; i++) if (!bound.includes(wanted[i])) added.push(wanted[i]);
+    return added;
+  }
+
+  /** Whether a program has started before a new mount. It would keep the hidden directory, and systemd stops it if the mount is inactive. */
+  private precedesMount(item: Item): bool {
+    const added = this.addedMounts(item);
+    const startedUs = this.stateOf(item).time("ExecMainStartTimestampMonotonic");
+    for (let i = 0; i < added.length; i++) {
+      const mount = this.mounts.get(added[i]);
+      if (mount.get("ActiveState") != "active") return true;
+      if (mount.time("ActiveEnterTimestampMonotonic") > startedUs) return true;
+    }
+    return false;
   }
 
   /**

@@ -47,8 +47,8 @@ export function directoryRestarts(before: Clout | undefined, clout: Clout): Reas
 function interruptionOf(old: Vertex, node: Vertex): string | undefined {
   const changes = (name: string): boolean => old.properties.get(name) !== node.properties.get(name);
   if (mountedType(node) !== undefined) {
-    const isChanged = mountedType(old) !== undefined && ["filesystem", "options"].some(changes);
-    return isChanged ? "remounted" : undefined;
+    if (mountedType(old) === undefined) return "mounted";
+    return ["filesystem", "options"].some(changes) ? "remounted" : undefined;
   }
   if (mountedType(old) !== undefined) return "unmounted";
   return mayHoldData(node) && !isSharedVolume(node) && changes("path") ? "renamed" : undefined;
