@@ -15,6 +15,9 @@ interface RepositoryParts {
   readonly signal: AbortSignal;
 }
 
+/** The subfolder for a borg repository whose folder has other files. */
+const borgFolder = "borg";
+
 const repositories = {
   restic: ResticRepository,
   borg: BorgRepository,
@@ -26,38 +29,46 @@ export async function openRepository(
   rule: BackupRule,
   parts: RepositoryParts,
 ): Promise<Repository> {
-  const commands: RepositoryCommands = new RepositoryCommands(rule.to, {
-    ...parts,
-    env: await environmentOf(rule, parts),
-  });
-  const tool = await toolOf(rule, commands, parts);
+  const commandsFor = async (to: string): Promise<RepositoryCommands> =>
+    new RepositoryCommands(to, { ...parts, env: await environmentOf({ ...rule, to }, parts) });
+  const commands: RepositoryCommands = await commandsFor(rule.to);
+  const names = rule.to.startsWith("/") ? await listFolder(commands) : [];
+  const tool = rule.tool ?? await toolOf(rule, names, commands, parts);
   if (tool === "restic" && rule.password === undefined) {
     commands.refuse(
       "A restic repository needs a password",
       'Set "password" to the name of a secret',
     );
   }
-  return new repositories[tool](commands);
+  // borg creates a repository only in an empty folder. A mount point has "lost+found", and other policies add their backups.
+  const isOccupied = names.length > 0 && (!names.includes("config") || names.includes("snapshots"));
+  return new repositories[tool](
+    tool === "borg" && isOccupied ? await commandsFor(`${rule.to}/${borgFolder}`) : commands,
+  );
 }
 
-async function toolOf(
-  { to, tool, password }: BackupRule,
-  commands: RepositoryCommands,
-  { hostName, processes }: RepositoryParts,
-): Promise<BackupTool> {
-  if (!to.startsWith("/")) return tool!;
-  const { exit, stdout } = await commands.attempt(["ls", "-A", "--", `${to}/`]);
+async function listFolder(commands: RepositoryCommands): Promise<string[]> {
+  const { exit, stdout } = await commands.attempt(["ls", "-A", "--", `${commands.to}/`]);
   // Check the mount after `ls`, because `ls` triggers an automount.
   await checkMounted(commands);
   // Do not create the folder: if a mount is missing, backups would fill the host's own disk.
   if (exit !== 0) {
     commands.refuse("This host has no such folder", "Mount or create it on each host");
   }
-  if (tool !== undefined) return tool;
-  const names = stdout.split("\n");
+  return stdout.split("\n").filter((name) => name !== "");
+}
+
+/** Chooses the tool for a policy that names none. `names` are the entries of its folder. */
+async function toolOf(
+  { password }: BackupRule,
+  names: readonly string[],
+  commands: RepositoryCommands,
+  { hostName, processes }: RepositoryParts,
+): Promise<BackupTool> {
   if (names.includes("config") && names.includes("snapshots")) return "restic";
   if (names.includes("config") && names.includes("README")) return "borg";
   if (password === undefined) return "tar";
+  if (names.includes(borgFolder)) return "borg";
   if (await processes.which("restic")) return "restic";
   if (await processes.which("borg")) return "borg";
   commands.refuse(

@@ -25,6 +25,12 @@ export const operationCases: DirectedCases = {
     n1: node("Directory", { policies: { Backup: { to: backupFolder, after: ["true"] } } }),
   }, { operation: "backup-restore", node: "n1" }),
 
+  "two-backup-tools-share-a-folder": tosca({
+    n0: node("Process", { links: { n1: "Uses", n2: "Uses" } }),
+    n1: node("Directory", { policies: { Backup: { to: backupFolder } } }),
+    n2: node("Directory", { policies: { Backup: { to: backupFolder, tool: "borg" } } }),
+  }, { operation: "backup-restore", node: "n2" }),
+
   "arriving-replica-waits-for-a-fixed-port": tosca({
     n0: node("Process", {
       policies: { Colocation: { mode: "strict", partner: "n1" } },

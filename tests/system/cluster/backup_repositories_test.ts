@@ -81,6 +81,18 @@ for (const tool of ["tar", "restic", "borg"] as const) {
   );
 }
 
+testWith(["borg"], "borg uses a subfolder of a folder that has other files", async () => {
+  await using setup = await createFolder("borg");
+  await setup.shell("mkdir backups/lost+found");
+  const repository = await setup.open();
+  equal(await repository.open(), false);
+  await repository.create();
+  await repository.add(stored, `${setup.folder}/data`, false);
+  const detected = await setup.open({ tool: undefined });
+  deepEqual([detected.tool, await detected.list(stored.series)], ["borg", [stored]]);
+  equal(await setup.shell("ls backups"), "borg\nlost+found\n");
+});
+
 Deno.test("a folder on a file system that fstab lists is refused until it is mounted", async () => {
   await using setup = await createFolder("tar");
   const { folder, to, shell, open } = setup;

@@ -42,8 +42,12 @@ export async function prepareRepository(
   }
   if (!options.newRepository) {
     const empty = group.filter((series) => listed.get(series)!.length === 0);
-    const others = exists ? [] : await localSeriesAt(context, group[0].rule.to);
-    for (const series of [...empty, ...others]) await refuseIfRecorded(context, series, group[0]);
+    for (const series of empty) await refuseIfRecorded(context, series, group[0]);
+    for (const series of exists ? [] : await localSeriesAt(context, group[0].rule.to)) {
+      await refuseIfRecorded(context, series, group[0]).catch(async (error) => {
+        if (!await hasBackups(context, series)) throw error;
+      });
+    }
   }
   if (!exists) await repository.create();
   return { repository, listed };
@@ -73,6 +77,13 @@ async function localSeriesAt({ host, own, store }: BackupContext, to: string): P
   const states = await readServiceStates(store, await own.marked());
   return states.flatMap(seriesOf)
     .filter(({ rule, directory }) => rule.to === to && directory.host === host);
+}
+
+/** Whether a series has backups in its own repository, which may be of another tool in the same folder. */
+async function hasBackups(context: BackupContext, series: Series): Promise<boolean> {
+  const repository = await repositoryOf(context, series, context.shutdown.signal);
+  return await repository.open() &&
+    (await repository.list(storedName(context.cluster.name, series))).length > 0;
 }
 
 /** Fails if recorded backups are missing. An unmounted disk leaves an empty folder, which is on the wrong disk. */
