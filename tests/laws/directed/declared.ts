@@ -112,4 +112,9 @@ export const declaredCases: DirectedCases = {
     edit("mount", { "n1.properties": scratchMount }, { breaks: "n0" }),
     edit("mount", { "n1.properties": scratchMount }, { isRolledBack: true }),
   ),
+
+  "purge-forgets-the-former-local-directory-of-a-shared-volume": tosca({
+    n0: node("Process", { links: { n1: "Uses" } }),
+    n1: node("Directory", { properties: { mode: "1777" } }),
+  }, edit("property", { "n1.properties.shared_volume": true })),
 };

@@ -31,6 +31,7 @@ export function dataHooks(
     beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
     async beforeRelease(ref, items) {
       await staleFolders.beforeRelease(ref, items);
+      await context.keptStore.dropRemoved(ref, items);
       for (const { id, path } of await disposals.keptScratch(ref, items)) {
         await context.keptStore.keepScratch(ref, id, path);
       }

@@ -70,6 +70,15 @@ export class KeptStore {
     await this.keep(ref, record, [keptPrefix + path], { isEmpty: !hadFiles });
   }
 
+  /** Drops the records whose directories have been removed together with the given items, such as a volume's former local directory. */
+  async dropRemoved(ref: ServiceRef, items: readonly string[]): Promise<void> {
+    const isAffected = items.length > 0 &&
+      (await this.#all()).some(({ copy, directory, path }) =>
+        items.includes(directory.id) && copy === this.#idOf(ref, path)
+      );
+    if (isAffected) await this.refresh();
+  }
+
   /** Returns a kept directory to the instance that uses it again. The plugin would treat the directory as an administrator's. */
   async reuse(ref: ServiceRef, id: string, path: string): Promise<void> {
     const record = (await this.#all()).find(({ copy }) => copy === this.#idOf(ref, path));
