@@ -64,6 +64,11 @@ const cases = {
     n3: node("Port"),
     n4: node("Port"),
   }),
+  "a deploy adopts a unit whose host waits for the unit's client": tosca({
+    n0: node("Unit", { properties: { unit: "law-own-n0.service" } }),
+    n1: node("Process", { links: { n0: "Dependency" }, policies: on("h2") }),
+    n2: node("Process", { links: { n1: "Dependency" }, policies: on("h1") }),
+  }),
   "a drain moves a database whose client has relationship scripts":
     directedCases["drain-moves-a-database-and-a-client-that-starts-late"],
   "a scale-down runs the teardown scripts of relationships on other hosts": tosca({

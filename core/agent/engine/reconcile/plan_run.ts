@@ -2,6 +2,7 @@
 import { type Problem, problem, ProblemError, toProblem, upperFirst } from "../../../base/mod.ts";
 import {
   type HostPlan,
+  isExistingUnit,
   isLongRunning,
   isWorkload,
   type Step,
@@ -48,11 +49,14 @@ export function runPlan(
   // An idle job and an adopted program need no gated step, but other hosts may wait for their statuses too.
   for (const { item } of pass.items) {
     const { id, properties, want } = item;
-    if (want === "running" || lastGated.has(`${id} stop`)) continue;
-    const isPlanned = isReleased(item)
+    const gate = want === "running" ? "start" : "stop";
+    if (lastGated.has(`${id} ${gate}`)) continue;
+    const isAdopted = gate === "start" && isExistingUnit(item) &&
+      pass.previous(id)?.phase !== "ready";
+    const isPlanned = isAdopted || isReleased(item)
       ? !plan.later.some((each) => each.item === id)
-      : properties.job !== undefined && stepsLeft.has(id);
-    if (isPlanned) interimStatus.follow(id, "stop");
+      : gate === "stop" && properties.job !== undefined && stepsLeft.has(id);
+    if (isPlanned) interimStatus.follow(id, gate);
   }
   const recordLeaving = leavingRecorder(context.own, state.ref);
   const steps = pass.drainer.withSeparateStops(plan.steps);
