@@ -240,4 +240,19 @@ export const requestCases: DirectedCases = {
       "n0.links.n2": link("Reserves"),
     }),
   ),
+
+  "plan-announces-the-restart-of-a-balancer-with-certificates": tosca({
+    n0: node("Process", {
+      links: { n1: "Reserves" },
+      policies: { ...checked, Redundancy: { max: 2 } },
+    }),
+    n1: site,
+    n2: node("Process", {
+      links: { n0: link("TrustedConnections", { lookup: "file" }), n3: "Reserves" },
+      policies: checked,
+      isSlow: true,
+    }),
+    n3: node("Port"),
+    n4: node("Process", { links: { n2: "Connection" } }),
+  }, edit("property", { "n0.version": 1 })),
 };

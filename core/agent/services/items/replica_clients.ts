@@ -63,8 +63,8 @@ export function whyNotDrained(
   // A replica that waits for its turn gets no rendered files, so it keeps the addresses of its peers.
   if (client.name === server.name) return "address";
   if (!targetsAllReplicas(edge) || !client.artifacts.values().some(isRendered)) return "address";
-  if (readsRelationship(client.properties, edge)) return "address";
-  return client.properties.has("reload_signal") ? undefined : "no-reload";
+  if (!client.properties.has("reload_signal")) return "no-reload";
+  return readsRelationship(client.properties, edge) ? "address" : undefined;
 }
 
 /** Whether a value reads an attribute of one of its node's relationships, such as `endpoints`. */
