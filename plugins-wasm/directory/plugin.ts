@@ -40,6 +40,8 @@ const oneTimeChangePrefix = "other:set-directory:";
 /** Marks a directory that this plugin has created, and that is now hidden by a scratch mount. Its files are removed with the mount. */
 const coveredPrefix = "other:covered-directory:";
 
+const usersPollMs = 1_000;
+
 const templateMode = "other:directory-mode:";
 
 /** The default mode. It is not applied to a pre-existing directory, because the template may not have asked for it. */
@@ -183,6 +185,7 @@ function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
   const observed = observePaths(paths);
   const needed: string[][] = [];
   const stopped: string[][] = [];
+  const waiting = new Set<string>();
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
     needed.push(isChanging ? findNeeded(item, mounts.formerUnits(item)) : []);
@@ -190,6 +193,13 @@ function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
     const isUncovered = isChanging && mounts.formerUnits(item).includes(unit) &&
       !needed[i].includes(unit);
     stopped.push(isUncovered ? findRunningUsers(unit) : []);
+    // A mount at an earlier path stays until each of its users has had its turn in the update.
+    const former: string[] = isChanging ? mounts.formerUnits(item) : [];
+    for (let k = 0; k < former.length; k++) {
+      if (former[k] == unit || findRunningUsers(former[k]).length == 0) continue;
+      needed[i].push(former[k]);
+      waiting.add(item.id);
+    }
     if (isChanging && observed.has(paths[i]) && observed.get(paths[i]).isLink) {
       rejectLink(item, paths[i]);
     }
@@ -208,6 +218,7 @@ function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
     const path = paths[i];
     const found = observed.has(path) ? observed.get(path) : null;
     const answer = new Answer(item.id).attribute("path", Json.text(pathOf(item, request.host)));
+    if (waiting.has(item.id)) answer.again(usersPollMs);
     if (isChanging) {
       startUsers(
         item,

@@ -255,4 +255,12 @@ export const requestCases: DirectedCases = {
     n3: node("Port"),
     n4: node("Process", { links: { n2: "Connection" } }),
   }, edit("property", { "n0.version": 1 })),
+
+  "old-replica-keeps-the-mount-at-its-former-path": tosca({
+    n0: node("Process", { links: { n1: "Reserves", n2: "Uses" }, policies: checked, isSlow: true }),
+    n1: site,
+    n2: node("Directory", {
+      properties: { content: "scratch", source: "tmpfs", filesystem: "tmpfs", options: "mode=777" },
+    }),
+  }, edit("mount", { "n2.properties.path": "/srv/law/a2" }, { isRolledBack: true })),
 };
