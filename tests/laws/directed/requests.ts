@@ -263,4 +263,19 @@ export const requestCases: DirectedCases = {
       properties: { content: "scratch", source: "tmpfs", filesystem: "tmpfs", options: "mode=777" },
     }),
   }, edit("mount", { "n2.properties.path": "/srv/law/a2" }, { isRolledBack: true })),
+
+  "server-waits-for-the-removal-of-a-renamed-balancer": tosca({
+    n0: node("Process", {
+      links: { n1: "Reserves" },
+      policies: { ...checked, Redundancy: { max: 2 } },
+      isSlow: true,
+    }),
+    n1: node("Port"),
+    n2: node("Process", {
+      properties: { reload_signal: "HUP" },
+      links: { n0: link("Connections", { lookup: "file" }), n3: "Reserves" },
+      policies: checked,
+    }),
+    n3: site,
+  }, edit("rename", { "n2.renames": 1, "n0.version": 1 })),
 };

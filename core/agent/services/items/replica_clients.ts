@@ -142,10 +142,18 @@ function directClientsOf(
     );
     if (uses) users.add(id);
   }
+  const names = new Set([...users].map((id) => vertexes.get(id)!.name));
+  // The files of a removed node are never rendered again, so its programs use the replica until their removal. If the replica
+  // uses such a program too, that program waits for the replica's update.
+  const isPredecessor = ({ handover, handsOver }: Instance): boolean =>
+    replica.want === "running" && handsOver === true && handover !== undefined &&
+    handover.successors.some((each) => names.has(each)) &&
+    !(isSameService && handover.clients.includes(nodeOf(replica)));
   return consumer.instances.filter((each) =>
+    isPredecessor(each) ||
     users.has(each.vertex) && !(isSameService && each.id === replica.id) &&
-    (each.want === "running" ||
-      each.want === "absent" && reloadsUntilRemoval(vertexes.get(each.vertex)))
+      (each.want === "running" ||
+        each.want === "absent" && reloadsUntilRemoval(vertexes.get(each.vertex)))
   );
 }
 

@@ -9,7 +9,7 @@ import {
   qualifiedName,
 } from "../../../services/items/replica_clients.ts";
 import { instanceOfDrainEntry } from "../../../services/state/current_status.ts";
-import type { ServiceState } from "../../../services/state/service_state.ts";
+import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";
 
 /** The state of the clients on this host at the end of a pass. */
 export interface LocalClients {
@@ -45,9 +45,13 @@ export function drainAcknowledgements(
     const isLaterPeer = (client: string) =>
       owner === consumer && isOutdated(client) &&
       partsOfInstanceId(client).node === partsOfInstanceId(id).node;
-    // This pass has removed or reloaded each client that leaves.
+    // This pass has removed or reloaded each client that leaves, except for the programs of a removed node.
     return clients.length > 0 &&
-      clients.every(({ id, want }) => want === "absent" || isUpToDate(id) || isLaterPeer(id));
+      clients.every((each) =>
+        each.handover
+          ? isRemoved(consumer, each)
+          : each.want === "absent" || isUpToDate(each.id) || isLaterPeer(each.id)
+      );
   };
   return [consumer, ...remote].flatMap((owner) =>
     [...owner.observed].flatMap(([replicaHost, { ending = [] }]) =>
