@@ -72,11 +72,13 @@ export class KeptStore {
 
   /** Drops the records whose directories have been removed together with the given items, such as a volume's former local directory. */
   async dropRemoved(ref: ServiceRef, items: readonly string[]): Promise<void> {
-    const isAffected = items.length > 0 &&
-      (await this.#all()).some(({ copy, directory, path }) =>
-        items.includes(directory.id) && copy === this.#idOf(ref, path)
-      );
-    if (isAffected) await this.refresh();
+    const directories = new LocalDirectories(this.context);
+    for (const record of items.length > 0 ? await this.#all() : []) {
+      const { copy, directory, isLost, path } = record;
+      if (isLost || !items.includes(directory.id) || copy !== this.#idOf(ref, path)) continue;
+      if (await directories.isDiskMissing(record)) continue;
+      if ((await directories.inspect(path)).inode === undefined) await this.forget(ref, path);
+    }
   }
 
   /** Returns a kept directory to the instance that uses it again. The plugin would treat the directory as an administrator's. */
