@@ -602,17 +602,24 @@ Deno.test("the process plugin's reconcile verb restarts a process that stopped w
   });
 });
 
-Deno.test("the process plugin's reconcile verb binds a unit to its directory's mount without restarting the process", async () => {
+Deno.test("the process plugin's reconcile verb binds a unit to a mount, and restarts the process only if the mount is new", async () => {
   await onHost({}, async (host) => {
     const mount = "srv-my\\x2ddisk.mount";
     const types = ["org.khutulun:1.0::Uses", "org.khutulun:1.0::Dependency"];
     const using = (attributes: Item["attributes"]) =>
       web({}, { relations: [relation({ types, other: { id: "disk-0", attributes } })] });
+    host.machine.systemd!.mount("/srv/my-disk", true);
     await host.apply("process", "reconcile", [using({})]);
     const { steps } = await host.apply("process", "reconcile", [using({ unit: mount })]);
     assert.deepEqual(keys(steps), [`write ${unit}`, "daemon-reload"]);
     const text = host.machine.disk.texts()[`/etc/systemd/system/${unit}`];
     assert(text.includes(`\nAfter=network.target ${mount}\nBindsTo=${mount}\n`), text);
+
+    await host.apply("process", "reconcile", [using({})]);
+    await host.clock.advance(1_000);
+    host.machine.systemd!.mount("/srv/new", true);
+    const later = await host.apply("process", "reconcile", [using({ unit: "srv-new.mount" })]);
+    assert.deepEqual(keys(later.steps), [`write ${unit}`, "daemon-reload", `restart ${unit}`]);
   });
 });
 
