@@ -28,7 +28,9 @@ export const operationCases: DirectedCases = {
   "two-backup-tools-share-a-folder": tosca({
     n0: node("Process", { links: { n1: "Uses", n2: "Uses" } }),
     n1: node("Directory", { policies: { Backup: { to: backupFolder } } }),
-    n2: node("Directory", { policies: { Backup: { to: backupFolder, tool: "borg" } } }),
+    n2: node("Directory", {
+      policies: { Backup: { to: backupFolder, tool: "borg", password: "token-a" } },
+    }),
   }, { operation: "backup-restore", node: "n2" }),
 
   "arriving-replica-waits-for-a-fixed-port": tosca({
