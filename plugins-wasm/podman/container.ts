@@ -30,9 +30,15 @@ const defaultStopSeconds: i64 = 10;
 export class Volume {
   constructor(readonly name: string, readonly path: string) {}
 
-  /** The arguments of `podman volume create`. */
-  get options(): string[] {
-    return ["--opt=type=none", "--opt=o=bind", `--opt=device=${this.path}`, this.name];
+  /**
+   * Returns the command that creates the volume unless it exists. `volume create --ignore` is missing in older podman versions, and
+   * fails if another container creates the volume at the same time. The printed name would look like the output of a job.
+   */
+  createCommand(podman: string): string[] {
+    const script = 'podman volume exists "$0" || "$@" >/dev/null || podman volume exists "$0"';
+    const options = ["--opt=type=none", "--opt=o=bind", `--opt=device=${this.path}`];
+    return ["/bin/sh", "-c", script, this.name, podman, "volume", "create"].concat(options)
+      .concat([this.name]);
   }
 }
 

@@ -193,11 +193,7 @@ function copyMountedFiles(item: Item, host: Host, run: string[], folder: string)
 function scriptOf(container: Container, inherited: Json, run: string[], volumes: string[]): string {
   const lines: string[] = [];
   for (let i = 0; i < container.volumes.length; i++) {
-    const volume = container.volumes[i];
-    const create = shellLine(["podman", "volume", "create"].concat(volume.options));
-    lines.push(
-      `${shellLine(["podman", "volume", "exists", volume.name])} || ${create} > /dev/null`,
-    );
+    lines.push(shellLine(container.volumes[i].createCommand("podman")));
   }
   if (new Mounts(container).storeImageVolumes) {
     lines.push(`${shellLine(volumes)} < /dev/null`);

@@ -4,7 +4,7 @@ import { podmanPath } from "../_shared/podman_path";
 import { slotOf } from "../_shared/slot";
 import { quadletWords, quoteAll } from "../_shared/unit_syntax";
 import { bridgeAddressLines } from "./bridge_address";
-import { Container, Volume } from "./container";
+import { Container } from "./container";
 import { checkCommand, checkPrefix, isConfined } from "./image_check";
 import { isJob, mayExit, withRetries } from "./job";
 import { Mounts } from "./mounts";
@@ -50,9 +50,6 @@ export function quadletText(item: Item, container: Container, image: string, hos
   if (container.command.length > 0) lines.push(`Exec=${quadletWords(container.command)}`);
   lines.push("");
   lines.push(serviceSection(host).join("\n"));
-  for (let i = 0; i < container.volumes.length; i++) {
-    lines.push(`ExecStartPre=${createVolumeCommand(container.volumes[i], ["--ignore"])}`);
-  }
   return lines.concat(agentLines(item, container, image)).concat(successLines(item)).concat([""])
     .join("\n");
 }
@@ -82,13 +79,6 @@ export function serviceText(item: Item, container: Container, image: string, hos
     lines = lines.concat(isUsers ? ["Type=oneshot"] : ["Type=oneshot", "Delegate=yes"]);
   } else if (isUsers) lines.push("Type=exec");
   else lines = lines.concat(["Type=notify", "NotifyAccess=all", "Delegate=yes", "KillMode=mixed"]);
-  // Older podman versions have no `volume create --ignore`, and another container may create the volume at the same time.
-  // The volume's name would look like output of a job.
-  const unlessThere = 'podman volume exists "$0" || "$@" >/dev/null || podman volume exists "$0"';
-  for (let i = 0; i < container.volumes.length; i++) {
-    const shell = quoteAll(["/bin/sh", "-c", unlessThere, container.volumes[i].name]);
-    lines.push(`ExecStartPre=${shell} ${createVolumeCommand(container.volumes[i], [])}`);
-  }
   lines = lines.concat(agentLines(item, container, image));
   if (isJob(item)) {
     // Each retry starts a new container, so a job has the check in its command.
@@ -114,9 +104,13 @@ export function unitSection(item: Item, host: Host): string[] {
   return lines.concat(networkUnitLines(item)).concat([""]);
 }
 
-/** Returns the `[Service]` lines for `may_exit`, for the mesh socket directory, for the image check and for reloading files. */
+/** Returns the `[Service]` lines for the volumes, for `may_exit`, for the mesh socket directory, for the image check and for reloading files. */
 function agentLines(item: Item, container: Container, image: string): string[] {
+  // After `podman volume prune`, podman would create an empty volume elsewhere under the same name.
   const lines: string[] = [];
+  for (let i = 0; i < container.volumes.length; i++) {
+    lines.push(`ExecStartPre=${quoteAll(container.volumes[i].createCommand(podmanPath()))}`);
+  }
   if (mayExit(item)) lines.push("RemainAfterExit=yes");
   if (container.socketDirectory.length > 0) {
     lines.push(`ExecStartPre=${quoteAll(["mkdir", "--parents", container.socketDirectory])}`);
@@ -124,17 +118,6 @@ function agentLines(item: Item, container: Container, image: string): string[] {
   // An image's id does not cover its annotations, so a later pull can change even a pinned image.
   if (isConfined(item) && !isJob(item)) lines.push(`ExecStartPre=${quoteAll(checkCommand(image))}`);
   return lines.concat(container.reload.lines(container.name));
-}
-
-/**
- * Returns the command that creates a volume backed by a directory. It runs before each start, because after `podman
- * volume prune` podman would create an empty volume elsewhere under the same name.
- */
-function createVolumeCommand(volume: Volume, options: string[]): string {
-  return quoteAll(
-    [podmanPath(), "volume", "create"].concat(options)
-      .concat(volume.options),
-  );
 }
 
 /** Keeps the podman of a running container's `ExecStart`, so that the installation of another podman restarts nothing. */

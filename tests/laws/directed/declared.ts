@@ -1,5 +1,5 @@
 /** Directed cases for the laws "a service runs as declared" and "history does not matter". */
-import { type DirectedCases, edit, inside, link, node, tosca } from "./notation.ts";
+import { compose, type DirectedCases, edit, inside, link, node, tosca } from "./notation.ts";
 
 const scratchMount = {
   ...{ mode: "0777", content: "scratch" },
@@ -117,4 +117,13 @@ export const declaredCases: DirectedCases = {
     n0: node("Process", { links: { n1: "Uses" } }),
     n1: node("Directory", { properties: { mode: "1777" } }),
   }, edit("property", { "n1.properties.shared_volume": true })),
+
+  "replicas-create-their-shared-volume-at-once": compose({
+    n0: node("Container", {
+      links: { n1: link("Uses", { properties: { inside: "/data/a1" } }), n2: "Uses" },
+      policies: { Redundancy: { max: 2 } },
+    }),
+    n1: node("Directory"),
+    n2: node("Network"),
+  }),
 };

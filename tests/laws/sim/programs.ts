@@ -17,6 +17,7 @@ import { isWitness, Witness, type WitnessHost } from "./witness.ts";
 
 const jobMs = 500;
 const failureMs = 20;
+const volumeCreationMs = 50;
 
 interface Running {
   readonly process: FakeProcess;
@@ -33,6 +34,8 @@ export class HostPrograms {
   /** The errors of programs that could not start, by unit. */
   readonly errors = new Map<string, string>();
   readonly #started = new Set<Running>();
+  /** The time at which the creation of each volume began. */
+  readonly #volumes = new Map<string, number>();
   #addresses = 0;
 
   constructor(readonly machine: FakeMachine, readonly host: WitnessHost) {
@@ -85,6 +88,7 @@ export class HostPrograms {
   #start(process: FakeProcess): ProgramBehaviour {
     const launch = launchOf(this, process);
     if (typeof launch === "string") return this.#fail(process, launch);
+    if (!this.#createVolumes(process)) return this.#fail(process, "volume already exists");
     if (launch.argv.at(-1) === "false") return this.#fail(process, "the program is broken");
     if (process.argv[1] === "start" && process.argv[0].endsWith("/podman")) this.#adopt(process);
     if (process.argv[0].endsWith("/nft")) this.applyRules(process.argv[1]);
@@ -117,6 +121,19 @@ export class HostPrograms {
         return listens();
       },
     };
+  }
+
+  /** Even with `--ignore`, podman fails to create a volume during another creation. Only a command that checks again succeeds. */
+  #createVolumes({ unit }: FakeProcess): boolean {
+    const nowMs = this.machine.clock.nowMs();
+    return unitCommands(this.machine, unit, "ExecStartPre")
+      .filter((argv) => argv.includes("--opt=o=bind"))
+      .every((argv) => {
+        const beganMs = this.#volumes.get(argv.at(-1)!);
+        if (beganMs === undefined) this.#volumes.set(argv.at(-1)!, nowMs);
+        return beganMs === undefined || nowMs - beganMs >= volumeCreationMs ||
+          argv[2].endsWith('|| podman volume exists "$0"');
+      });
   }
 
   /** Starts a container that an administrator has created, unless it runs. Its role is the end of its name. */
