@@ -62,6 +62,7 @@ export interface MarkInterruptionsInput extends Omit<MarkDowntimeInput, "rules">
     edge: Edge,
     server: Vertex,
   ) => Interruption["cause"] | undefined;
+  readonly carriesRequests: (edge: Edge) => boolean;
 }
 
 /**
@@ -69,7 +70,7 @@ export interface MarkInterruptionsInput extends Omit<MarkDowntimeInput, "rules">
  * replaces does not restart. A replica that starts at a new address is marked with the clients that watch it, because they do not wait.
  */
 export function markInterruptions(input: MarkInterruptionsInput): readonly InstanceChange[] {
-  const { changes, clout, instances, serving, whyNotDrained } = input;
+  const { carriesRequests, changes, clout, instances, serving, whyNotDrained } = input;
   const running = instances.filter(({ want }) => want === "running");
   const servingIds = new Set(serving.map(({ id }) => id));
   const stops = stoppingIds(input).intersection(servingIds)
@@ -78,6 +79,12 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
     changes.filter(({ change }) => change === "create" || change === "move").map(({ id }) => id),
   );
   const successors = new Set(instances.flatMap(({ handover }) => handover?.successors ?? []));
+  // A load balancer's predecessor gets no new list. A server that is also its client restarts before the predecessor's removal.
+  const handovers = instances.flatMap(({ handover, handsOver }) => handsOver && handover || []);
+  const keepsOldList = (client: Vertex, server: Vertex): boolean =>
+    handovers.some((each) =>
+      each.successors.includes(client.name) && each.clients.includes(server.name)
+    );
   const sources = running.filter(({ id, surge, vertex }) =>
     servingIds.has(id) || surge || successors.has(clout.vertexes.get(vertex)!.name)
   );
@@ -96,12 +103,13 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
   for (const source of stops.size + arriving.size > 0 ? sources : []) {
     const vertex = clout.vertexes.get(source.vertex)!;
     for (const edge of vertex.edges) {
-      const why = whyNotDrained(vertex, edge, clout.vertexes.get(edge.target)!);
-      if (why === undefined) continue;
+      const server = clout.vertexes.get(edge.target)!;
+      const why = whyNotDrained(vertex, edge, server);
+      if (why === undefined && !(carriesRequests(edge) && keepsOldList(vertex, server))) continue;
       for (const { id, surge } of targets.of(source, edge).flatMap(withMembers)) {
-        const isEarly = arriving.has(id) && !surge && !hasType(edge, dependencyType);
+        const isEarly = why && arriving.has(id) && !surge && !hasType(edge, dependencyType);
         if (!isEarly && (!stops.has(id) || id === source.id)) continue;
-        const cause = isEarly ? "watch" : why;
+        const cause = isEarly ? "watch" : why ?? "address";
         found.getOrInsert(id, new Map()).set(vertex.name, { client: vertex.name, cause });
       }
     }

@@ -128,6 +128,10 @@ function mayBeInterrupted(
   const { before, after, from, to } = connection;
   const isAnnounced = announced.connections.has(`${from} ${to}`);
   if (isAnnounced && [before, after].some((nodes) => keepsAddresses(nodes, from, to))) return true;
+  // A renamed client keeps its last list until its removal, and that removal waits for a server that is also its client.
+  if (isAnnounced && before[from].renames !== after[from].renames && requires(before, to, from)) {
+    return true;
+  }
   const { lookup, type } = after[from].links[to];
   // Without a start order, a client may use the new name of a renamed server too early. A compose file has no such relationship.
   const isUnordered = /Watch/.test(type) && before[to].renames !== after[to].renames;

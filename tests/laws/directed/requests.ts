@@ -278,4 +278,19 @@ export const requestCases: DirectedCases = {
     }),
     n3: site,
   }, edit("rename", { "n2.renames": 1, "n0.version": 1 })),
+
+  "renamed-balancer-whose-server-is-its-client": tosca({
+    n0: node("Process", {
+      links: { n1: "Reserves", n2: link("Watch", { lookup: "file" }) },
+      policies: { ...checked, Redundancy: { max: 2 } },
+      isSlow: true,
+    }),
+    n1: node("Port"),
+    n2: node("Process", {
+      properties: { reload_signal: "HUP" },
+      links: { n0: link("Connections", { lookup: "file" }), n3: "Reserves" },
+      policies: checked,
+    }),
+    n3: site,
+  }, edit("rename", { "n2.renames": 1, "n0.version": 1 })),
 };

@@ -9,6 +9,7 @@ import {
   Redactor,
 } from "../../../base/mod.ts";
 import { secretInputNames } from "../../../clout/mod.ts";
+import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   type HostPlan,
   type InstanceChange,
@@ -88,10 +89,12 @@ function changesOf(
     serving,
     instances: service.instances,
     hosts,
+    whyNotDrained,
+    carriesRequests: exposesReplicas,
     ...withCertificateChanges({ ...service, changes }, graphs),
   };
   const later = known.restarting.union(restarting ?? new Set<string>());
-  const interrupted = markInterruptions({ ...known, restarting: later, whyNotDrained });
+  const interrupted = markInterruptions({ ...known, restarting: later });
   const together = directoryRestarts(graphs.before, clout);
   const reasons = new Map([...balancerRestarts(interrupted, service.instances), ...together]);
   const unplanned = withRestarts(known.changes, reasons, service.instances);
@@ -108,7 +111,6 @@ function changesOf(
     ...known,
     changes: withUpdateOrder(marked, { service, restarting }),
     restarting: later.union(unplanned.restarting),
-    whyNotDrained,
   });
 }
 
