@@ -94,6 +94,8 @@ export interface ObservedItem {
   readonly busy?: string;
   /** The `service` generation that the item was last updated to, until the item passes the minimum-uptime check. */
   readonly trial?: number;
+  /** Set during a start-first update while the item may still become outdated, because a server of the item is being updated. */
+  readonly awaitsServer?: true;
 }
 
 /** The details of a program's exit. */

@@ -293,4 +293,20 @@ export const requestCases: DirectedCases = {
     }),
     n3: site,
   }, edit("rename", { "n2.renames": 1, "n0.version": 1 })),
+
+  "surge-stays-until-a-watched-server-has-its-new-port": {
+    ...tosca({
+      n0: node("Process", { links: { n5: "Reserves" }, policies: checked, isSlow: true }),
+      n2: node("Process", {
+        links: { n3: "Reserves", n4: link("Connection", { lookup: "file" }), n0: "TrustedWatch" },
+        policies: checked,
+      }),
+      n3: node("Port", {
+        properties: { port: 31006, sites: ["s3.example.org", "t3.example.org"] },
+      }),
+      n4: node("Elsewhere"),
+      n5: node("Port", { properties: { sites: ["s5.example.org"] } }),
+    }, edit("property", { "n5.properties.port": 31011 }, { isRolledBack: true })),
+    packaging: { separator: "_" },
+  },
 };

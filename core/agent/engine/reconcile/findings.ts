@@ -3,6 +3,7 @@ import { type JsonObject, lowerFirst } from "../../../base/mod.ts";
 import type { EndSpec } from "../../../store/mod.ts";
 import { runningPhases } from "../../services/state/current_status.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
+import { replicasAwaitingServers } from "../../services/state/surge_progress.ts";
 import { withoutNode } from "../host_plan/released.ts";
 import { type Finding, type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
@@ -11,9 +12,13 @@ import { findingOfUnknown } from "./unknown_state.ts";
 
 /** The delay before retrying a configuration update that failed. */
 const staleRetryMs = 30_000;
+/** The poll interval for a server's update, in case its notification is lost. */
+const serverPollMs = 2_000;
 
 export async function collectFindings(pass: PassState): Promise<Findings> {
   const findings = new Map<string, Finding>();
+  const awaiting = replicasAwaitingServers(pass.subject.state, pass.context.host);
+  if (awaiting.size > 0) pass.requeueAfter(serverPollMs);
   await Promise.all(pass.items.map(async ({ item: { id, want } }) => {
     const record = pass.records.of(id);
     const unknown = record.problem ? undefined : record.unknown;
@@ -32,10 +37,12 @@ export async function collectFindings(pass: PassState): Promise<Findings> {
     const { attributes, ...reported } = want === "stopped" && !unknown
       ? asStopped(finding)
       : finding;
+    const awaitsServer = awaiting.has(id) || undefined;
     findings.set(id, {
       ...pass.redact({ ...reported, busy }),
       attributes,
       trial,
+      awaitsServer,
       restarts: pass.memory.crashLoops.restarts(id),
     });
   }));

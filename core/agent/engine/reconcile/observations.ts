@@ -19,6 +19,7 @@ export interface Finding {
   readonly busy?: string;
   /** The request that changed the item, until the item has passed its minimum-uptime check. */
   readonly trial?: number;
+  readonly awaitsServer?: true;
 }
 
 /** Findings by item id. */
@@ -89,6 +90,7 @@ export function buildStatus(
       ...(found.outdated !== undefined && { outdated: found.outdated }),
       ...(found.busy !== undefined && { busy: found.busy }),
       ...(found.trial !== undefined && { trial: found.trial }),
+      ...(found.awaitsServer && { awaitsServer: true }),
     });
   }
   const { acted, removed, holds = [], draining } = now;

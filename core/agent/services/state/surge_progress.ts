@@ -1,6 +1,8 @@
 /** Decides from the hosts' statuses which start-first updates are complete. */
+import { exposesReplicas } from "../../../mesh/mod.ts";
 import { type Instance, isProgram, outermost, surgeNodesOf } from "../../../plan/mod.ts";
 import { waitingForNetworkMove } from "../items/network_moves.ts";
+import { hasPendingChange } from "./pending_changes.ts";
 import {
   haveActed,
   isDraining,
@@ -11,6 +13,7 @@ import {
   type ServiceState,
   whyOutdated,
 } from "./service_state.ts";
+import { instanceKey, wire } from "./wiring.ts";
 
 /** The nodes whose update is complete. */
 export interface CompleteUpdates {
@@ -35,6 +38,7 @@ export function completeUpdates(state: ServiceState): CompleteUpdates {
     ];
     const updating = replicas.filter(isUpdating);
     if (updating.length === 0) {
+      if (replicas.some((each) => observedHere(state, each)?.awaitsServer)) continue;
       const ready = replicas.filter((each) => phaseOf(state, each) === "ready");
       if (replicas.every(({ vertex }) => ready.some((each) => each.vertex === vertex))) {
         complete.obsolete.add(node);
@@ -51,6 +55,26 @@ export function completeUpdates(state: ServiceState): CompleteUpdates {
     if (!updating.some(({ id }) => waiting.has(id))) complete.promoted.add(node);
   }
   return complete;
+}
+
+/**
+ * Returns the ids of a host's replicas that may still need their surge replica, because a server may report another endpoint after its
+ * update. Only the replica's host can tell, because it finds the replica outdated in the pass that reads the server's new status.
+ */
+export function replicasAwaitingServers(state: ServiceState, host: string): ReadonlySet<string> {
+  const awaiting = [...surgeNodesOf(state.instances)].flatMap((node) => {
+    const { outgoing } = wire(state.graph!.spec.clout, state.instances);
+    const isUpdating = (server: Instance): boolean =>
+      rootOf(state, server) !== node && hasPendingChange(state, server) &&
+      !["failed", "lost"].includes(phaseOf(state, server));
+    return programsOf(state, node).filter((each) =>
+      each.host === host && !each.surge &&
+      outgoing.get(instanceKey(each))?.some(({ edge, target }) =>
+        exposesReplicas(edge) && isUpdating(target)
+      )
+    );
+  });
+  return new Set(awaiting.map(({ id }) => id));
 }
 
 /** Returns the programs that should run, of a node and of the nodes inside it. */
