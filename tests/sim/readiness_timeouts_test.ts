@@ -36,6 +36,19 @@ const cases = {
     n1: node("Process", { links: { n2: "Dependency" }, policies: on("h2") }),
     n2: node("Process", { policies: on("h3") }),
   }, { operation: "stop-start", node: "n1" }),
+  "a second stop waits for a finished job whose host waits for another program": tosca(
+    {
+      n0: node("Process", {
+        properties: { schedule: "once" },
+        links: { n1: "Dependency" },
+        policies: on("h3"),
+      }),
+      n1: node("Process", { links: { n2: "Dependency" }, policies: on("h2") }),
+      n2: node("Process", { policies: on("h3") }),
+    },
+    { operation: "stop-start", node: "n1" },
+    { operation: "stop-start", node: "n1" },
+  ),
   "a delete releases an adopted container whose host waits for another program": tosca({
     n0: node("Unit", {
       properties: { container: "law-own-n0" },

@@ -46,14 +46,16 @@ export function runPlan(
   const lastGated = new Map(
     plan.steps.flatMap(({ gate, item, key }) => gate ? [[`${item} ${gate}`, key]] : []),
   );
-  // An idle job and an adopted program need no gated step, but other hosts may wait for their statuses too.
+  // An idle or finished job and an adopted program need no gated step, but other hosts may wait for their statuses too.
   for (const { item } of pass.items) {
     const { id, properties, want } = item;
     const gate = want === "running" ? "start" : "stop";
     if (lastGated.has(`${id} ${gate}`)) continue;
     const isAdopted = gate === "start" && isExistingUnit(item) &&
       pass.previous(id)?.phase !== "ready";
-    const isPlanned = isAdopted || isReleased(item)
+    const hasEnded = gate === "stop" && !stepsLeft.has(id) && !pass.records.has(id, "held") &&
+      pass.previous(id)?.phase === "ready";
+    const isPlanned = isAdopted || isReleased(item) || hasEnded
       ? !plan.later.some((each) => each.item === id)
       : gate === "stop" && properties.job !== undefined && stepsLeft.has(id);
     if (isPlanned) interimStatus.follow(id, gate);
