@@ -208,7 +208,11 @@ function lostData(nodes: Nodes, before: Observation, after: Observation): string
       const [old, now] = [before, after].map((seen) => tokensOf(seen, id, directory));
       if (old.has("") || now.has("")) continue;
       const kept = old.intersection(now).size;
-      if (kept >= Math.min(old.size, now.size, replicasOf(nodes, id))) continue;
+      const [had, has] = [before, after].map(({ programs }) =>
+        programs.filter(({ role }) => role === id).length
+      );
+      const least = Math.min(old.size, now.size, replicasOf(nodes, id));
+      if (kept >= Math.max(least, old.size - Math.max(0, had - has))) continue;
       return `${id} had the data ${[...old]} in ${directory}, and now has ${[...now]}`;
     }
   }

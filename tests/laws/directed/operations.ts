@@ -194,4 +194,13 @@ export const operationCases: DirectedCases = {
     { operation: "move", node: "n0" },
     edit("file", { "n0.revision": 1 }),
   ),
+
+  "replicas-that-move-together-keep-their-own-directories": tosca({
+    n0: node("Process", {
+      links: { n1: "Uses", n2: "Uses" },
+      policies: { Redundancy: { max: 2 } },
+    }),
+    n1: node("Directory", { properties: { mode: "0777", single_copy: true } }),
+    n2: node("Directory", { properties: { mode: "0777" } }),
+  }, { operation: "drain", node: "n0" }),
 };

@@ -11,7 +11,7 @@ import {
   ProblemError,
   type ServiceRef,
 } from "../../../../base/mod.ts";
-import { type Instance, isProgram, mountedType } from "../../../../plan/mod.ts";
+import { type HeldData, type Instance, isProgram, mountedType } from "../../../../plan/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
 import type { ServiceChange } from "../../../engine/deploy/draft.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
@@ -196,13 +196,19 @@ function placement(
   { id, to }: { id: string; to: string },
 ): ServiceChange {
   const users = instances.map((each) => each.id);
+  // Replicas that share one directory move together, but each keeps its own instance of another directory.
+  const usersOf = (own: HeldData): string[] => {
+    const others = directories.filter(({ directory }) => directory.vertex === own.directory.vertex)
+      .flatMap((each) => each.users);
+    return users.filter((user) => own.users.includes(user) || !others.includes(user));
+  };
   return {
     sentTo: new Map(users.map((user) => [user, to])),
-    restores: directories.map(({ directory }) => ({
-      item: directory.id,
+    restores: directories.map((each) => ({
+      item: each.directory.id,
       host: to,
       copy: movedKey(id),
-      users,
+      users: usersOf(each),
     })),
   };
 }
