@@ -309,4 +309,26 @@ export const requestCases: DirectedCases = {
     }, edit("property", { "n5.properties.port": 31011 }, { isRolledBack: true })),
     packaging: { separator: "_" },
   },
+
+  "removed-replica-waits-for-a-peer-that-awaits-a-dependency": tosca(
+    {
+      n0: node("Process", {
+        properties: { reload_signal: "HUP" },
+        links: { n0: link("Watch", { lookup: "file" }), n1: "Reserves", n2: "Dependency" },
+        policies: { ...checked, Redundancy: { max: 2 }, Placement: { hosts: ["h1", "h3"] } },
+      }),
+      n1: node("Port"),
+      n2: node("Process", {
+        links: { n3: "Reserves" },
+        policies: { ...checked, Placement: { hosts: ["h2"] } },
+        isSlow: true,
+      }),
+      n3: node("Port"),
+    },
+    edit("count", {
+      "n0.policies.Redundancy": undefined,
+      "n0.properties.restart_delay": "2 s",
+      "n2.version": 1,
+    }),
+  ),
 };

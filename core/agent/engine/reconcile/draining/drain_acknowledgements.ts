@@ -41,9 +41,9 @@ export function drainAcknowledgements(
         .filter(isLocal),
       ...networks,
     ];
-    // A peer whose turn comes after the replica's would wait for the replica, and the replica for the peer.
+    // A peer whose turn comes after the replica's would wait for the replica, and the replica for the peer. A removal takes no turn.
     const isLaterPeer = (client: string) =>
-      owner === consumer && isOutdated(client) &&
+      owner === consumer && replica.want !== "absent" && isOutdated(client) &&
       partsOfInstanceId(client).node === partsOfInstanceId(id).node;
     // This pass has removed or reloaded each client that leaves, except for the programs of a removed node.
     return clients.length > 0 &&
