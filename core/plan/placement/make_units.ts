@@ -36,6 +36,8 @@ export interface UnitsInput {
   readonly current: ReadonlyMap<string, Pick<Instance, "host" | "claims">>;
   /** The hosts to which instances are bound by their data, by instance id. */
   readonly dataOn?: ReadonlyMap<string, readonly string[]>;
+  /** The hosts that new instances get if they fit there, by instance id. */
+  readonly returnsTo?: ReadonlyMap<string, string>;
   /** The hosts that cannot take an instance, by instance id. */
   readonly excluded?: ReadonlyMap<string, HostExclusion["hosts"]>;
 }
@@ -130,7 +132,7 @@ class UnitBuilder {
     const templates = [...new Set(bundle.map((each) => each.vertex.name))];
     const home = bundle.find((each) => each.home !== undefined)?.home;
     const current = home === undefined
-      ? this.#currentOf(bundle) ?? this.#hostWithData(bundle)
+      ? this.#currentOf(bundle) ?? this.#formerHost(bundle)
       : this.#hostStateOf.get(home);
     const isThere = bundle.some(({ id }) => this.#input.current.has(id));
     const tie = this.#bundles.tieOf(bundle);
@@ -185,9 +187,12 @@ class UnitBuilder {
     return most && this.#hostStateOf.get(most[0]);
   }
 
-  /** Returns the host that already has data for new instances, for example after scaling down and up again. */
-  #hostWithData(bundle: readonly WantedInstance[]): HostState | undefined {
-    const [host] = bundle.flatMap(({ id }) => this.#input.dataOn?.get(id) ?? []);
+  /** Returns the host to which new instances return, for example to their data after scaling down and up again. */
+  #formerHost(bundle: readonly WantedInstance[]): HostState | undefined {
+    const { dataOn, returnsTo } = this.#input;
+    const [host] = [dataOn, returnsTo].flatMap((hosts) =>
+      bundle.flatMap(({ id }) => hosts?.get(id) ?? [])
+    );
     return host === undefined ? undefined : this.#hostStateOf.get(host);
   }
 

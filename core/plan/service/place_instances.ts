@@ -1,6 +1,7 @@
 import { formatServiceRef, type Problem, sameJson } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { CurrentService } from "./current_service.ts";
+import { hasTeardown } from "../graph/operations.ts";
 import { type HeldData, mayHoldData } from "../instances/held_data.ts";
 import type { Claim, Instance } from "../instances/instance.ts";
 import type { Wanted, WantedInstance } from "../instances/instantiate.ts";
@@ -53,6 +54,7 @@ export function placeInstances(
     policies: wanted.policies,
     needs: input.needs ?? new Map(),
     dataOn: new Map([...pinned?.hosts ?? [], ...boundHosts(wanted, input, current)]),
+    returnsTo: hostsWithTeardown(wanted.clout, current),
     excluded: occupiedHosts(wanted.clout, input),
   });
   const placement = place(units, { isAsBefore: input.isAsBefore });
@@ -82,6 +84,23 @@ function withNewNumbers(
       ) => [id, ids.has(id) && isUnchanged(id) ? { ...each, claims: [] } : each]),
     ),
   };
+}
+
+/**
+ * Returns the hosts that may be running the teardown scripts of removed instances, by instance id. If such an instance returned to
+ * another host, for example in a rollback, the teardown could undo its new setup.
+ */
+function hostsWithTeardown(
+  clout: Clout,
+  { hosts, tombstones }: CurrentService,
+): Map<string, string> {
+  const pending = tombstones.filter(({ host, vertex }) => {
+    const [inventory, node] = [hosts.get(host), clout.vertexes.get(vertex)];
+    return inventory && !isDownOrLeft(inventory) && !inventory.isCordoned &&
+      !inventory.isDraining &&
+      node && [node, ...node.edges].some(hasTeardown);
+  });
+  return new Map(pending.map(({ host, id }) => [id, host]));
 }
 
 /** Returns the hosts to which instances are bound by their data or by a user's choice. */

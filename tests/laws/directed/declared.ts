@@ -126,4 +126,20 @@ export const declaredCases: DirectedCases = {
     n1: node("Directory"),
     n2: node("Network"),
   }),
+
+  "rollback-returns-a-replica-to-its-running-teardown": {
+    ...tosca(
+      {
+        n0: node("Container", { links: { n2: "Dependency" } }),
+        n2: node("Process", {
+          policies: { Redundancy: { max: 3 }, Scattering: { mode: "strict" } },
+          scripts: "all",
+        }),
+        n3: node("Process"),
+      },
+      { operation: "scale", node: "n0", replicas: 2 },
+      edit("count", { "n2.policies.Redundancy": undefined }, { breaks: "n2" }),
+    ),
+    packaging: { namespace: "team" },
+  },
 };
