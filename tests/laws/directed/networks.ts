@@ -133,4 +133,17 @@ export const networkCases: DirectedCases = {
     },
     edit("remove", { n0: undefined }),
   ),
+
+  "server-stays-on-a-renamed-network-until-a-replaced-client-has-stopped": compose(
+    {
+      ...connected({ servers: 1 }),
+      n2: sitePort,
+      n3: node("Container", {
+        links: { n0: "Uses", n1: link("Connection", { lookup: "name" }), n4: inside(8000) },
+        policies: checked,
+      }),
+      n4: node("Port", { properties: { sites: ["s4.example.org"] } }),
+    },
+    edit("rename", { "n0.renames": 1 }),
+  ),
 };

@@ -3,14 +3,14 @@
  * own networks, so a server needs a replica on each network until its clients have moved:
  *
  * 1. A client waits until a replica of each of its servers is ready on the new network.
- * 2. A server's last replica on the old network waits until its clients have moved.
+ * 2. A server's last replica on the old network waits until its clients have moved, and their replaced replicas have stopped.
  *
  * A server is a node with several replicas. Its clients are the nodes that require it. Names need no relationship, so each node
  * with one replica counts as a client too. If a server requires its client, directly or not, no order helps, and neither waits.
  */
 import type { JsonObject, WaitReason } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { type Instance, outermost, scheduleOf } from "../../../plan/mod.ts";
+import { type Instance, outermost, partsOfInstanceId, scheduleOf } from "../../../plan/mod.ts";
 import { resolvesNames } from "./network_members.ts";
 import {
   isUnprovenSurge,
@@ -30,6 +30,8 @@ interface Replicas {
   readonly unmoved: readonly Instance[];
   /** The replicas that do not serve yet, and will start on this network. */
   readonly unready: readonly Instance[];
+  /** A replica that is being removed still runs, on the networks that it had before the update. */
+  readonly hasLeaving: boolean;
 }
 
 /** Returns the instances on all hosts that must not join their new network yet. `attributesOf` provides the networks' names. */
@@ -50,7 +52,7 @@ export function waitingForNetworkMove(
           const event = `a replica of ${server.name} is ready on network "${network.name}"`;
           hold(client.unmoved, `it keeps running until ${event}`);
           hold(client.unready, `it waits until ${event}`);
-        } else if (client.unmoved.length > 0) {
+        } else if (client.unmoved.length > 0 || client.hasLeaving) {
           const event = `${client.name} has moved to network "${network.name}"`;
           hold(server.unmoved.slice(-1), `it keeps running until ${event}`);
         }
@@ -93,7 +95,11 @@ function replicasOn(
     ([name, replicas]) => {
       const sorted = replicas.toSorted((one, other) => one.index - other.index);
       const { moved = [], unmoved = [], unready = [] } = Object.groupBy(sorted, sideOf);
-      return { name, count: replicas.length, moved, unmoved, unready };
+      const hasLeaving = state.instances.some((each) =>
+        each.want === "absent" && partsOfInstanceId(each.id).node === name &&
+        ["ready", "degraded"].includes(servingPhaseOf(state, each))
+      );
+      return { name, count: replicas.length, moved, unmoved, unready, hasLeaving };
     },
   );
 }
