@@ -146,4 +146,18 @@ export const networkCases: DirectedCases = {
     },
     edit("rename", { "n0.renames": 1 }),
   ),
+
+  "replaced-client-resolves-a-remote-server-on-a-renamed-network": compose(
+    {
+      ...connected({ servers: 1 }),
+      n2: sitePort,
+      n3: node("Container", {
+        links: { n0: "Uses", n1: link("Connection", { lookup: "name" }), n4: inside(8000) },
+        policies: checked,
+      }),
+      n4: node("Port", { properties: { sites: ["s4.example.org"] } }),
+    },
+    { operation: "move", node: "n1" },
+    edit("rename", { "n0.renames": 1 }),
+  ),
 };

@@ -6,7 +6,7 @@
  * network during the change, if every local container also finds it on another network.
  */
 import type { Json, JsonObject } from "../../../base/mod.ts";
-import { type Instance, slotOf } from "../../../plan/mod.ts";
+import { type Instance, replicaOfSlot, slotOf } from "../../../plan/mod.ts";
 import { isDraining, observedHere } from "../state/service_state.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { hasJoined, hasSubnet, resolvesNames } from "./network_members.ts";
@@ -61,10 +61,12 @@ export function formerNetworks(
     );
     const isGone = (each: Instance): boolean =>
       !isOn(each) || isDraining(state, each) || isFoundElsewhere(service, network, joined, each);
+    // A replaced replica has exchanged its id with its surge replica, but is still listed under the id of its slot.
+    const listed = new Set(joined.flatMap((each) => [each.id, replicaOfSlot(slotOf(each))]));
     return {
       ...{ id: network.id, name: nameOf(slotOf(network)), network_name: name },
       gone: remote.filter(isGone).map(({ id }) => nameOf(id)),
-      left: local.filter((each) => !isOn(each)).map(({ id }) => id),
+      left: local.map(({ id }) => id).filter((id) => !listed.has(id)),
       draining: local.filter((each) => isOn(each) && isDraining(state, each))
         .map((each) => ({ name: nameOf(slotOf(each)), aliases: aliasesOf(each) })),
     };
