@@ -45,11 +45,15 @@ export async function finishTombstones(
   const cleared: string[] = [];
   for (const instance of local) {
     // The target side of a relationship stays with its target if the source has moved away.
-    const ids = items.filter(({ item }) => item.want === "absent" && isPartOf(item.id, instance.id))
-      .map(({ item }) => item.id);
-    const isDone = ids.every((id) => {
+    const parts = items.map(({ item }) => item)
+      .filter(({ id, want }) => want === "absent" && isPartOf(id, instance.id));
+    const ids = parts.map(({ id }) => id);
+    const isDone = parts.every(({ id, owned }) => {
       const { answer, problem, held } = records.of(id);
-      return answer !== undefined && !busy.has(id) && problem === undefined && held === undefined &&
+      if (problem !== undefined) return false;
+      // A pass that postpones its removals has no response for them. That does not revoke an acknowledgement.
+      if (answer === undefined) return isRemoved(state, instance) && owned.length === 0;
+      return !busy.has(id) && held === undefined &&
         (answer.owned ?? []).length === 0 && (answer.phase ?? "absent") === "absent";
     });
     if (!isDone || isTearingDown && instance.handover?.hasTeardown && !isRemoved(state, instance)) {
