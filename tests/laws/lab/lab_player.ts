@@ -39,7 +39,7 @@ function setupScenario(release: string | undefined): Scenario {
     `hosts: ${hosts.length}`,
     "kernel: vxlan",
     `needs: khutulun${release ? ` ${releasedNeed}` : ""}`,
-    "packages: acl bindfs borgbackup haproxy keepalived openssl podman",
+    "packages: acl borgbackup disorderfs haproxy keepalived openssl podman",
     "",
     ...hosts.map((host) => `${host}# /mnt/lab/laws/prepare_host /mnt/lab/${executable}`),
     "h1# khutulun seed --install --name lab --state /mnt/lab/state && khutulun cluster token create > /mnt/lab/token",

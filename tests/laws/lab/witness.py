@@ -33,11 +33,13 @@ def values(kind):
     return [word[len(kind) + 1 :].split("=", 1) for word in words if word.startswith(f"{kind}:")]
 
 
-def read(path):
+def read(path, missing=None):
     try:
         with open(path) as file:
             return file.read()
     except OSError as error:
+        if missing is not None and isinstance(error, FileNotFoundError):
+            return missing
         return f"! {error}"
 
 
@@ -60,7 +62,7 @@ def token_in(path, is_written):
         return f"! no access to {path}"
     if not is_written and os.access(path, os.W_OK):
         return f"! {path} is writable"
-    return read(f"{path}/token") if os.path.exists(f"{path}/token") else ""
+    return read(f"{path}/token", missing="")
 
 
 def reload():
