@@ -1,6 +1,7 @@
 import { Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
 import { containerMap, fnvHash, inlineFilesOf } from "../_shared/inline_files";
+import { addDevices } from "./devices";
 import { mayExit } from "./job";
 import { addMount } from "./mount_options";
 import { podmanName } from "./names";
@@ -258,7 +259,7 @@ export class Container {
     addContainerPrivileges(this.options, this.item, podOf(this.item));
     addUserNamespace(this.options, this.item, this.host, podOf(this.item) !== null);
     this.addText("", "--workdir", "working_directory");
-    this.addTexts("AddDevice", "--device", "devices");
+    addDevices(this.options, this.item);
     this.addTexts("AddCapability", "--cap-add", "add_capabilities");
     this.addTexts("DropCapability", "--cap-drop", "drop_capabilities");
     const labels = properties.objectOr("labels");

@@ -142,4 +142,11 @@ export const declaredCases: DirectedCases = {
     ),
     packaging: { namespace: "team" },
   },
+
+  "container-with-a-user-namespace-has-a-device-at-another-path": tosca({
+    n0: node("Container", {
+      properties: { devices: ["/dev/null:/dev/law"], user_namespace: true },
+    }),
+    n1: node("Process"),
+  }),
 };

@@ -118,6 +118,12 @@ function containerLaunch(
   if (pod && !host.running(pod)) return `no such pod: ${pod}`;
   const namespace = pod ? host.running(pod)!.namespace : namespaceOf(host, container, options);
   if (typeof namespace === "string") return namespace;
+  // In a user namespace, runc mounts the host's device that has the path in the container.
+  const renamed = optionValues(options, "--device").map((each) => each.split(":"))
+    .find(([source, inside = source]) => inside.startsWith("/") && inside !== source);
+  if (renamed && optionValues(options, "--uidmap").length > 0) {
+    return `error creating device nodes: mount ${renamed[1]}: no such file or directory`;
+  }
   copyRenderedFiles(machine, process.unit, "ExecStartPre");
   const devices = new Map(
     unitCommands(machine, process.unit, "ExecStartPre")
@@ -129,7 +135,7 @@ function containerLaunch(
     .map(([source, inside]) => ({ source: devices.get(source) ?? source, inside }))
     .sort((one, other) => other.inside.length - one.inside.length);
   const missing = mounts.find(({ source }) =>
-    !machine.disk.find(source) && !source.includes("/mesh/")
+    !machine.disk.find(source) && !source.includes("/mesh/") && source !== "/dev/null"
   );
   if (missing) return `statfs ${missing.source}: no such file or directory`;
   const hostPath = (path: string): string | undefined => {
