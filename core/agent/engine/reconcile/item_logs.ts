@@ -16,6 +16,9 @@ const outputLinesShown = 20;
 /** How long to wait for a failed program's output to reach the journal. */
 const journalWaitMs = 2_000;
 
+/** systemd logs this for each process that outlives a failed unit. Each line has another pid, so these lines would displace the cause. */
+const killMessage = /: Killing process \d+ \(.*\) with signal \w+\.$/;
+
 /** The position in the log at which the current run began. */
 interface LogStart {
   /** The start time, on the monotonic clock. */
@@ -98,7 +101,9 @@ export class ItemLogs {
     const { namespace, service } = built.item;
     const redacted = this.#context.redactors.of({ namespace, service }).text(text);
     return foldLines(
-      redacted.split("\n").map((line) => line.trimEnd()).filter(Boolean),
+      redacted.split("\n").map((line) => line.trimEnd()).filter((line) =>
+        line !== "" && (own || !killMessage.test(line))
+      ),
       shown,
     );
   }
