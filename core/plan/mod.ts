@@ -29,6 +29,7 @@ export { planDigest, type WholePlan } from "./service/plan_digest.ts";
 export type { Claim, ClaimWanted, Instance, Move, Stopped, Want } from "./instances/instance.ts";
 export type { Handover, HandoverPort } from "./instances/handover.ts";
 export { isVisibleTo, nodesServedBy } from "./instances/instance.ts";
+export { isSuperseded } from "./instances/superseded_data.ts";
 export { promoteSurges, replicaOfSlot, slotOf, slotsFor, slotsOn } from "./instances/slots.ts";
 export { hasLocalData, stopFirstWarning, surgeNodesOf, withNested } from "./instances/surges.ts";
 export { durationMs } from "./graph/values.ts";

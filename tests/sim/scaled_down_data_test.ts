@@ -54,3 +54,44 @@ for (const renamed of ["n0", "n1"] as const) {
       await session.succeed(deploy);
     }));
 }
+
+Deno.test("a replica that cannot return to its data needs a confirmation, and its data is then set aside", () =>
+  SimWorld.with(async (world) => {
+    const sharing = {
+      n0: { ...nodes.n0, links: { ...nodes.n0.links, n2: nodes.n0.links.n1 } },
+      n1: node("Directory"),
+      n2: node("Directory", { properties: { single_copy: true } }),
+    };
+    const service = new Service(new Session(world, undefined), tosca(sharing));
+    const { session } = service;
+    const observe = async () => {
+      await world.sleep(5_000);
+      return (await world.observe()).programs;
+    };
+    const scale = (count: number) => service.command("service", "scale", `web0=${count}`);
+    const move = (to: string) =>
+      session.succeed(service.command("service", "move", "web0-0", "--to", to));
+    const tokensOf = (programs) => programs.map(({ data }) => data.n1).sort();
+    await session.succeed(await service.write(sharing));
+    const first = await observe();
+    const [from, to] = [first[0].host, first[0].host === "h2" ? "h3" : "h2"];
+    await session.succeed(scale(1));
+    await move(to);
+
+    const { errors, stderr } = await session.run(scale(2));
+    deepEqual(errors, ["PLAN_DATA_EMPTY"]);
+    match(stderr, /web0-1 of "shop" would start without the data in data1-1/);
+    await move(from);
+    await session.succeed(scale(2));
+    deepEqual(tokensOf(await observe()), tokensOf(first));
+
+    await session.succeed(scale(1));
+    await move(to);
+    await session.succeed([...scale(2), "--confirm"]);
+    await observe();
+    match(
+      (await session.run(["data", "list"])).stdout,
+      new RegExp(`data1-1 .*${from} .*set aside`),
+    );
+    await move(from);
+  }));

@@ -2,6 +2,7 @@ import type { CurrentService } from "./current_service.ts";
 import { mayHoldData } from "../instances/held_data.ts";
 import type { Instance } from "../instances/instance.ts";
 import { portsClaimedBy, portsHeldBy } from "../instances/ports.ts";
+import { isSuperseded } from "../instances/superseded_data.ts";
 import type { InstanceChange, ServicePlanInput } from "./service_plan.ts";
 
 /**
@@ -76,12 +77,15 @@ class RemovalPlanner {
     }
   }
 
-  /** Removes the data that was retained for returning instances, if no node in the graph can use the data any more. */
+  /** Removes the data that was retained for returning instances, if no node in the graph can use the data any more, or if the instances return on another host. */
   removeUnusedData(): void {
     const known = new Set([...this.#wantedPlaces, ...this.instances.map(placeOf)]);
-    for (const { directory, host } of this.#input.held ?? []) {
-      const { id, vertex, index, plugin, pluginDigest } = directory;
-      const isKept = known.has(placeOf({ id, host })) || this.#mayRetain(vertex);
+    const wanted = [...this.#wanted.values()];
+    for (const held of this.#input.held ?? []) {
+      const { directory: { id, vertex, index, plugin, pluginDigest }, host } = held;
+      const isKept = known.has(placeOf({ id, host })) ||
+        this.#mayRetain(vertex) &&
+          (this.#current.instances.has(id) || !isSuperseded(held, this.#input.clout!, wanted));
       if (isKept || !this.#awaitsAcknowledgement(host)) continue;
       // Increase the removal's version (`epoch`). Otherwise the host's acknowledgement of an earlier removal, which kept
       // the data, would count for this removal.

@@ -94,7 +94,7 @@ async function move(service: Service, { node }: Operation): Promise<boolean> {
 
 async function scale(service: Service, { node, replicas = 1 }: Operation): Promise<boolean> {
   const args = service.command("service", "scale", `${service.name(node)}=${replicas}`);
-  if (!await service.isAccepted(args, await service.session.run(args), "operations")) return false;
+  if (!await service.isAccepted(args, await service.change(args), "operations")) return false;
   const path = [node, "policies", "Redundancy"];
   service.current = withChanges(service.current, [{
     path,

@@ -235,9 +235,11 @@ function rolloutOptions({ parallel, pause, minUptime, rollback }: RolloutFlags) 
   };
 }
 
+export type ScaleFlags = PlannedFlags & VerboseFlags & { readonly confirm?: boolean };
+
 export async function scaleService(
   env: CliEnvironment,
-  flags: PlannedFlags & VerboseFlags,
+  flags: ScaleFlags,
   name: string,
   ...counts: readonly string[]
 ): Promise<number> {
@@ -254,7 +256,12 @@ export async function scaleService(
     withAgent(
       env,
       flags,
-      (client) => whilePlanning(env, ref, client.call("deploy", { path, body: { scale } })),
+      (client) =>
+        whilePlanning(
+          env,
+          ref,
+          client.call("deploy", { path, body: { scale, ...confirmField(flags) } }),
+        ),
     ),
   );
   return await reportChange(env, flags, ref, answer, { isRelease: true });

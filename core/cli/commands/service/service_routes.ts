@@ -1,5 +1,5 @@
 import { command, group } from "../../parser/command.ts";
-import type { DeleteFlags, DeployFlags, UpdateFlags } from "./deploy.ts";
+import type { DeleteFlags, DeployFlags, ScaleFlags, UpdateFlags } from "./deploy.ts";
 import type { ExecFlags } from "./exec.ts";
 import type { RollbackFlags } from "./history.ts";
 import type { LogFlags } from "./logs.ts";
@@ -134,13 +134,13 @@ const update = command<UpdateFlags, [string, string?]>({
   },
 });
 
-const scale = command<PlannedFlags & VerboseFlags, [string, ...string[]]>({
+const scale = command<ScaleFlags, [string, ...string[]]>({
   brief: "Set the number of instances for each node",
   usage: ["NAME NODE=COUNT..."],
   details: "The counts stay until you deploy the service from a template again.",
   load: async () => (await import("./deploy.ts")).scaleService,
   parameters: {
-    flags: { ...plannedFlags, verbose: verboseFlag },
+    flags: { ...plannedFlags, verbose: verboseFlag, confirm: confirmEmptyFlag },
     aliases: serviceOutputAliases,
     positional: {
       kind: "array",

@@ -21,8 +21,8 @@ PLAN_REFUSED:
 PLAN_DATA_EMPTY:
   cause: >-
     The new template renames, removes or replaces a directory that holds data, or mounts another
-    directory in its place, so a program would start without that data. The change is refused unless
-    you confirm it.
+    directory in its place, so a program would start without that data. Or a replica that was scaled
+    down cannot return to the host that has its data. The change is refused unless you confirm it.
   fix: >-
     To keep the data, keep the names of the Directory node and of the nodes that use it. To start
     without the data, repeat the command with `--confirm`. The data of a removed node is set aside

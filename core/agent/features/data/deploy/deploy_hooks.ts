@@ -34,7 +34,7 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
           draft.isAsBefore ? [] : await returningData(store, state, clout),
           isRequested,
         ),
-        ...emptiedIdleData(state, clout),
+        ...emptiedIdleData(state, clout, instances),
         ...await missedKeptData(store, { ...draft, instances }),
         ...isRequested ? await sharedPathWarnings(store, { ...draft, instances }) : [],
       ];

@@ -3,6 +3,8 @@ import { formatServiceRef, type Problem, problem, sameJson } from "../../../../b
 import type { Clout } from "../../../../clout/mod.ts";
 import {
   type HeldData,
+  type Instance,
+  isSuperseded,
   mayHoldData,
   newestByUser,
   nodesOnEachHost,
@@ -47,10 +49,13 @@ export function idleDataOn(state: ServiceState, host: { id: string; name: string
   });
 }
 
-/** Returns a warning for each idle directory that its replica would no longer find, because one of their nodes is renamed. */
-export function emptiedIdleData(state: ServiceState, clout: Clout): Problem[] {
+/** Returns a warning for each idle directory that its replica would no longer find, because of a rename or of the replica's new host. */
+export function emptiedIdleData(
+  state: ServiceState,
+  clout: Clout,
+  planned: readonly Instance[],
+): Problem[] {
   const current = state.graph?.spec.clout;
-  if (current === clout) return [];
   const isRenamed = ({ directory, users }: HeldData): boolean => {
     const hasUser = users.some((id) => hasNodeOf(clout, id));
     if (clout.vertexes.has(directory.vertex)) {
@@ -66,21 +71,34 @@ export function emptiedIdleData(state: ServiceState, clout: Clout): Problem[] {
           mayHoldData(each) && sameJson(each.properties.get("path"), path)
         );
   };
-  return idleData(state).filter(isRenamed).map(({ directory, host, users }) =>
-    problem("PLAN_DATA_EMPTY", {
-      severity: "warning",
-      what: `${users.join(", ")} of "${
-        formatServiceRef(state.ref)
-      }" would start without the data in ${directory.id}`,
-      where: { host, subject: directory.id },
-      why:
-        "The data is kept after a scale-down, under the old names of its node and of the nodes that use it",
-      fix: [
-        "To keep the data, scale up before this change, or keep the names of the nodes",
-        "To start without the data, repeat the command with --confirm. The data of a removed node is set aside",
-      ].join("\n"),
-    })
-  );
+  const service = formatServiceRef(state.ref);
+  return idleData(state).flatMap((idle) => {
+    const { directory: { id }, host, users } = idle;
+    const warn = (why: string, keep: string, setAside: string): Problem =>
+      problem("PLAN_DATA_EMPTY", {
+        severity: "warning",
+        what: `${users.join(", ")} of "${service}" would start without the data in ${id}`,
+        where: { host, subject: id },
+        why,
+        fix: [
+          `To keep the data, ${keep}`,
+          `To start without the data, repeat the command with --confirm. ${setAside} is set aside`,
+        ].join("\n"),
+      });
+    if (isSuperseded(idle, clout, planned)) {
+      return warn(
+        `The data is kept on host "${host}" after a scale-down, but other data binds the replica to another host`,
+        `first move the other replicas back: khutulun service move ${service} INSTANCE --to ${host}`,
+        "The kept data",
+      );
+    }
+    if (current === clout || !isRenamed(idle)) return [];
+    return warn(
+      "The data is kept after a scale-down, under the old names of its node and of the nodes that use it",
+      "scale up before this change, or keep the names of the nodes",
+      "The data of a removed node",
+    );
+  });
 }
 
 function hasNodeOf({ vertexes }: Clout, instance: string): boolean {
