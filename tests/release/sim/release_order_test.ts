@@ -1,8 +1,8 @@
 /** Tests that a release changes no program before its migration has succeeded, on any host. */
 import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
-import type { Program } from "../../core/sim/mod.ts";
-import { ComposeHost } from "../support/cli/compose_host.ts";
-import type { ContainerCluster } from "../support/simulation/container_cluster.ts";
+import type { Program } from "../../../core/sim/mod.ts";
+import { ComposeHost } from "../../support/cli/compose_host.ts";
+import type { ContainerCluster } from "../../support/simulation/container_cluster.ts";
 
 const migrationMs = 20_000;
 

@@ -1,7 +1,11 @@
 /** The removal of programs that have lifecycle scripts. */
 import { deepEqual, ok } from "node:assert/strict";
-import { ScriptedCluster, scriptsFor, templateOf } from "../support/simulation/scripted_cluster.ts";
-import { refOf } from "../support/simulation/web_cluster.ts";
+import {
+  ScriptedCluster,
+  scriptsFor,
+  templateOf,
+} from "../../support/simulation/scripted_cluster.ts";
+import { refOf } from "../../support/simulation/web_cluster.ts";
 
 const shop = refOf("shop");
 

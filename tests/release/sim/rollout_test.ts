@@ -1,7 +1,6 @@
 /** Rollouts to so many hosts that each host reads only its own status. */
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { RolloutCluster } from "../support/cluster/rollout_cluster.ts";
-import { testSize } from "../support/test_size.ts";
+import { RolloutCluster } from "../../support/cluster/rollout_cluster.ts";
 
 /** A quarter of the replicas are updated at once. */
 const [hosts, parallel] = [12, 3];
@@ -22,7 +21,7 @@ const updatedCount = (rollout: RolloutCluster) =>
 
 Deno.test("the file operations of a host do not grow with the cluster", async () => {
   const counts = [];
-  for (const size of [10, testSize({ sample: 24, full: 60 })]) {
+  for (const size of [10, 60]) {
     using rollout = await RolloutCluster.start(size);
     counts.push([
       await rollout.countOperations("v1"),

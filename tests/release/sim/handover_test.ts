@@ -1,10 +1,13 @@
 /** A renamed node hands its sites, ports and clients over to its successor. */
 import { deepEqual, equal, match } from "node:assert/strict";
-import { formatPlan } from "../../core/cli/render/plan.ts";
-import { ScriptedCluster, scriptsFor, templateOf } from "../support/simulation/scripted_cluster.ts";
-import { routesOn, siteFrontTemplate } from "../support/simulation/site_cluster.ts";
-import { refOf } from "../support/simulation/web_cluster.ts";
-import { testSize } from "../support/test_size.ts";
+import { formatPlan } from "../../../core/cli/render/plan.ts";
+import {
+  ScriptedCluster,
+  scriptsFor,
+  templateOf,
+} from "../../support/simulation/scripted_cluster.ts";
+import { routesOn, siteFrontTemplate } from "../../support/simulation/site_cluster.ts";
+import { refOf } from "../../support/simulation/web_cluster.ts";
 
 const site = "shop.example.org";
 
@@ -83,12 +86,7 @@ const renames: Record<string, readonly [Options, Options, string[]]> = {
   ],
 };
 
-for (
-  const [how, [before, after, expected]] of Object.entries(renames).slice(
-    0,
-    testSize({ sample: 2, full: Infinity }),
-  )
-) {
+for (const [how, [before, after, expected]] of Object.entries(renames)) {
   Deno.test(`a renamed process that ${how} loses no request`, async () => {
     await withShop(shopTemplate("web", before), async (cluster, lost) => {
       const { problems, progress } = await cluster.deploy(shopTemplate("app", after));

@@ -1,8 +1,8 @@
 /** Tests that a changed package file is an ordinary update of the programs that use the package. */
 import { deepEqual, equal, match } from "node:assert/strict";
-import type { FakeCommand, FakeMachine, Program } from "../../core/sim/mod.ts";
-import { ComposeHost } from "../support/cli/compose_host.ts";
-import type { ContainerCluster } from "../support/simulation/container_cluster.ts";
+import type { FakeCommand, FakeMachine, Program } from "../../../core/sim/mod.ts";
+import { ComposeHost } from "../../support/cli/compose_host.ts";
+import type { ContainerCluster } from "../../support/simulation/container_cluster.ts";
 
 function template({ name = "acme", more = "" } = {}): string {
   return `tosca_definitions_version: tosca_2_0
