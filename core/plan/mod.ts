@@ -6,11 +6,12 @@
  * - `instances/`: expands nodes into instances, and resolves their relationships.
  * - `placement/`: chooses a host and claims for each instance.
  * - `steps/`: `Step`, and `arrangeHostPlan`, which orders the steps of one host.
+ * - `impact/`: `computeImpact`, which compares what users depend on before and after a change.
  * - `graph/`, `policies/`: read and validate node types and policies.
  * - `schedules/`: systemd calendar expressions for jobs and backups.
  * - `runtime/`: decisions for running services, such as failover, rolling updates and workflow progress.
  */
-export { markDowntime, markInterruptions } from "./service/downtime.ts";
+export { markDowntime, markInterruptions, restartingInPlace } from "./service/downtime.ts";
 export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./policies/backups.ts";
 export { withCertificateChanges } from "./service/certificate_changes.ts";
 export {
@@ -193,3 +194,19 @@ export { withQualifiedReferences } from "./graph/inner_references.ts";
 export { withApplicableTargets } from "./policies/substituted_targets.ts";
 export { portsClaimedBy, portsHeldBy } from "./instances/ports.ts";
 export { isTrusted } from "./graph/trusted.ts";
+export { computeImpact, type Impact } from "./impact/impact.ts";
+export { type ImpactEntry, impactKinds } from "./impact/entries.ts";
+export type { Rollout } from "./impact/downtime_impact.ts";
+export type {
+  DirectoryFact,
+  DirectoryUser,
+  Facts,
+  FactsChange,
+  Need,
+  PortFact,
+  ProgramFact,
+  Provision,
+  RouteFact,
+} from "./impact/facts.ts";
+export { pathWordsIn } from "./impact/path_words.ts";
+export { coversPath } from "./impact/site_impact.ts";

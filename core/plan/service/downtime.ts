@@ -73,8 +73,7 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
   const { carriesRequests, changes, clout, instances, serving, whyNotDrained } = input;
   const running = instances.filter(({ want }) => want === "running");
   const servingIds = new Set(serving.map(({ id }) => id));
-  const stops = stoppingIds(input).intersection(servingIds)
-    .difference(new Set(running.map(({ replaces }) => replaces)));
+  const stops = restartingInPlace(input);
   const arriving = new Set(
     changes.filter(({ change }) => change === "create" || change === "move").map(({ id }) => id),
   );
@@ -120,6 +119,13 @@ export function markInterruptions(input: MarkInterruptionsInput): readonly Insta
       ? { ...each, interrupts: [...clients.values()] }
       : each;
   });
+}
+
+/** Returns the ids of the serving replicas that stop, except those that a surge replica replaces. */
+export function restartingInPlace(input: Omit<MarkDowntimeInput, "rules">): ReadonlySet<string> {
+  const running = input.instances.filter(({ want }) => want === "running");
+  return stoppingIds(input).intersection(new Set(input.serving.map(({ id }) => id)))
+    .difference(new Set(running.map(({ replaces }) => replaces)));
 }
 
 /** Returns the ids of the instances that stop before their new version starts. */

@@ -1,0 +1,123 @@
+/** The input of `computeImpact`: the state of the affected part of the cluster before and after a change, as plain data. */
+import type { ConfiguredSite, Problem, ServiceRef } from "../../base/mod.ts";
+
+/** The facts of one side of a change. */
+export interface Facts {
+  readonly programs: readonly ProgramFact[];
+  readonly directories: readonly DirectoryFact[];
+  /** The sites of the changed service, and the sites of other services with overlapping names. */
+  readonly routes: readonly RouteFact[];
+  readonly ports: readonly PortFact[];
+  readonly provisions: readonly Provision[];
+  /** The directory nodes that have scheduled backups. */
+  readonly backups: readonly string[];
+}
+
+/** One feature's contribution to the input. */
+export interface FactsChange {
+  readonly before?: Partial<Facts>;
+  readonly after?: Partial<Facts>;
+  readonly needs?: readonly Need[];
+  /** A sentence for each check that could not run. */
+  readonly unknown?: readonly string[];
+}
+
+/** A program of the changed service. */
+export interface ProgramFact {
+  /** An instance id, or the node's name for an entry that represents all present and future replicas. */
+  readonly id: string;
+  readonly node: string;
+  /** The pod or container in which the program runs, or else its own node. */
+  readonly outermost: string;
+  /** The image without its tag, by which a renamed container is recognised. */
+  readonly image?: string;
+  /** The words of the program's settings that contain a path, each after the name of its setting. */
+  readonly pathWords: readonly string[];
+}
+
+export interface DirectoryFact {
+  /** An instance id, or the node's name for a directory on shared storage. */
+  readonly id: string;
+  readonly vertex: string;
+  readonly index: number;
+  readonly host?: string;
+  readonly users: readonly DirectoryUser[];
+  /** Identifies the data in the directory. After a change, the list is empty if the directory has none of the earlier data. */
+  readonly data: readonly string[];
+  /** Before a change: the path of the data on its host, if known. */
+  readonly location?: string;
+  /** Before a change: the parts of the problem that reports the loss of this data, if they differ from the default. */
+  readonly loss?: Partial<Pick<Problem, "code" | "what" | "why" | "fix">>;
+  /** After a change: a renamed program may get this directory instead of its own. An `earlier` directory has older data. */
+  readonly replacement?: "empty" | "earlier";
+}
+
+export interface DirectoryUser {
+  /** The id of a `ProgramFact`. */
+  readonly program: string;
+  /** The path at which the program finds the directory. Absent if Khutulun passes the path to the program. */
+  readonly path?: string;
+  /** The path is a mount point in a container. */
+  readonly isMounted?: boolean;
+}
+
+export interface RouteFact extends ConfiguredSite {
+  readonly owner: ServiceRef;
+  /** The nodes of the changed service that serve the site. */
+  readonly nodes?: readonly string[];
+  /** No replica of the site is meant to run. */
+  readonly isDown?: boolean;
+}
+
+export interface PortFact {
+  readonly node: string;
+  /** The node that reserves the port. */
+  readonly program: string;
+  /** The protocol with the fixed number, or with the number inside the container, by which a renamed port is recognised. */
+  readonly number?: string;
+  /** Absent if only the host's own firewall applies. */
+  readonly openTo?: readonly string[];
+}
+
+/** Something that other services can depend on. */
+export interface Provision {
+  readonly key: string;
+  /** An address, or the identity of a password. Clients keep an earlier value until they restart or are deployed. */
+  readonly value?: string;
+  /** Set if the provision exists but does not work, as in "is stopped". */
+  readonly pause?: string;
+}
+
+/** A dependency on the provisions with the given keys. */
+export interface Need {
+  readonly kind: "account" | "server" | "front" | "address" | "secret";
+  readonly keys: readonly string[];
+  /** Absent if no service has the need, as for a secret that an administrator has set. */
+  readonly client?: ServiceRef;
+  /** The node of the changed service that provides it. */
+  readonly node?: string;
+  readonly account?: string;
+  /** The name of the secret, or the floating address. */
+  readonly name?: string;
+  /** The origin of a secret, for a need without a client. */
+  readonly why?: string;
+  readonly sites?: readonly string[];
+  /** The client has the server's address in its settings, so the client restarts if the address changes. */
+  readonly readsAddress?: boolean;
+  /** The replicas whose restart interrupts the client, because the client cannot switch to another replica. */
+  readonly boundTo?: readonly string[];
+}
+
+/** Combines the contributions to one side of a change. */
+export function mergeFacts(parts: readonly (Partial<Facts> | undefined)[]): Facts {
+  const all = <Key extends keyof Facts>(key: Key): Facts[Key][number][] =>
+    parts.flatMap((each): readonly Facts[Key][number][] => each?.[key] ?? []);
+  return {
+    programs: all("programs"),
+    directories: all("directories"),
+    routes: all("routes"),
+    ports: all("ports"),
+    provisions: all("provisions"),
+    backups: all("backups"),
+  };
+}

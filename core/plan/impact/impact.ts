@@ -1,0 +1,108 @@
+/**
+ * Computes the impact of a change: what it takes away, and from whom. The function compares facts, and knows no command, so that one
+ * rule covers every way to cause a harm.
+ */
+import { formatServiceRef, type Problem, problem, stableJson } from "../../base/mod.ts";
+import { dataImpact } from "./data_impact.ts";
+import { dependencyImpact } from "./dependency_impact.ts";
+import { downtimeImpact, type Rollout } from "./downtime_impact.ts";
+import {
+  type Consequence,
+  formatNames,
+  type ImpactEntry,
+  impactKinds,
+  type Viewpoint,
+} from "./entries.ts";
+import { type Facts, type FactsChange, mergeFacts } from "./facts.ts";
+import { portImpact } from "./port_impact.ts";
+import { siteImpact } from "./site_impact.ts";
+
+export interface ImpactInput extends Viewpoint {
+  /** The contributions of the features. */
+  readonly facts: readonly FactsChange[];
+  readonly rollout?: Rollout;
+}
+
+export interface Impact {
+  /** The harms, followed by the warnings. */
+  readonly entries: readonly ImpactEntry[];
+  /** The harms as warnings. `needsConfirmation` is true for each of them. */
+  readonly problems: readonly Problem[];
+}
+
+/** The limit for the entries of one kind and level. A front can have thousands of clients. */
+const entriesOfKindMax = 20;
+/** The limit for the clients that one problem names. */
+const clientLinesMax = 10;
+
+export function computeImpact({ facts, rollout, ...viewpoint }: ImpactInput): Impact {
+  const before = mergeFacts(facts.map((each) => each.before));
+  const after = mergeFacts(facts.map((each) => each.after));
+  const needs = facts.flatMap((each) => each.needs ?? []);
+  const found = [
+    ...dataImpact(before, after, viewpoint),
+    ...siteImpact(before, after, viewpoint),
+    ...portImpact(before, after),
+    ...withoutLostServersOfAccounts(dependencyImpact(before, after, needs, viewpoint)),
+    ...rollout ? downtimeImpact(after, needs, rollout, viewpoint) : [],
+    ...backupImpact(before, after),
+    ...facts.flatMap(({ unknown = [] }) => unknown)
+      .map((message): Consequence => ({ level: "warning", kind: "unknown", message })),
+  ];
+  const all = arrange(found);
+  const harms = all.filter(({ level }) => level === "harm");
+  return {
+    entries: all.map(({ problem: _, ...entry }) => entry),
+    problems: problemsOf(harms, viewpoint),
+  };
+}
+
+/** A client that loses its account need not be listed again for the account's server. */
+function withoutLostServersOfAccounts(all: readonly Consequence[]): Consequence[] {
+  const keyOf = ({ account, client, node }: Consequence): string => `${client} ${node} ${account}`;
+  const lost = new Set(all.filter(({ kind }) => kind === "account").map(keyOf));
+  return all.filter((each) => each.kind !== "server" || !lost.has(keyOf(each)));
+}
+
+function backupImpact(before: Facts, after: Facts): Consequence[] {
+  return before.backups.filter((node) => !after.backups.includes(node)).map((node) => (
+    { level: "warning", kind: "backup", node, message: `The scheduled backups of "${node}" end` }
+  ));
+}
+
+/** Removes duplicates, sorts by level and kind, and summarises long lists. */
+function arrange(found: readonly Consequence[]): Consequence[] {
+  const unique = new Map(found.map((each) => [stableJson(each), each]));
+  const rankOf = ({ kind, level }: Consequence): number =>
+    impactKinds.indexOf(kind) + (level === "harm" ? 0 : impactKinds.length);
+  const groups = [...Map.groupBy(unique.values(), rankOf)].sort(([a], [b]) => a - b);
+  return groups.flatMap(([, same]) => {
+    if (same.length <= entriesOfKindMax) return same;
+    const [{ code, kind, level }, ...others] = same.slice(entriesOfKindMax);
+    const message = `… and ${others.length + 1} more of this kind`;
+    return [...same.slice(0, entriesOfKindMax), { level, kind, message, ...(code && { code }) }];
+  });
+}
+
+/** Returns one problem for all clients, and one for each other harm. */
+function problemsOf(harms: readonly Consequence[], { ref }: Viewpoint): Problem[] {
+  const detailed = harms.filter((each) => each.problem);
+  const clients = detailed.filter(({ code }) => code === "AGENT_SERVICE_USED");
+  const others = detailed.filter((each) => !clients.includes(each)).map((each) =>
+    problem(each.code!, { severity: "warning", what: each.message, ...each.problem })
+  );
+  if (clients.length === 0) return others;
+  const lines = clients.slice(0, clientLinesMax).map(({ message }) => message);
+  const names = formatNames(clients.flatMap(({ client }) => client ? `"${client}"` : []));
+  return [
+    ...others,
+    problem("AGENT_SERVICE_USED", {
+      severity: "warning",
+      what: `Other services would lose their use of "${formatServiceRef(ref)}"${
+        names && `: ${names}`
+      }`,
+      why: [...lines, ...clients.length > lines.length ? ["… and more"] : []].join("\n"),
+      fix: clients[0].problem!.fix,
+    }),
+  ];
+}
