@@ -96,6 +96,7 @@ export function needsConfirmation({ code }: Problem): boolean {
     "PLAN_DATA_UNCOPIED",
     "PLAN_SECRET_REPLACED",
     "PLAN_SITE_PUBLIC",
+    "AGENT_SERVICE_USED",
     "CLI_PRUNE_MANY",
   ].includes(code);
 }

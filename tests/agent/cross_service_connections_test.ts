@@ -121,8 +121,9 @@ Deno.test("a program receives the current replicas of a node in another service 
   const ref = { namespace: "default", service: "warehouse" };
   const remove = (options: DeleteOptions) =>
     host.clock.run(
-      agent.handlers.services.delete(ref, options).then(({ changed }) => changed, (error) =>
-        error.problem.code),
+      agent.handlers.services.delete(ref, options).then(({ changed, problems }) =>
+        changed || problems[0].code
+      ),
     );
   equal(await remove({}), "AGENT_SERVICE_USED");
   equal(await remove({ confirm: true }), true);

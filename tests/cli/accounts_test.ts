@@ -85,8 +85,12 @@ Deno.test("another namespace gets only the granted account, until the grant ends
     }
     equal((await deploy("team/db", "default/db/wiki")).code, 0, it.output);
     deepEqual(values(), ['URL="sql://wiki:open%2Fses%40me@10.0.0.1:5432/one"']);
-    match((await it.run("service delete db")).stderr, /Other services connect to it: .*team\/db/);
-    await it.succeed("service update db -i teams=[]");
+    match((await it.run("service delete db")).stderr, /AGENT_SERVICE_USED[^]*team\/db/);
+    match(
+      (await it.run("service update db -i teams=[]")).stderr,
+      /"team\/db" loses the account "wiki"/,
+    );
+    await it.succeed("service update db -i teams=[] --confirm");
     match((await it.run("why db -n team")).stdout, /no such account is granted/i);
   }));
 

@@ -21,6 +21,7 @@ Deno.test("compose: an edit that would take the data from a mount point is refus
     const edits = [
       compose(mounts, db),
       compose(mounts.replace("db:/d, db-data:/e", "db:/e, db-data:/d")),
+      compose(mounts.replace("db:/d,", "db:/new,")),
       compose(`${mounts}, /one/data`),
       compose(`${mounts}, ../one/x:/h`),
       compose(`${mounts}, data:/h`),
@@ -45,8 +46,8 @@ Deno.test("compose: an edit that keeps the data of each mount needs no confirmat
       "data:/d, ./pg/state:/a",
       "./data:/e, data:/d, ./pg/state:/a",
       "./data:/e, data:/d, ./pg/state:/a, ./redis/state:/b",
-      "./data:/e, data:/new, ./pg/state:/a, ./redis/state:/b",
-      "./data:/e, data:/new, ./pg/state:/a, ./redis/state:/b, ./data/live:/c:ro",
+      "./data:/e, data:/d, data:/new, ./pg/state:/a, ./redis/state:/b",
+      "./data:/e, data:/d, data:/new, ./pg/state:/a, ./redis/state:/b, ./data/live:/c:ro",
     ];
     for (const mounts of edits) {
       cluster.files["compose.yaml"] = compose(mounts);

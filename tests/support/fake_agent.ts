@@ -653,11 +653,11 @@ export function fakeAgent(
   } as ApiHandlers & { readonly calls: unknown[][] };
 }
 
-/** Removes the `by` field from a recorded argument if the caller is the local administrator, as in nearly all tests. */
+/** Removes the caller from a recorded argument if the caller is the local administrator, as in nearly all tests. */
 function withoutLocal(arg: unknown): unknown {
-  if ((arg as { by?: unknown } | undefined)?.by !== "admin:local") return arg;
-  const { by: _, ...rest } = arg as { by: string };
-  return rest;
+  const { by, viewer, ...rest } = (arg ?? {}) as { by?: string; viewer?: { namespaces?: unknown } };
+  const isLocal = by === "admin:local" || by === undefined && viewer && !viewer.namespaces;
+  return isLocal ? rest : arg;
 }
 
 /** Returns fake handlers for tokens, keys, secrets and auditing. `audited` returns the entries passed to `audit`. */

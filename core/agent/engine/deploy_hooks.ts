@@ -1,7 +1,7 @@
 /** The extension points of a deploy. They run for every new generation, including failovers and rollbacks. */
 import type { Problem, ServiceRef } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
-import type { HostPlan, Instance } from "../../plan/mod.ts";
+import type { FactsChange, HostPlan, Instance } from "../../plan/mod.ts";
 import type { SecretRef } from "../../store/mod.ts";
 import type { ArtifactIndex } from "../services/items/snapshots.ts";
 import type { PluginResolver } from "../services/packages/plugin_resolver.ts";
@@ -33,6 +33,27 @@ export interface ValidatedDraft extends Omit<PlannedGeneration, "instances"> {
   readonly isRequested: boolean;
 }
 
+/** A version of a service. */
+export type PlacedGraph = Pick<PlannedGeneration, "clout" | "instances">;
+
+/** A change whose impact is computed. */
+export interface AssessedChange extends Pick<ValidatedDraft, "state" | "secrets"> {
+  /** Absent if the service is new, or is being deleted. */
+  readonly before?: PlacedGraph;
+  /** Absent if the change deletes or ejects the service. */
+  readonly after?: PlacedGraph;
+  /** See `ValidatedDraft`. */
+  readonly isRequested?: boolean;
+  /** The programs keep running without Khutulun. */
+  readonly isEject?: boolean;
+  /** The services that are deleted together with this service, whose sites and needs therefore end too. */
+  readonly leaving?: readonly ServiceRef[];
+  /** The serving replicas that stop before their new version starts. */
+  readonly restarting?: ReadonlySet<string>;
+  /** Nobody sees the warnings, as in a failover. A feature then reads other services only if they may lose something. */
+  readonly isUnattended?: boolean;
+}
+
 export type CommitResult =
   | { readonly outcome: "written" | "failed" } & PlannedGeneration
   | {
@@ -48,6 +69,11 @@ export interface DeployHooks {
    * and hosts, and again after each placement.
    */
   validate?(draft: ValidatedDraft): Promise<readonly Problem[]>;
+  /**
+   * Returns what the service provides before and after a change, and what other services need of that. Decides nothing, and reads
+   * only the affected services.
+   */
+  facts?(change: AssessedChange): Promise<FactsChange | readonly FactsChange[]>;
   /** Stores what the graph needs, just before the graph is written. An exception ends the deploy. */
   reserve?(draft: PlannedGeneration, by: string): Promise<void>;
   /**

@@ -60,6 +60,7 @@ import {
 } from "./deploy/requests.ts";
 import { rollBackTo } from "./deploy/rollbacks.ts";
 import { renderScript } from "./deploy/script.ts";
+import type { Viewed } from "./impact/assessment.ts";
 import type { Kernel } from "./mod.ts";
 import { lacksResources, nameHolders } from "./deploy/reservation_holders.ts";
 
@@ -85,7 +86,7 @@ export function engineHandlers(kernel: Kernel) {
         if (error) throw new ProblemError(error);
         return { script: renderScript(hosts, hasSecretInputs) };
       },
-      eject: (ref: ServiceRef, options: EjectOptions & RequestedBy) =>
+      eject: (ref: ServiceRef, options: EjectOptions & RequestedBy & Viewed) =>
         ejectService(kernel, deployer, ref, options),
       compare: (ref: ServiceRef, request: CompareRequest) => compareRequest(store, ref, request),
       nameHolders: (problems: readonly Problem[], namespaces?: readonly string[]) =>
@@ -98,7 +99,7 @@ export function engineHandlers(kernel: Kernel) {
           )
           : undefined,
       history: (ref: ServiceRef) => readHistory(store, ref),
-      rollback: (ref: ServiceRef, options: RollbackOptions & RequestedBy) =>
+      rollback: (ref: ServiceRef, options: RollbackOptions & RequestedBy & Viewed) =>
         rollBackTo(kernel, deployer, ref, options),
     }),
     folders: isolation.guardAll({
@@ -130,6 +131,10 @@ function withoutValues(plan: ServicePlan): ServicePlan {
     reasons: each.reasons.map((reason) => reason.split(": ")[0]),
   }));
   return { ...plan, changes };
+}
+
+function callerOf({ by, namespaces }: CallContext): RequestedBy & Viewed {
+  return { by, viewer: { namespaces } };
 }
 
 async function withHolders<Answer extends { readonly problems: readonly Problem[] }>(
@@ -172,7 +177,7 @@ export const engineOperations = {
       return await withHolders(
         agent,
         call,
-        await agent.services.deploy({ ref: refOf(path), ...body, by: call.by }),
+        await agent.services.deploy({ ref: refOf(path), ...body, ...callerOf(call) }),
       );
     },
   }),
@@ -181,15 +186,17 @@ export const engineOperations = {
     path: servicePath,
     query: deleteQuery,
     ...changesService,
-    handle: (agent, { path, query }, { by }) =>
-      agent.services.delete(refOf(path), { ...query, by }),
+    handle: (agent, { path, query }, call) =>
+      agent.services.delete(refOf(path), { ...query, ...callerOf(call) }),
   }),
   eject: operation({
     access: { role: "admin" },
     path: servicePath,
     body: z.strictObject({ confirm: z.boolean().optional(), dryRun: z.boolean().optional() }),
     response: ejectAnswer,
-    handle: (agent, { path, body }, { by }) => agent.services.eject(refOf(path), { ...body, by }),
+    failsOnErrors: true,
+    handle: (agent, { path, body }, call) =>
+      agent.services.eject(refOf(path), { ...body, ...callerOf(call) }),
   }),
   plan: operation({
     access: { role: "reader", scope: "namespace" },
@@ -203,7 +210,7 @@ export const engineOperations = {
       return await withHolders(
         agent,
         call,
-        await agent.services.plan({ ref: refOf(path), ...body }),
+        await agent.services.plan({ ref: refOf(path), ...body, viewer: callerOf(call).viewer }),
       );
     },
   }),
@@ -238,38 +245,40 @@ export const engineOperations = {
     path: servicePath,
     body: rollbackOptions,
     ...changesService,
-    handle: (agent, { path, body }, { by }) =>
-      agent.services.rollback(refOf(path), { ...body, by }),
+    handle: (agent, { path, body }, call) =>
+      agent.services.rollback(refOf(path), { ...body, ...callerOf(call) }),
   }),
   continueUpdate: operation({
     access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: continueOptions,
     ...changesService,
-    handle: (agent, { path, body }, { by }) =>
-      agent.services.continueUpdate(refOf(path), { ...body, by }),
+    handle: (agent, { path, body }, call) =>
+      agent.services.continueUpdate(refOf(path), { ...body, ...callerOf(call) }),
   }),
   restart: operation({
     access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: restartOptions,
     ...operatesService,
-    handle: (agent, { path, body: { instances = [], ...planned } }, { by }) =>
-      agent.services.restart(refOf(path), instances, { ...planned, by }),
+    handle: (agent, { path, body: { instances = [], ...planned } }, call) =>
+      agent.services.restart(refOf(path), instances, { ...planned, ...callerOf(call) }),
   }),
   stop: operation({
     access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: stopOptions,
     ...operatesService,
-    handle: (agent, { path, body }, { by }) => agent.services.stop(refOf(path), { ...body, by }),
+    handle: (agent, { path, body }, call) =>
+      agent.services.stop(refOf(path), { ...body, ...callerOf(call) }),
   }),
   start: operation({
     access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: stopOptions,
     ...operatesService,
-    handle: (agent, { path, body }, { by }) => agent.services.start(refOf(path), { ...body, by }),
+    handle: (agent, { path, body }, call) =>
+      agent.services.start(refOf(path), { ...body, ...callerOf(call) }),
   }),
   folders: operation({
     access: { role: "viewer", scope: "filtered" },

@@ -200,10 +200,11 @@ Deno.test("ApiServer passes the authenticated remote caller to handlers, and ign
   await client.call("deploy", { path: hello, body: { scale: { web: 2 } } });
   await client.call("rollback", { path: hello, body: {} });
   await client.call("delete", { path: hello, query: {} });
+  const jane = { by: "admin:jane", viewer: { namespaces: undefined } };
   assert.deepEqual(agent.calls, [
-    ["services.deploy", { ref, scale: { web: 2 }, by: "admin:jane" }],
-    ["services.rollback", ref, { by: "admin:jane" }],
-    ["services.delete", ref, { by: "admin:jane" }],
+    ["services.deploy", { ref, scale: { web: 2 }, ...jane }],
+    ["services.rollback", ref, jane],
+    ["services.delete", ref, jane],
   ]);
 });
 

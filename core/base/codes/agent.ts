@@ -43,7 +43,8 @@ export const agentCodes = {
   AGENT_REHEARSAL_LONG: "A rehearsal exceeded its time limit",
   AGENT_RESTART_LIMIT: "An instance reached the number of restarts that its policy allows",
   AGENT_SERVICE_UNKNOWN: "The service does not exist",
-  AGENT_SERVICE_USED: "The service cannot be deleted, because other services connect to it",
+  AGENT_SERVICE_USED:
+    "A change would take an account, a server or the last front from other services",
   AGENT_ACCOUNT: "A service cannot use an account of another service",
   AGENT_TEMPLATE_WARNING: "A template warns about its inputs",
   AGENT_ELSEWHERE: "A service cannot connect to a node of another service",

@@ -33,7 +33,7 @@ export const planCodes = {
   PLAN_NEVER_RUN: "A template has an operation or workflow that Khutulun does not run",
   PLAN_NOT_MADE: "A Simple Profile node or property has no effect",
   PLAN_CERTIFICATE: "A Certificate node is invalid or unused",
-  PLAN_SITE_PUBLIC: "A change would remove the allow list and the login of a site",
+  PLAN_SITE_PUBLIC: "A change would make a restricted path public",
   PLAN_SITE: "The sites of a Port are invalid",
   PLAN_SCHEDULE: "The schedule of a job or a backup is invalid",
   PLAN_CLOCK_CHANGE: "Daylight saving time affects the schedule of a job or a backup",

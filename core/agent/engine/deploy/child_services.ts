@@ -9,7 +9,11 @@ import {
 import { readControls } from "../../../plan/mod.ts";
 import { isDamaged, skipDamaged, type Store } from "../../../store/mod.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
-import { requireService, type ServiceState } from "../../services/state/service_state.ts";
+import {
+  readServiceState,
+  requireService,
+  type ServiceState,
+} from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 const readsMax = 16;
@@ -30,6 +34,22 @@ export async function childrenOf(
     });
     return found.flat();
   }
+}
+
+/** Returns the children of a service, their children, and so on. Omits damaged services. */
+export async function descendantsOf(
+  context: Pick<EngineContext, "store" | "summaries">,
+  parent: ServiceState,
+): Promise<ServiceState[]> {
+  // Replacing services can create a cycle of parent names.
+  const found = new Map([[parent.ref.service, parent]]);
+  for (const each of found.values()) {
+    for (const ref of mayHaveChildren(each) ? await childrenOf(context, each.ref) : []) {
+      const state = await readServiceState(context.store, ref).catch(skipDamaged);
+      if (state && !found.has(ref.service)) found.set(ref.service, state);
+    }
+  }
+  return [...found.values()].slice(1);
 }
 
 const deletionsMax = 8;
@@ -89,7 +109,7 @@ export async function ancestorsOf(
 
 const namedMax = 5;
 
-export function formatServiceList(refs: readonly ServiceRef[]): string {
+function formatServiceList(refs: readonly ServiceRef[]): string {
   const named = refs.slice(0, namedMax).map((each) => `"${formatServiceRef(each)}"`).join(", ");
   return refs.length > namedMax ? `${named} and ${refs.length - namedMax} more` : named;
 }

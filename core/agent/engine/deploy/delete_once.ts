@@ -1,32 +1,31 @@
 import {
-  fail,
   formatServiceRef,
+  hasErrors,
   type JsonObject,
   mapConcurrently,
   type Problem,
   requireCapability,
   sameJson,
-  type ServiceRef,
 } from "../../../base/mod.ts";
-import { externalNodesIn, planService, relativeName } from "../../../plan/mod.ts";
-import { skipDamaged, type Store } from "../../../store/mod.ts";
+import { planService } from "../../../plan/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { Assessment, type HarmPolicy, type Viewed } from "../impact/assessment.ts";
 
-import { ancestorsOf, formatServiceList } from "./child_services.ts";
+import { descendantsOf } from "./child_services.ts";
 import type { Drafter } from "./draft.ts";
 import { takeInventory } from "./inventory.ts";
 import { removals } from "./placement.ts";
-import { checkSavedPlan, toPlanView, unchangedAnswer } from "./plan_view.ts";
+import { checkSavedPlan, rolloutOf, toPlanView, unchangedAnswer } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
+import { answerFieldsOf } from "./review.ts";
 import { announceGeneration, askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
-import { possibleConsumers } from "../../services/items/find_callers.ts";
 
 const readsMax = 16;
 
-export interface Deletion extends DeleteOptions, RequestOrigin {
+export interface Deletion extends DeleteOptions, RequestOrigin, Viewed {
   /** Hosts keep the service's units and files. */
   readonly ejects?: boolean;
   /** Throws if the service must not be deleted in its current state. */
@@ -43,8 +42,7 @@ export async function deleteOnce(
   state: ServiceState,
   deletion: Deletion,
 ): Promise<DeployAnswer> {
-  const { forget = [], plan: saved, purge, confirm, dryRun, ejects, by, why, isProposed } =
-    deletion;
+  const { forget = [], plan: saved, purge, dryRun, ejects, by, why, isProposed } = deletion;
   const { store } = context;
   const { ref } = state;
   const generation = state.graph?.generation ?? 0;
@@ -55,7 +53,18 @@ export async function deleteOnce(
     await store.removeService(ref, state.graph);
     return { generation, changed: true, problems: [] };
   }
-  if (!confirm && !state.asked.spec.deleting) await refuseIfUsedByOthers(state, store);
+  const redactor = await inputRedactor(store, state);
+  const [assessment, ...ofChildren] = await assessDeletion(context, state, deletion);
+  const harms = redactor.view([assessment, ...ofChildren].flatMap((each) => each.problems));
+  if (hasErrors(harms)) {
+    // `apply` passes on no confirmation to the deletion of a server.
+    const command = `khutulun ${ejects ? "eject" : "service delete"} ${
+      formatServiceRef(ref)
+    } --confirm`;
+    const fix = `Change or delete those services first, or confirm: ${command}`;
+    const problems = harms.map((it) => it.code === "AGENT_SERVICE_USED" ? { ...it, fix } : it);
+    return { generation, changed: false, problems };
+  }
   for (const host of deletion.volumes ? new Set(heldData(state).map(({ host }) => host)) : []) {
     const spec = await store.host(host).read();
     if (spec) {
@@ -88,14 +97,18 @@ export async function deleteOnce(
     return unchangedAnswer(state, deletion);
   }
   const hosts = isEjected ? [] : await drafter.removalPlans(state, instances);
-  const redactor = await inputRedactor(store, state);
   // An error would mean a refusal. A host that cannot plan its removal must not block the deletion, and retries.
-  const problems = redactor.view([...service.problems, ...hosts.flatMap((each) => each.problems)])
+  const problems = [...harms, ...service.problems, ...hosts.flatMap((each) => each.problems)]
     .map((each): Problem => ({ ...each, severity: "warning" }));
+  const impact = [
+    ...ofChildren.flatMap(({ entries }) => entries.filter(({ level }) => level === "harm")),
+    ...assessment.entries,
+  ];
   const { clout } = state.graph.spec;
-  const plan = toPlanView({ ref }, { service, hosts, problems, clout, redactor });
+  const draft = { service, hosts, problems, clout, redactor };
+  const plan = toPlanView({ ref }, { ...draft, changes: rolloutOf(draft).changes, impact });
   if (saved) checkSavedPlan(saved, plan);
-  if (dryRun) return { generation, changed: false, plan, problems };
+  if (dryRun) return { generation, changed: false, ...answerFieldsOf(plan) };
 
   const { parent, hadChildren, secretInputs } = state.asked.spec.asked;
   const asked = await writeRequest(context, state, {
@@ -116,41 +129,35 @@ export async function deleteOnce(
     clout,
     instances: instances as unknown as JsonObject[],
   };
-  const written = await store.graph(ref).write(graph, generation, { read: state.graph });
+  const written = await assessment.write(context, graph);
   const { changes } = plan.service;
   const cause = { action: "delete", ...(why !== undefined && { why }) } as const;
-  await announceGeneration(context, state, { generation: written.generation, cause, changes, by });
-  return { generation: written.generation, changed: true, plan, problems };
+  await announceGeneration(context, state, {
+    ...{ generation: written, cause, changes, by },
+    harms: redactor.view(assessment.describeHarms()),
+  });
+  return { generation: written, changed: true, ...answerFieldsOf(plan) };
 }
 
-/**
- * Refuses to delete a service that other services connect to, except its descendants. Reads other services only if this
- * service has an external capability.
- */
-async function refuseIfUsedByOthers(
-  { ref, graph }: ServiceState,
-  store: Pick<Store, "services" | "graph" | "asked">,
-): Promise<void> {
-  const nodes = [...graph?.spec.clout.vertexes.values() ?? []];
-  if (!nodes.some((each) => [...each.capabilities.values()].some(({ isExternal }) => isExternal))) {
-    return;
-  }
-  const others = await possibleConsumers(ref, graph!.spec.clout, store);
-  const used = await mapConcurrently(others, readsMax, async (other): Promise<ServiceRef[]> => {
-    // A damaged service must not block the deletion of other services.
-    const clout = (await store.graph(other).listed().catch(skipDamaged))?.spec.clout;
-    const named = clout ? [...externalNodesIn(clout).values()] : [];
-    const name = relativeName(ref, other);
-    const isUser = named.some(({ service }) => service === name);
-    return isUser && !(await ancestorsOf({ store }, other)).includes(name) ? [other] : [];
-  });
-  const users = used.flat();
-  if (users.length === 0) return;
-  const name = formatServiceRef(ref);
-  fail("AGENT_SERVICE_USED", {
-    what: `Cannot delete service "${name}"`,
-    why: `Other services connect to it: ${formatServiceList(users)}`,
-    fix:
-      `Delete those services first, or force the deletion: khutulun service delete ${name} --confirm`,
-  });
+/** Assesses the deletion of a service together with its descendants. The result starts with the service itself. */
+async function assessDeletion(
+  context: EngineContext,
+  state: ServiceState,
+  { confirm, dryRun, ejects: isEject, isProposed, viewer }: Deletion,
+): Promise<Assessment[]> {
+  const family = [state, ...await descendantsOf(context, state)];
+  const leaving = family.map(({ ref }) => ref);
+  const assess = (harms: HarmPolicy): Promise<Assessment[]> =>
+    mapConcurrently(
+      family,
+      readsMax,
+      (each) =>
+        Assessment.of(context, { state: each, secrets: [], isEject, leaving }, { harms, viewer }),
+    );
+  if (!confirm && (!dryRun || isProposed)) return await assess("refuse");
+  const allowed = await assess("allow");
+  // Scripts use a dry run to find out whether other services connect to this service.
+  const hasClients = allowed.flatMap(({ entries }) => entries)
+    .some(({ kind }) => kind === "account" || kind === "server");
+  return hasClients && !confirm ? await assess("refuse") : allowed;
 }

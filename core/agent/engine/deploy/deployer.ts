@@ -26,6 +26,7 @@ import {
 } from "../../services/state/service_state.ts";
 import { pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
+import type { HarmPolicy, Viewed } from "../impact/assessment.ts";
 
 import { restartChange, startChange, stopChange } from "./change_programs.ts";
 import {
@@ -36,13 +37,7 @@ import {
 } from "./child_services.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
 import { type Draft, type DraftBasis, Drafter, type ServiceChange, settingsOf } from "./draft.ts";
-import {
-  checkSavedPlan,
-  toPlanView,
-  unchangedAnswer,
-  unlessConfirmed,
-  withProblems,
-} from "./plan_view.ts";
+import { checkSavedPlan, unchangedAnswer, withProblems } from "./plan_view.ts";
 import type {
   Confirmation,
   DeployAnswer,
@@ -51,6 +46,7 @@ import type {
   PlanView,
   StopOptions,
 } from "./requests.ts";
+import { answerFieldsOf, type Review, reviewDraft } from "./review.ts";
 import { rootNotice } from "./root_notice.ts";
 import { changesGraph, isDeployed, isSamePlacement, isUpToDate } from "./same_request.ts";
 import { announceGeneration, askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
@@ -65,7 +61,7 @@ const attemptsMax = 5;
 const claimBackoff = new Backoff(100, 5_000);
 const claimAttemptsMax = 12;
 
-interface ChangeOptions extends RequestOrigin, PlannedChange, Confirmation {
+interface ChangeOptions extends RequestOrigin, PlannedChange, Confirmation, Viewed {
   /** Decides whether the new graph is equivalent to the deployed graph, in which case nothing is written. */
   readonly isEquivalent?: (before: Clout, after: Clout) => boolean;
 }
@@ -103,10 +99,11 @@ export class Deployer {
     return this.#inProgress.has(formatServiceRef(ref));
   }
 
-  async plan(request: DeployRequest): Promise<PlanView> {
+  async plan({ viewer, ...request }: DeployRequest & Viewed): Promise<PlanView> {
     const draft = await this.#drafter.draft(request);
+    const options = { harms: "allow", viewer, isRequested: true } as const;
     return {
-      ...toPlanView(request, draft),
+      ...(await reviewDraft(this.#context, request, draft, options)).plan,
       ...rootNotice(this.#context, draft.clout),
       ...(isUpToDate(draft) && { isUpToDate: true }),
       ...(changesGraph(draft) && { changesGraph: true }),
@@ -116,7 +113,8 @@ export class Deployer {
   /** Plans as if the hosts had no resources of the service yet. The service keeps its claims. */
   async planFresh(request: DeployRequest): Promise<PlanView> {
     const drafter = new Drafter(this.#context, { isFresh: true });
-    return toPlanView(request, await drafter.draft(request));
+    const draft = await drafter.draft(request);
+    return (await reviewDraft(this.#context, request, draft, { harms: "allow" })).plan;
   }
 
   deploy(
@@ -124,26 +122,31 @@ export class Deployer {
       & DeployRequest
       & Pick<PlannedChange, "plan">
       & Confirmation
+      & Viewed
       & Pick<RequestOrigin, "by" | "note">,
   ): Promise<DeployAnswer> {
-    const { plan, by, confirm, note, ...asked } = request;
+    const { plan, by, confirm, note, viewer, ...asked } = request;
     const { turns } = asked;
     const wanted = plan ? { ...plan.request, ...(turns && { turns }) } : asked;
-    return this.#transact(request.ref, () => this.#deployOnce(wanted, { plan, by, confirm, note }));
+    const options = { plan, by, confirm, note, viewer };
+    return this.#transact(request.ref, () => this.#deployOnce(wanted, options));
   }
 
   /** Restarts instances by incrementing their revisions. A stopped instance is started only if it is named. */
   restart(
     ref: ServiceRef,
     instances: readonly string[],
-    origin: PlannedChange & RequestedBy = {},
+    origin: PlannedChange & RequestedBy & Viewed = {},
   ): Promise<DeployAnswer> {
     const restart = (state: ServiceState) => restartChange(state, instances);
     return this.change(ref, { action: "restart" }, restart, origin);
   }
 
   /** Ends the hold of an update, so that the remaining replicas are updated. */
-  continueUpdate(ref: ServiceRef, origin: PlannedChange & RequestedBy = {}): Promise<DeployAnswer> {
+  continueUpdate(
+    ref: ServiceRef,
+    origin: PlannedChange & RequestedBy & Viewed = {},
+  ): Promise<DeployAnswer> {
     const release = ({ instances }: ServiceState) =>
       instances.some(({ onHold }) => onHold) ? { updateAction: "release" } as const : undefined;
     return this.change(ref, { action: "continue-update" }, release, origin);
@@ -152,7 +155,7 @@ export class Deployer {
   /** Stops the named programs, or all programs. They keep their placement until a user starts them. */
   stop(
     ref: ServiceRef,
-    { instances = [], ...origin }: StopOptions & RequestedBy,
+    { instances = [], ...origin }: StopOptions & RequestedBy & Viewed,
   ): Promise<DeployAnswer> {
     const stop = (state: ServiceState) =>
       stopChange(state, instances, askedNow(this.#context, origin.by));
@@ -162,7 +165,7 @@ export class Deployer {
   /** Starts the named stopped programs, or all stopped programs. */
   start(
     ref: ServiceRef,
-    { instances = [], ...origin }: StopOptions & RequestedBy,
+    { instances = [], ...origin }: StopOptions & RequestedBy & Viewed,
   ): Promise<DeployAnswer> {
     return this.change(ref, { action: "start" }, (state) => startChange(state, instances), origin);
   }
@@ -181,10 +184,14 @@ export class Deployer {
    * Repeats the placement of a service. An instance stays if it fits on its host or on no host. A deletion stops
    * waiting for the hosts in `forget`.
    */
-  async replan(ref: ServiceRef, forget: readonly string[] = []): Promise<DeployAnswer> {
+  async replan(
+    ref: ServiceRef,
+    forget: readonly string[] = [],
+    viewed: Viewed = {},
+  ): Promise<DeployAnswer> {
     const state = await this.#newest(ref);
     if (state.asked?.spec.deleting) return await this.delete(ref, { forget });
-    return await this.change(ref, { action: "place-again" }, () => ({ forget }));
+    return await this.change(ref, { action: "place-again" }, () => ({ forget }), viewed);
   }
 
   /** Fails over the instances of hosts that are down or have left. Instances that fit nowhere else stay assigned. */
@@ -228,7 +235,7 @@ export class Deployer {
       before = await this.#newest(ref);
       return await deleteOnce(this.#context, this.#drafter, before, options);
     });
-    if (!before) return answer;
+    if (!before || hasErrors(answer.problems)) return answer;
     if (options.volumes) {
       const warnings = await this.#context.deployHooks.run("purgeUnusedData", ref, options);
       answer = withProblems(answer, warnings.flat());
@@ -280,19 +287,19 @@ export class Deployer {
 
   async #deployOnce(
     request: DeployRequest,
-    { plan: saved, dryRun, confirm, state, source, ...origin }: ChangeOptions & DraftBasis,
+    { plan: saved, state, source, viewer, ...options }: ChangeOptions & DraftBasis,
   ): Promise<DeployAnswer> {
+    const { confirm: _, dryRun, ...origin } = options;
     const draft = await this.#drafter.draft(request, { state, source });
-    const plan = toPlanView(request, draft);
+    const reviewing = { harms: harmPolicyOf(options), viewer, isRequested: true };
+    const { assessment, plan } = await reviewDraft(this.#context, request, draft, reviewing);
     const generation = draft.state.graph?.generation ?? 0;
-    const problems = unlessConfirmed(plan.problems, confirm || dryRun);
-    if (hasErrors(problems)) return { generation, changed: false, plan, problems };
+    const unchanged = { generation, changed: false, ...answerFieldsOf(plan) };
+    if (assessment === undefined) return unchanged;
     if (saved) checkSavedPlan(saved, plan);
     const urls = draft.redactor.view(siteUrlsIn(draft.clout));
     const sites = urls.length > 0 && { urls };
-    if (isUpToDate(draft) || dryRun) {
-      return { generation, changed: false, plan, problems, ...sites };
-    }
+    if (isUpToDate(draft) || dryRun) return { ...unchanged, ...sites };
     // A deploy during a deletion creates a new service, so the old service's children must still be deleted.
     if (await isBeingDeleted(this.#context.store, draft.state)) {
       await this.deleteChildren(draft.state);
@@ -300,20 +307,27 @@ export class Deployer {
 
     const { by, why, isProposed } = origin;
     const cause = { action: "deploy", ...(isProposed && { by, why }) } as const;
-    return { ...await this.#commit(draft, plan, cause, origin), ...sites };
+    return { ...await this.#commit(draft, { assessment, plan }, cause, origin), ...sites };
   }
 
   async #commit(
     draft: Draft,
-    plan: PlanView,
+    { assessment, plan }: Required<Review>,
     cause: GenerationCause,
     origin: RequestOrigin,
   ): Promise<DeployAnswer> {
     const { changes } = plan.service;
-    const { generation, warnings } = await writeDraft(this.#context, draft, changes, origin);
+    const { generation, warnings } = await writeDraft(
+      this.#context,
+      draft,
+      changes,
+      assessment,
+      origin,
+    );
     const by = origin.isProposed ? undefined : origin.by; // the cause names the proposing instance
-    await announceGeneration(this.#context, draft.state, { generation, cause, changes, by });
-    return { generation, changed: true, plan, problems: [...plan.problems, ...warnings] };
+    const harms = draft.redactor.view(assessment.describeHarms());
+    await announceGeneration(this.#context, draft.state, { generation, cause, changes, by, harms });
+    return { generation, changed: true, ...answerFieldsOf(plan, warnings) };
   }
 
   /** Writes a new generation of a service with the result of `change`, unless the result is `undefined`. */
@@ -321,8 +335,9 @@ export class Deployer {
     ref: ServiceRef,
     cause: GenerationCause,
     change: (state: ServiceState) => DecidedChange | undefined | Promise<DecidedChange | undefined>,
-    { dryRun = false, plan: saved, confirm, isEquivalent, ...origin }: ChangeOptions = {},
+    { plan: saved, isEquivalent, viewer, ...options }: ChangeOptions = {},
   ): Promise<DeployAnswer> {
+    const { confirm: _, dryRun = false, ...origin } = options;
     return this.#transact(ref, async () => {
       const state = await this.#newest(ref);
       const generation = state.graph?.generation ?? 0;
@@ -339,11 +354,12 @@ export class Deployer {
       if (wanted === undefined) return unchangedAnswer(state, { plan: saved, dryRun });
       const { parent, rollbackTo, ...redraft } = wanted;
       const draft = await this.#drafter.draftChange(state, redraft);
-      const plan = toPlanView({ ref }, draft);
       // Only a new request needs confirmation. A failover must not be refused because of a request that is already stored.
-      const isConfirmed = confirm || dryRun || wanted.spec === undefined;
-      const problems = unlessConfirmed(plan.problems, isConfirmed);
-      if (hasErrors(problems)) return { generation, changed: false, plan, problems };
+      const harms = wanted.spec && !origin.isRolledBack ? harmPolicyOf(options) : "warn";
+      const review = await reviewDraft(this.#context, { ref }, draft, { harms, viewer });
+      const { assessment, plan } = review;
+      const unchanged = { generation, changed: false, ...answerFieldsOf(plan) };
+      if (assessment === undefined) return unchanged;
       if (saved) checkSavedPlan(saved, plan);
       const isSame = isEquivalent
         ? isEquivalent(state.graph.spec.clout, draft.clout!)
@@ -351,10 +367,12 @@ export class Deployer {
           sameJson(draft.settings, settingsOf(pinnedRequest(state)!)) &&
           (wanted.spec === undefined ||
             isDeployed(state, { ...wanted.spec, inputs: draft.inputs }));
-      if (isSame && !draft.secrets?.changes.length || dryRun) {
-        return { generation, changed: false, plan, problems };
-      }
-      return await this.#commit(draft, plan, cause, { parent, rollbackTo, ...origin });
+      if (isSame && !draft.secrets?.changes.length || dryRun) return unchanged;
+      return await this.#commit(draft, { assessment, plan }, cause, {
+        parent,
+        rollbackTo,
+        ...origin,
+      });
     });
   }
 
@@ -386,4 +404,9 @@ export class Deployer {
       else this.#inProgress.set(key, left);
     }
   }
+}
+
+/** A program cannot confirm a harm, so even its dry run is refused. */
+function harmPolicyOf({ confirm, dryRun, isProposed }: ChangeOptions): HarmPolicy {
+  return !isProposed && (confirm || dryRun) ? "allow" : "refuse";
 }

@@ -356,7 +356,8 @@ export class Drafter {
     const service = await this.place(graph);
     const remote = await snapshots.elsewhere({ ref: parts.state.ref, clout });
     const problems = [
-      ...[...draft.problems, ...parts.secrets?.problems ?? [], ...remote.problems],
+      ...draft.problems,
+      ...remote.problems,
       ...service.problems,
       ...await this.#validate(draft, purpose, service.instances),
       ...clockChangeProblems(clout, clock.nowMs(), hostZone),

@@ -9,6 +9,7 @@ import {
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
+import type { Viewed } from "../impact/assessment.ts";
 import type { Deployer } from "./deployer.ts";
 import type { EjectAnswer, EjectOptions, LeftView } from "./requests.ts";
 
@@ -20,13 +21,14 @@ export async function ejectService(
   context: EngineContext,
   deployer: Pick<Deployer, "delete">,
   ref: ServiceRef,
-  { dryRun = false, confirm, by }: EjectOptions & RequestedBy,
+  { dryRun = false, confirm, by, viewer }: EjectOptions & RequestedBy & Viewed,
 ): Promise<EjectAnswer> {
   const state = await requireService(context.store, ref, context.membership, "newest");
   const remaining = await remainingResources(context, state);
   const answer = await deployer.delete(ref, {
     ejects: true,
     dryRun,
+    viewer,
     why: "it was ejected: its units and files stay on its hosts",
     ...(confirm !== undefined && { confirm }),
     ...(by !== undefined && { by }),

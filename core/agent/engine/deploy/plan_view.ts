@@ -3,7 +3,6 @@ import {
   formatServiceRef,
   hasErrors,
   isCompose,
-  needsConfirmation,
   type Problem,
   problemInComposeTerms,
   Redactor,
@@ -12,11 +11,14 @@ import { secretInputNames } from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   type HostPlan,
+  type ImpactEntry,
   type InstanceChange,
   markDowntime,
   markInterruptions,
   planDigest,
   readUpdateRules,
+  restartingInPlace,
+  type Rollout,
   withCertificateChanges,
   withImpliedChanges,
 } from "../../../plan/mod.ts";
@@ -38,12 +40,17 @@ type Shown =
   & Pick<Draft, "service" | "hosts" | "problems" | "clout" | "redactor">
   & Partial<Pick<Draft, "state" | "settings" | "secrets" | "restarting" | "template">>;
 
+interface Reviewed extends Shown {
+  readonly changes: readonly InstanceChange[];
+  readonly impact?: readonly ImpactEntry[];
+}
+
 /**
  * Converts a draft to the plan that clients see, with secret inputs redacted. The `SavedPlan` for applying it later
  * repeats the client's own request, and contains no stored input.
  */
-export function toPlanView(request: DeployRequest, draft: Shown): PlanView {
-  const { service, hosts } = draft;
+export function toPlanView(request: DeployRequest, draft: Reviewed): PlanView {
+  const { changes, hosts, impact, service } = draft;
   const reworded = (problems: readonly Problem[]): readonly Problem[] =>
     isCompose(draft.template) ? problems.map(problemInComposeTerms) : problems;
   const { ref } = request;
@@ -52,7 +59,8 @@ export function toPlanView(request: DeployRequest, draft: Shown): PlanView {
   const shown = hosts.map((each) => withFiles({ ...each, problems: reworded(each.problems) }));
   const hasSecretInputs = secretInputNames(draft.clout).length > 0;
   const view = {
-    service: { ...service, changes: changesOf(draft), problems: reworded(service.problems) },
+    ...(impact && { impact }),
+    service: { ...service, changes, problems: reworded(service.problems) },
     hosts: shown,
     problems: reworded(draft.problems),
   };
@@ -74,12 +82,15 @@ function withFiles({ files = {}, ...host }: HostPlan): ShownHostPlan {
   return { ...host, steps };
 }
 
-function changesOf(
-  { service, hosts, clout, state, settings, restarting }: Shown,
-): readonly InstanceChange[] {
+/** Completes the changes of a draft with the restarts and the downtime that its steps imply. */
+export function rolloutOf(
+  { service, hosts, clout, problems, state, settings, restarting }: Shown,
+): Rollout {
   const changes = withImpliedChanges(service, hosts, clout);
   // A refused plan has instances of the current graph, whose nodes `clout` may lack.
-  if (clout === undefined || state === undefined || hasErrors(service.problems)) return changes;
+  if (clout === undefined || state === undefined || hasErrors(service.problems)) {
+    return { changes, problems, restarting: new Set() };
+  }
   const serving = state.instances.filter((each) =>
     each.want === "running" && ["ready", "degraded"].includes(phaseOf(state, each))
   );
@@ -107,17 +118,23 @@ function changesOf(
     restarting: known.restarting.union(unplanned.restarting),
     rules: new Map(rules),
   });
-  return markInterruptions({
+  const ordered = {
     ...known,
     changes: withUpdateOrder(marked, { service, restarting }),
     restarting: later.union(unplanned.restarting),
-  });
+  };
+  return { changes: markInterruptions(ordered), problems, restarting: restartingInPlace(ordered) };
 }
 
 /** Returns the answer to a request that changes nothing. Throws if a saved plan expects changes. */
 export function unchangedAnswer(state: ServiceState, request: PlannedChange): DeployAnswer {
   const draft = { service: emptyPlan(state), hosts: [], problems: [], clout: undefined };
-  const plan = toPlanView({ ref: state.ref }, { ...draft, redactor: Redactor.none });
+  const plan = toPlanView({ ref: state.ref }, {
+    ...draft,
+    changes: [],
+    impact: [],
+    redactor: Redactor.none,
+  });
   if (request.plan) checkSavedPlan(request.plan, plan);
   const generation = state.graph?.generation ?? 0;
   return { generation, changed: false, ...(request.dryRun && { plan }), problems: [] };
@@ -134,8 +151,10 @@ export function withProblems(
   const problems = [...right(answer.problems), ...found];
   if (plan === undefined) return { ...answer, problems };
   const service = { ...plan.service, problems: right(plan.service.problems) };
-  const planProblems = [...right(plan.problems), ...found];
-  return { ...answer, problems, plan: { ...plan, service, problems: planProblems } };
+  const wrong = new Set(plan.problems.filter(isWrong).map(({ what }) => what));
+  const impact = plan.impact && { impact: plan.impact.filter((it) => !wrong.has(it.message)) };
+  const corrected = { ...plan, ...impact, service, problems: [...right(plan.problems), ...found] };
+  return { ...answer, ...(answer.impact && impact), problems, plan: corrected };
 }
 
 /** Throws if the same request now produces a plan that differs from the saved plan. */
@@ -152,10 +171,4 @@ export function failStale(saved: SavedPlan, generation: number): never {
       : "The same request now produces different instances, claims or steps",
     fix: "Create a new plan, review it, and apply the new plan",
   });
-}
-
-/** Turns the warnings about lost data, replaced secrets and removed restrictions into errors, unless the change is confirmed. */
-export function unlessConfirmed(problems: readonly Problem[], confirm = false): readonly Problem[] {
-  if (confirm) return problems;
-  return problems.map((each) => needsConfirmation(each) ? { ...each, severity: "error" } : each);
 }

@@ -6,10 +6,9 @@
  *
  * If the deploy is interrupted between the two writes, the next deploy finds the instances that still have the earlier value.
  */
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
-import type { AskedSpec, SecretSpec } from "../../../store/mod.ts";
+import type { AskedSpec } from "../../../store/mod.ts";
 import { outdatedIn, reads } from "../../services/state/outdated_secrets.ts";
-import { otherUsersOfSecret, secretsNamedIn } from "../../services/state/secrets_read.ts";
+import { secretsNamedIn } from "../../services/state/secrets_read.ts";
 import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { SecretChange } from "../deploy_hooks.ts";
@@ -19,7 +18,6 @@ export interface PlannedSecrets {
   readonly changes: readonly SecretChange[];
   /** The instances to restart, each with the reason. */
   readonly restarts: ReadonlyMap<string, string>;
-  readonly problems: readonly Problem[];
   /** The generation that each secret has after the deploy. */
   readonly generations: Readonly<Record<string, number>>;
 }
@@ -36,7 +34,6 @@ export async function planSecrets(
   const { namespace } = state.ref;
   const changes: SecretChange[] = [];
   const restarts = new Map<string, string>();
-  const problems: Problem[] = [];
   const generations: Record<string, number> = {};
   for (const [name, base64] of Object.entries(secrets)) {
     const { spec: stored, generation = 0 } =
@@ -47,7 +44,6 @@ export async function planSecrets(
     generations[name] = generation + Number(isChanged);
     if (isChanged) changes.push({ name, change: stored ? "update" : "create", base64, unaffected });
     if (stored === undefined) continue;
-    if (isChanged) problems.push(...await replacementWarnings(context, state.ref, name, stored));
     const outdated = outdatedIn(state, name, stored.readers ?? {});
     for (const instance of state.instances) {
       if (instance.want !== "running" || !reads(state, instance, name)) continue;
@@ -58,7 +54,7 @@ export async function planSecrets(
       }
     }
   }
-  return { changes, restarts, problems, generations };
+  return { changes, restarts, generations };
 }
 
 /** Returns the generations that a request records, from which a rollback restores the values. */
@@ -76,26 +72,4 @@ export function recordedSecrets(
     ...(Object.keys(secrets).length > 0 && { secrets }),
     ...(replaced.length > 0 && { replacedSecrets: Object.fromEntries(replaced) }),
   };
-}
-
-/** Warns if a secret does not belong to this service alone. The deploy then needs confirmation. */
-async function replacementWarnings(
-  { store }: SecretsContext,
-  ref: ServiceRef,
-  name: string,
-  { service, by, at }: SecretSpec,
-): Promise<Problem[]> {
-  const others = await otherUsersOfSecret(store, ref, name);
-  if (service === ref.service && others.length === 0) return [];
-  return [problem("PLAN_SECRET_REPLACED", {
-    severity: "warning",
-    what: `The deploy would replace the value of the secret "${name}"`,
-    why: others.length > 0
-      ? `The secret is also read by ${others.map((it) => `"${formatServiceRef(it)}"`).join(", ")}`
-      : service === undefined
-      ? `The secret was set with "secret set", by ${by} at ${at}`
-      : `The secret was set by a deploy of service "${service}"`,
-    fix: "To keep the stored value, use the same value in your files. " +
-      "To replace it, repeat the command with --confirm",
-  })];
 }

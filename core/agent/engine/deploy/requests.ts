@@ -1,7 +1,14 @@
 /** Schemas of the requests that change a service, and of their plans. */
 
 import * as z from "zod";
-import type { HostPlan, ResourceId, ServicePlan } from "../../../plan/mod.ts";
+import { type ProblemCode, problemCodes } from "../../../base/mod.ts";
+import {
+  type HostPlan,
+  type ImpactEntry,
+  impactKinds,
+  type ResourceId,
+  type ServicePlan,
+} from "../../../plan/mod.ts";
 import {
   dnsLabel,
   type Infer,
@@ -195,7 +202,26 @@ export const hostPlan: z.ZodType<HostPlan> = z.strictObject({
   files: z.record(z.string(), z.string()).optional(),
 });
 
+const impactEntry: z.ZodType<ImpactEntry> = z.strictObject({
+  level: z.enum(["harm", "warning"]),
+  kind: z.enum(impactKinds),
+  message: z.string(),
+  code: z.enum(Object.keys(problemCodes) as [ProblemCode]).optional(),
+  instances: texts.optional(),
+  path: z.string().optional(),
+  site: z.string().optional(),
+  client: z.string().optional(),
+  account: z.string().optional(),
+  node: z.string().optional(),
+}).meta({ id: "ImpactEntry", description: "A consequence of a change. A harm needs confirmation" });
+
+export const impact = z.array(impactEntry);
+
 export const planView = z.strictObject({
+  /** Absent if the plan has errors, or comes from an older agent. */
+  impact: impact.optional(),
+  /** The inputs that the deployed request sets, and that return to a different default. */
+  defaultedInputs: texts.optional(),
   service: servicePlan,
   hosts: z.array(shownHostPlan),
   problems,
@@ -220,6 +246,8 @@ const answerFields = {
   underway: z.literal(true).optional(),
   /** The earlier request that a rollback deploys. */
   request: z.number().optional(),
+  /** Absent if the change has no impact. */
+  impact: impact.optional(),
 };
 
 export const deployAnswer = z.strictObject({
@@ -266,7 +294,7 @@ export const rollbackOptions = z.strictObject({
   to: z.number().int().min(1).optional(),
   /** Also restores the secrets with which that request was deployed. */
   restoreSecrets: z.boolean().optional(),
-  /** Makes the change even if an instance loses its data. */
+  /** Makes the change even if its impact has a harm. */
   confirm: z.boolean().optional(),
   ...plannedFields,
 });
@@ -289,7 +317,7 @@ export const deleteQuery = z.strictObject({
   purge: z.stringbool().optional(),
   /** Like `purge`, and also deletes the directories with `keep: true` and the set-aside data. */
   volumes: z.stringbool().optional(),
-  /** Deletes the service even if other services connect to it. */
+  /** Deletes the service even if the impact has a harm. */
   confirm: z.stringbool().optional(),
   dryRun: z.stringbool().optional(),
   plan: planInQuery.optional(),

@@ -24,6 +24,7 @@ import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { earlierPinsOf, isSamePins, pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
+import type { Assessment } from "../impact/assessment.ts";
 import { mayHaveChildren } from "./child_services.ts";
 import { describeRelease } from "./describe_release.ts";
 import type { Draft } from "./draft.ts";
@@ -40,6 +41,7 @@ export async function writeDraft(
   context: EngineContext,
   draft: Draft,
   changes: readonly InstanceChange[],
+  assessment: Assessment,
   origin: RequestOrigin,
 ): Promise<{ readonly generation: number; readonly warnings: readonly Problem[] }> {
   const { deployHooks, store } = context;
@@ -76,7 +78,8 @@ export async function writeDraft(
   let generation: number;
   try {
     await deployHooks.run("reserve", planned, spec.asked.by);
-    const written = await store.graph(state.ref).write(
+    generation = await assessment.write(
+      context,
       {
         serviceGeneration: asked.generation,
         clout: draft.clout!,
@@ -90,11 +93,9 @@ export async function writeDraft(
             isProposed: origin.isProposed,
           })),
       },
-      service.baseGeneration,
-      { isPart: true, read: state.graph },
+      { isPart: true },
     );
     if (service.baseGeneration === 0) await checkRequestIsCurrent(context, state.ref, asked);
-    generation = written.generation;
   } catch (error) {
     await deployHooks.run("afterCommit", { ...planned, outcome: "failed" });
     await freeTakenClaims(context, state.ref, taken);
@@ -195,7 +196,8 @@ const changeEventsMax = 100;
 export async function announceGeneration(
   { bus, membership, recorder }: EngineContext,
   { ref, instances: before }: ServiceState,
-  { generation, cause, changes, by }: RequestedBy & {
+  { generation, cause, changes, by, harms }: RequestedBy & {
+    harms: string | undefined;
     generation: number;
     cause: GenerationCause;
     changes: readonly InstanceChange[];
@@ -208,6 +210,9 @@ export async function announceGeneration(
   const asked = { generation, ...(askedBy !== undefined && { askedBy }) };
   const data = { ...cause, ...asked, changes: changed, instances: changes.length };
   const recorded = [recorder.record({ ref, by, type: typeOf(cause), data })];
+  if (harms) {
+    recorded.push(recorder.record({ ref, by, type: "impact", data: { generation, why: harms } }));
+  }
   const moves = changes.filter(({ change }) => change === "move");
   const updates = changes.filter(({ change }) => change === "update");
   for (const { id, host: to, reasons: [why] } of moves) {

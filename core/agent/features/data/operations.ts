@@ -77,7 +77,8 @@ export const dataOperations = {
     body: moveOptions,
     response: deployAnswer,
     failsOnErrors: true,
-    handle: (agent, { path, body }, { by }) => agent.services.move(refOf(path), { ...body, by }),
+    handle: (agent, { path, body }, { by, namespaces }) =>
+      agent.services.move(refOf(path), { ...body, by, viewer: { namespaces } }),
   }),
   restoreData: operation({
     access: { role: "deployer", scope: "namespace" },

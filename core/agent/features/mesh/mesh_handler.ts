@@ -13,6 +13,7 @@ import { ProposalRefused } from "../../engine/deploy/proposal_refused.ts";
 import { propose } from "../../engine/deploy/propose.ts";
 import type { DeployAnswer } from "../../engine/deploy/requests.ts";
 import type { EngineContext } from "../../engine/engine_context.ts";
+import { HarmfulProposals } from "./harmful_proposals.ts";
 import type { ChildView, InstanceRef, MeshOperations, ProposalAnswer } from "./mesh_api.ts";
 import type { Reports } from "./reports.ts";
 import { Views } from "./views.ts";
@@ -29,6 +30,7 @@ export function createMeshHandler(kernel: Kernel, reports: Reports, audit: Audit
   const { clock, deployer, isolation } = kernel;
   const inputAges = new ChangeAges(clock);
   const children = new ChildProposals(kernel, deployer);
+  const refusals = new HarmfulProposals(kernel);
   const views = new Views(kernel, reports);
   /** Services with a proposal in progress. Each service may have only one at a time. */
   const busy = new Set<string>();
@@ -59,6 +61,7 @@ export function createMeshHandler(kernel: Kernel, reports: Reports, audit: Audit
     const entry = { who: `instance:${name}/${instance}`, from: "socket", what, subject };
     try {
       const { generation, changed, plan, problems } = await exclusively(name, change);
+      await refusals.check(ref, `${name}/${instance}`, problems);
       const error = problems.find(({ severity }) => severity === "error");
       if (error) throw new ProblemError(error);
       if (changed) await audit({ ...entry, outcome: "done" });

@@ -6,6 +6,7 @@ import { missingSecrets } from "../../services/state/secrets_read.ts";
 import type { TrustHandler } from "./trust/trust_handler.ts";
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
 import { stayingData } from "../../services/data/kept_data.ts";
+import { replacedSecretFacts } from "./secret_facts.ts";
 import { siteSecretProblems } from "./site_secrets/secret_checks.ts";
 
 /** The hooks that check, store and remove the secrets of a service. */
@@ -26,6 +27,7 @@ export function secretDeployHooks(
       if (missing.length > 0 || !isRequested) return missing;
       return await siteSecretProblems(draft, (ref) => trust.openSecret(ref), clock.nowMs());
     },
+    facts: (change) => replacedSecretFacts(store, change),
     async reserve({ secrets, state: { ref: { namespace, service } } }, by) {
       for (const { name, base64, unaffected } of secrets) {
         await trust.setSecret({ namespace, name }, { base64, service, unaffected }, by);

@@ -17,7 +17,8 @@ import {
   unsupportedSites,
   withheldSiteWarnings,
 } from "./front_support.ts";
-import { bypassWarnings, removedRestrictions } from "./restriction_warnings.ts";
+import { bypassWarnings } from "./restriction_warnings.ts";
+import { siteFacts } from "./site_facts.ts";
 
 export function sitesFeature(kernel: Kernel) {
   const { membership, store } = kernel;
@@ -45,11 +46,9 @@ export function sitesFeature(kernel: Kernel) {
           routeCount(clout, instances),
         );
         if (tooMany.length > 0) return tooMany;
-        const removed = removedRestrictions(state.graph?.spec.clout, clout);
         // A failover or a restart must not depend on the claims.
-        if (!isRequested && !await hasOtherSiteClaims(store, state, clout)) return removed;
+        if (!isRequested && !await hasOtherSiteClaims(store, state, clout)) return [];
         return [
-          ...removed,
           ...await siteConflicts(store, state, clout),
           ...isRequested ? await unsupportedSites(kernel, state.ref, clout) : [],
           ...isRequested ? await withheldSiteWarnings(kernel, clout) : [],
@@ -57,6 +56,7 @@ export function sitesFeature(kernel: Kernel) {
           ...await missingFrontWarnings(state.ref, clout, { store, presence: membership }),
         ];
       },
+      facts: (change) => siteFacts(store, change),
       reserve: ({ clout, state }) => takeSites(store, state, clout),
       async afterCommit(result) {
         const { outcome, state } = result;

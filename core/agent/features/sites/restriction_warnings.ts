@@ -1,29 +1,10 @@
-/** Warns if a deploy or rollback lets clients get past an allow list or a login. */
-import { formatSite, type Problem, problem, type Site, wildcardOf } from "../../../base/mod.ts";
+/** Warns if a template lets clients get past its own allow list or login. */
+import { formatSite, type Problem, problem } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { type ServiceSite, sitesIn } from "../../../plan/mod.ts";
+import { coversPath, type ServiceSite, sitesIn } from "../../../plan/mod.ts";
 
 /** A service can have a thousand sites with the same mistake. */
 const warningsMax = 5;
-
-/** Reports the restricted sites of the current graph whose requests the planned graph serves without a restriction. */
-export function removedRestrictions(before: Clout | undefined, after: Clout): Problem[] {
-  const restricted = sitesIn(before).filter(isRestricted);
-  const byName = Map.groupBy(restricted.length > 0 ? sitesIn(after) : [], ({ name }) => name);
-  return restricted.flatMap((site) => {
-    const next = (byName.get(site.name) ?? byName.get(wildcardOf(site.name)))?.find((it) =>
-      coversPath(it, site)
-    );
-    if (!next || !isPublic(next)) return [];
-    return problem("PLAN_SITE_PUBLIC", {
-      severity: "warning",
-      what: `The site "${formatSite(site)}" becomes public`,
-      why: 'This version has neither "allow" nor "login" for it',
-      fix:
-        "Deploy a version with the restriction. To make the site public, repeat the command with --confirm",
-    });
-  }).slice(0, warningsMax);
-}
 
 /** Reports the restricted sites whose program can also be reached directly, or through a public site. */
 export function bypassWarnings(clout: Clout): Problem[] {
@@ -61,10 +42,6 @@ function aliasOf(site: ServiceSite, other: ServiceSite): string | undefined {
   const received = { name: other.name, path: site.settings?.strip_prefix ? "/" : site.path };
   if (other.settings?.strip_prefix) return formatSite({ ...received, name: formatSite(other) });
   return coversPath(other, received) ? formatSite(received) : undefined;
-}
-
-function coversPath(outer: Site, { path }: Site): boolean {
-  return outer.path === "/" || `${path}/`.startsWith(`${outer.path}/`);
 }
 
 function isRestricted({ settings }: ServiceSite): boolean {

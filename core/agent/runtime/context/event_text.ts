@@ -45,6 +45,8 @@ const texts: {
   moved: ({ from, to, why, askedBy }, { item }) =>
     `${moveText(item, from, to)}${because(why)}${requesterText({ askedBy })}`,
   "rolled-back": ({ why }) => why,
+  impact: ({ generation, why }) => `Impact of generation ${generation}: ${why}`,
+  "proposal-refused": ({ by, why }) => `Refused a change that ${by} has proposed: ${why}`,
   stranded: ({ why }) => why,
 
   pending: phaseFormatter("pending"),

@@ -22,6 +22,10 @@ export interface EventValues extends Record<Phase, PhaseValues> {
     readonly why?: string;
   };
   readonly "rolled-back": { readonly generation: number; readonly why: string };
+  /** A change does harm, because a user has confirmed the change, or because the change must not be refused. */
+  readonly impact: { readonly generation: number; readonly why: string };
+  /** The instance `by` has proposed a change that would do harm. */
+  readonly "proposal-refused": { readonly by: string; readonly why: string };
   /** Instances stay on a host that is down, because they cannot be placed elsewhere. */
   readonly stranded: Reason;
 

@@ -1,4 +1,4 @@
-/** Checks that a service returns to its kept data, and shares no path with another service. */
+/** Checks that a service shares no path with another service. */
 import {
   describeOtherService,
   formatServiceRef,
@@ -11,15 +11,8 @@ import type { Clout } from "../../../../clout/mod.ts";
 import { type Instance, mayHoldData } from "../../../../plan/mod.ts";
 import { skipDamaged, type Store } from "../../../../store/mod.ts";
 import type { PlannedGeneration } from "../../../engine/deploy_hooks.ts";
-import {
-  listKept,
-  overlaps,
-  returningData,
-  writtenNodes,
-} from "../../../services/data/kept_data.ts";
+import { listKept, overlaps, writtenNodes } from "../../../services/data/kept_data.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
-import { usersOf } from "../../../services/data/held_data.ts";
-import { wire } from "../../../services/state/wiring.ts";
 
 const readsMax = 16;
 
@@ -27,58 +20,6 @@ interface WrittenPath {
   readonly ref: ServiceRef;
   readonly host: string;
   readonly path: string;
-}
-
-/** Reports the new directories that would be empty although their data was kept. The deploy then needs confirmation. */
-export async function missedKeptData(
-  store: Store,
-  { clout, instances, state }: PlannedGeneration,
-): Promise<Problem[]> {
-  const isWanted = ({ want }: Instance): boolean => want !== "absent";
-  const existing = new Set(state.instances.filter(isWanted).map(({ id }) => id));
-  const added = instances.filter((each) =>
-    isWanted(each) && !existing.has(each.id) && mayHoldData(clout.vertexes.get(each.vertex)!)
-  );
-  const kept = added.length > 0 ? await returningData(store, state, clout) : [];
-  const missed = kept.filter(({ directory, host, path }) =>
-    !instances.some((each) =>
-      isWanted(each) && each.host === host &&
-      (pathOf(clout, each) === undefined ? each.id === directory.id : pathOf(clout, each) === path)
-    )
-  );
-  // A directory counts as renamed if its node is gone, and its user gets a new directory. `emptiedData` checks a running service.
-  const orphans = added.length > 0 && existing.size === 0
-    ? (await listKept(store, state.ref)).filter(({ directory }) =>
-      !clout.vertexes.has(directory.vertex)
-    )
-    : [];
-  return added.flatMap((instance) => {
-    const { host, id, vertex } = instance;
-    const users = usersOf(clout, wire(clout, instances), instance);
-    const renamed = orphans.find((each) =>
-      each.users.some((user) => users.includes(user)) &&
-      (each.host !== host || each.path !== pathOf(clout, instance))
-    );
-    const own = kept.filter(({ directory }) => directory.id === id);
-    // A renamed program gets another instance of the same node.
-    const found = (own.length > 0 ? own : kept).find((each) =>
-      missed.includes(each) && each.directory.vertex === vertex
-    ) ?? (own.length === 0 ? renamed : undefined);
-    if (found === undefined) {
-      return [];
-    }
-    return problem("PLAN_DATA_KEPT", {
-      severity: "warning",
-      what: `${id} of "${
-        formatServiceRef(state.ref)
-      }" would start on host "${host}" without its kept data`,
-      where: { host: found.host, subject: id },
-      why: `An earlier deploy has left the data in "${found.path}" on host "${found.host}"`,
-      fix:
-        `To use the data, let the placement choose host "${found.host}", and keep the earlier names and path\n` +
-        "To start without the data, repeat the command with --confirm. The data stays where it is",
-    });
-  });
 }
 
 /** Warns of each path to which another service on the same host writes too, or at which another service keeps data. */

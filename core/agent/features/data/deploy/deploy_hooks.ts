@@ -6,11 +6,10 @@ import { recordRelocation } from "../../../services/data/relocation_guard.ts";
 import { earlierDataWarnings } from "../../../services/data/set_aside.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { changedSources } from "./changed_sources.ts";
-import { emptiedData } from "./emptied_data.ts";
-import { emptiedIdleData } from "./idle_data.ts";
-import { missedKeptData, sharedPathWarnings } from "./data_owners.ts";
-import { listKept, returningData } from "../../../services/data/kept_data.ts";
-import { movedVolumes, stayingVolumes, volumesInState } from "./share_changes.ts";
+import { dataFacts } from "./data_facts.ts";
+import { sharedPathWarnings } from "./data_owners.ts";
+import { listKept } from "../../../services/data/kept_data.ts";
+import { stayingVolumes, volumesInState } from "./share_changes.ts";
 
 /** The hooks that keep a deploy from separating a program from its data. */
 export function dataDeployHooks(context: EngineContext): DeployHooks {
@@ -26,19 +25,10 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
           ? await earlierDataWarnings(state.ref, store, await listKept(store, state.ref))
           : [],
         ...changedSources(state, clout, instances),
-        ...await movedVolumes(context, draft),
-        ...emptiedData(
-          state,
-          clout,
-          instances,
-          draft.isAsBefore ? [] : await returningData(store, state, clout),
-          isRequested,
-        ),
-        ...emptiedIdleData(state, clout, instances),
-        ...await missedKeptData(store, { ...draft, instances }),
         ...isRequested ? await sharedPathWarnings(store, { ...draft, instances }) : [],
       ];
     },
+    facts: (change) => dataFacts(context, change),
     afterCommit: ({ outcome, state }) =>
       Promise.resolve(outcome === "deleted" ? stayingVolumes(state.graph?.spec.clout) : []),
     async reserve({ instances, state }) {

@@ -1,17 +1,28 @@
-/** Warns about changes that affect the data of replicas that were scaled down. No plan mentions such data, because it has no instance. */
-import { formatServiceRef, type Problem, problem, sameJson } from "../../../../base/mod.ts";
+/** The data of replicas that were scaled down. No step of a plan mentions such data, because it has no instance. */
+import {
+  formatServiceRef,
+  type Problem,
+  problem,
+  sameJson,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import {
+  type DirectoryFact,
   type HeldData,
-  type Instance,
+  instanceId,
   isSuperseded,
   mayHoldData,
   newestByUser,
   nodesOnEachHost,
   partsOfInstanceId,
+  type ProgramFact,
 } from "../../../../plan/mod.ts";
+import type { AssessedChange, PlacedGraph } from "../../../engine/deploy_hooks.ts";
+import { programsOf } from "../../../engine/impact/program_facts.ts";
 import { heldData } from "../../../services/data/held_data.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
+import { type DataFacts, usersOfNode } from "./directory_facts.ts";
 
 /** Returns the data that waits for replicas of existing nodes to return. */
 function idleData(state: ServiceState): HeldData[] {
@@ -49,56 +60,81 @@ export function idleDataOn(state: ServiceState, host: { id: string; name: string
   });
 }
 
-/** Returns a warning for each idle directory that its replica would no longer find, because of a rename or of the replica's new host. */
-export function emptiedIdleData(
-  state: ServiceState,
-  clout: Clout,
-  planned: readonly Instance[],
-): Problem[] {
-  const current = state.graph?.spec.clout;
-  const isRenamed = ({ directory, users }: HeldData): boolean => {
-    const hasUser = users.some((id) => hasNodeOf(clout, id));
-    if (clout.vertexes.has(directory.vertex)) {
-      return !hasUser &&
-        clout.vertexes.values().some(({ edges }) =>
-          edges.some(({ target }) => target === directory.vertex)
-        );
-    }
-    const path = current!.vertexes.get(directory.vertex)!.properties.get("path");
-    return hasUser ||
-      path !== undefined &&
-        clout.vertexes.values().some((each) =>
-          mayHoldData(each) && sameJson(each.properties.get("path"), path)
-        );
+/** Describes the idle data as if its replicas were scaled up again, before and after the change. */
+export function idleDataFacts({ after, before, state }: AssessedChange): DataFacts {
+  const idle = before ? idleData(state) : [];
+  if (idle.length === 0) return {};
+  const planned = new Set(after?.instances.flatMap(({ id, want }) => want === "absent" ? [] : id));
+  const keyOf = ({ directory: { id }, host }: HeldData): string => `idle ${id} ${host}`;
+  const factOf = (data: HeldData, clout: Clout, isUser: (id: string) => boolean): DirectoryFact => {
+    const { directory: { id, index, vertex }, host } = data;
+    const replicasOf = (node: string) =>
+      data.users.filter((it) => isUser(it) && nodeOf(it) === node);
+    const users = usersOfNode(clout, vertex, replicasOf);
+    return { id, index, vertex, host, users, data: [keyOf(data)] };
   };
-  const service = formatServiceRef(state.ref);
-  return idleData(state).flatMap((idle) => {
-    const { directory: { id }, host, users } = idle;
-    const warn = (why: string, keep: string, setAside: string): Problem =>
-      problem("PLAN_DATA_EMPTY", {
-        severity: "warning",
-        what: `${users.join(", ")} of "${service}" would start without the data in ${id}`,
-        where: { host, subject: id },
-        why,
-        fix: [
-          `To keep the data, ${keep}`,
-          `To start without the data, repeat the command with --confirm. ${setAside} is set aside`,
-        ].join("\n"),
-      });
-    if (isSuperseded(idle, clout, planned)) {
-      return warn(
-        `The data is kept on host "${host}" after a scale-down, but other data binds the replica to another host`,
-        `first move the other replicas back: khutulun service move ${service} INSTANCE --to ${host}`,
-        "The kept data",
-      );
-    }
-    if (current === clout || !isRenamed(idle)) return [];
-    return warn(
-      "The data is kept after a scale-down, under the old names of its node and of the nodes that use it",
-      "scale up before this change, or keep the names of the nodes",
-      "The data of a removed node",
-    );
+  const ids = [...new Set(idle.flatMap(({ users }) => users))];
+  const programsIn = (clout: Clout, all: readonly string[]): ProgramFact[] => {
+    const nodes = new Map(programsOf({ clout, instances: [] }).map((it) => [it.node, it]));
+    return all.flatMap((id) => nodes.has(nodeOf(id)) ? { ...nodes.get(nodeOf(id))!, id } : []);
+  };
+  const old = idle.map((each): DirectoryFact => ({
+    ...factOf(each, before!.clout, () => true),
+    loss: lossOf(state.ref, each, after),
+  })).filter(({ users }) => users.length > 0);
+  const waiting = (id: string): boolean => !planned.has(id);
+  return {
+    before: { directories: old, programs: programsIn(before!.clout, ids) },
+    after: after && {
+      directories: idle.flatMap((each) => [
+        ...[factOf(each, after.clout, waiting)].filter(({ users }) => users.length > 0),
+        ...before!.clout === after.clout ? [] : replacementsOf(each, before!.clout, after.clout),
+      ]),
+      programs: programsIn(after.clout, ids.filter(waiting)),
+    },
+    keysIn: ({ users, vertex }) =>
+      idle.filter((each) =>
+        each.directory.vertex === vertex && users.some((it) => each.users.includes(it.program)) &&
+        !isSuperseded(each, after!.clout, after!.instances)
+      ).map(keyOf),
+  };
+}
+
+/** Returns the directories that a renamed program would get at a scale-up. Even with the same path, they are not the idle directory. */
+function replacementsOf({ directory }: HeldData, before: Clout, after: Clout): DirectoryFact[] {
+  const { index, vertex } = directory;
+  const path = before.vertexes.get(vertex)!.properties.get("path");
+  const isNew = (node: string): boolean => !before.vertexes.values().some((it) => it.name === node);
+  return [...after.vertexes.values()].filter((each) =>
+    each.id === vertex ||
+    mayHoldData(each) && path !== undefined && sameJson(each.properties.get("path"), path)
+  ).flatMap(({ id, name }): DirectoryFact[] => {
+    const users = usersOfNode(after, id, (node) => isNew(node) ? [instanceId(node, index)] : []);
+    const common = { id: instanceId(name, index), index, vertex: id, data: [] };
+    return users.length > 0 ? [{ ...common, users, replacement: "empty" }] : [];
   });
+}
+
+function lossOf(ref: ServiceRef, data: HeldData, after?: PlacedGraph): DirectoryFact["loss"] {
+  const isElsewhere = after && isSuperseded(data, after.clout, after.instances);
+  const service = formatServiceRef(ref);
+  const [why, keep] = isElsewhere
+    ? [
+      `The data is kept on host "${data.host}" after a scale-down, but other data binds the replica to another host`,
+      `first move the other replicas back: khutulun service move ${service} INSTANCE --to ${data.host}`,
+    ]
+    : [
+      "The data is kept after a scale-down, under the old names of its node and of the nodes that use it",
+      "scale up before this change, or keep the names of the nodes and the path",
+    ];
+  const setAside = isElsewhere ? "The kept data" : "The data of a removed node";
+  const confirm =
+    `To start without the data, repeat the command with --confirm. ${setAside} is set aside`;
+  return { why, fix: `To keep the data, ${keep}\n${confirm}` };
+}
+
+function nodeOf(instance: string): string {
+  return partsOfInstanceId(instance).node;
 }
 
 function hasNodeOf({ vertexes }: Clout, instance: string): boolean {

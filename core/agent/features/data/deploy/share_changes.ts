@@ -1,27 +1,95 @@
 /** Checks the deploys and deletions that concern shared volumes. Neither of them moves or deletes files on a share. */
 import {
   formatServiceRef,
+  isMemoryFileSystem,
   parentOf,
   type Problem,
   problem,
   type ServiceRef,
   shellLine,
 } from "../../../../base/mod.ts";
-import type { Clout, Vertex } from "../../../../clout/mod.ts";
-import { isSharedVolume } from "../../../../plan/mod.ts";
-import type { PlannedGeneration } from "../../../engine/deploy_hooks.ts";
+import type { Clout, Edge, Vertex } from "../../../../clout/mod.ts";
+import {
+  contentKind,
+  type DirectoryFact,
+  type FactsChange,
+  isDirectoryNode,
+  isSharedVolume,
+  mayHoldData,
+  mountedType,
+} from "../../../../plan/mod.ts";
+import type { AssessedChange } from "../../../engine/deploy_hooks.ts";
 import { listKept, overlaps } from "../../../services/data/kept_data.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { readShares } from "../../../services/data/host_shares.ts";
+import { usersOfNode } from "./directory_facts.ts";
 
-/** Returns a warning for each directory that moves to, from or between shares. The change needs confirmation. */
-export async function movedVolumes(
+export interface SharedDataFacts extends FactsChange {
+  /** The nodes that move to, from or between shares. Their data is described only here. */
+  readonly moved: ReadonlySet<string>;
+}
+
+/** Describes the data that is bound to no host. All replicas of a node find the same files, so the facts name nodes. */
+export async function sharedDataFacts(
+  context: Pick<AgentContext, "files" | "store">,
+  change: AssessedChange,
+): Promise<SharedDataFacts> {
+  const { after, before } = change;
+  const moves = await movedVolumes(context, change);
+  const factOf = (clout: Clout, { id, name }: Vertex, data: readonly string[]): DirectoryFact => {
+    const writers = (node: string, { properties }: Edge): string[] =>
+      properties.get("read_only") !== true || moves.has(id) || clout === after?.clout ? [node] : [];
+    return { id: name, vertex: id, index: 0, users: usersOfNode(clout, id, writers), data };
+  };
+  const staying = [...before?.clout.vertexes.values() ?? []]
+    .filter((each) => hasSharedData(each) && !moves.has(each.id));
+  const old = [
+    ...staying.map((each) => ({
+      ...factOf(before!.clout, each, [each.id]),
+      location: pathOf(each),
+    })),
+    ...[...moves].map(([id, { from, loss }]) => {
+      const { clout } = before?.clout.vertexes.has(id) ? before : after!;
+      return { ...factOf(clout, clout.vertexes.get(id)!, [`at ${from}`]), location: from, loss };
+    }),
+  ].filter(({ users }) => users.length > 0);
+  const next = [...after?.clout.vertexes.values() ?? []].filter(isDirectoryNode).flatMap((each) => {
+    const data = staying.filter((it) => it.id === each.id || isSamePlace(it, each)).map((it) =>
+      it.id
+    );
+    const isNew = moves.has(each.id) ||
+      hasSharedData(each) && data.length === 0 && !before?.clout.vertexes.has(each.id);
+    if (data.length === 0 && !isNew) return [];
+    const fact = factOf(after!.clout, each, data);
+    return isNew ? { ...fact, replacement: "empty" } as const : fact;
+  });
+  return {
+    before: { directories: old },
+    after: { directories: old.length > 0 ? next : [] },
+    moved: new Set(moves.keys()),
+  };
+}
+
+function hasSharedData(vertex: Vertex): boolean {
+  return isDirectoryNode(vertex) && !mayHoldData(vertex) &&
+    contentKind(vertex.properties.get("content")) !== "scratch" &&
+    !isMemoryFileSystem(mountedType(vertex) ?? "");
+}
+
+function isSamePlace(one: Vertex, other: Vertex): boolean {
+  const property = mountedType(one) === undefined ? "path" : "source";
+  const place = one.properties.get(property);
+  return typeof place === "string" && place === other.properties.get(property);
+}
+
+/** Returns the directory nodes that move to, from or between shares, each with its old path and the steps that move its files. */
+async function movedVolumes(
   { files, store }: Pick<AgentContext, "files" | "store">,
-  { clout, state }: Pick<PlannedGeneration, "clout" | "state">,
-): Promise<Problem[]> {
-  const problems: Problem[] = [];
-  for (const next of clout.vertexes.values()) {
-    const old = state.graph?.spec.clout.vertexes.get(next.id);
+  { after, before, state }: AssessedChange,
+): Promise<ReadonlyMap<string, { readonly from: string } & Pick<DirectoryFact, "loss">>> {
+  const moves = new Map<string, { from: string } & Pick<DirectoryFact, "loss">>();
+  for (const next of after?.clout.vertexes.values() ?? []) {
+    const old = before?.clout.vertexes.get(next.id);
     const wasShared = old !== undefined && isSharedVolume(old);
     if (!wasShared && !isSharedVolume(next)) continue;
     const records = wasShared
@@ -36,16 +104,17 @@ export async function movedVolumes(
     if (from === undefined || from === pathOf(next)) continue;
     const isMistyped = isSharedVolume(next) &&
       !(await readShares(files)).some(({ at }) => overlaps(at, pathOf(next) ?? ""));
-    problems.push(problem("PLAN_DATA_UNCOPIED", {
-      severity: "warning",
+    const loss = {
+      code: "PLAN_DATA_UNCOPIED",
       what: `The files of "${next.name}" of "${formatServiceRef(state.ref)}" must be moved by hand`,
       why: `A deploy does not move them from "${from}"${local ? ` on host "${local.host}"` : ""}`,
       fix: isMistyped
         ? "Correct the path first, or repeat the command on a host that has the share"
         : movingSteps(state.ref, next, from, old !== undefined).join("\n"),
-    }));
+    } as const;
+    moves.set(next.id, { from, loss });
   }
-  return problems;
+  return moves;
 }
 
 /** The steps leave no outdated copy that a later deploy could return to. `mv -T` refuses a target that has files. */

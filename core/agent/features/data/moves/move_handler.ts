@@ -15,6 +15,7 @@ import { type HeldData, type Instance, isProgram, mountedType } from "../../../.
 import type { FailureSpec } from "../../../../store/mod.ts";
 import type { ServiceChange } from "../../../engine/deploy/draft.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
+import type { Viewed } from "../../../engine/impact/assessment.ts";
 import type { GenerationCause } from "../../../runtime/context/events.ts";
 import type { RequestedBy } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
@@ -46,9 +47,9 @@ export class MoveHandler {
    * Moves an instance and its data to another host. An instance without data moves immediately. A move to the
    * instance's current host cancels a pending move.
    */
-  async move(ref: ServiceRef, options: MoveOptions & RequestedBy): Promise<DeployAnswer> {
+  async move(ref: ServiceRef, options: MoveOptions & RequestedBy & Viewed): Promise<DeployAnswer> {
     const { deployer, random, store } = this.#context;
-    const { instance, by, bytesPerSecond, isThorough } = options;
+    const { instance, by, bytesPerSecond, isThorough, viewer } = options;
     const to = options.to === undefined
       ? await this.#chooseHost(ref, instance)
       : await findHost(store, options.to);
@@ -66,14 +67,14 @@ export class MoveHandler {
     const dryRunResult = await deployer.change(ref, { action: "move", instance, to }, (state) => {
       from = findMovableInstance(state, instance).host;
       return from === to ? undefined : placed(state);
-    }, { dryRun: true });
+    }, { dryRun: true, viewer });
     if (hasErrors(dryRunResult.problems)) return dryRunResult;
     const cause: GenerationCause = from === to
       ? { action: "cancel-move", instance }
       : { action: "move", instance, from, to };
     const there = (await listSetAside(store, ref)).filter(({ host }) => host === to);
     const notices = await oldDataNotices(store, ref);
-    return await deployer.change(ref, cause, (state) => {
+    const answer = await deployer.change(ref, cause, (state) => {
       const current = findMovableInstance(state, instance);
       if (current.host === to) return current.moves && { moves: new Map([[instance, undefined]]) };
       if (movedWith(state, current).directories.length === 0) return placed(state);
@@ -84,6 +85,9 @@ export class MoveHandler {
       refuseHidden(current, there);
       return { moves: new Map([[instance, move]]) };
     }, { by });
+    // The first generation of a move with data only starts the copy.
+    const { impact } = dryRunResult;
+    return { ...answer, ...(impact && answer.changed && { impact }) };
   }
 
   /** Handles a request from the target host. */

@@ -11,6 +11,7 @@ import { lacksReplicas } from "../../../../plan/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { Viewed } from "../../../engine/impact/assessment.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import {
   isRemoved,
@@ -103,16 +104,21 @@ export async function checkDrainKeepsData(context: EngineContext, host: HostView
 export async function replanServices(
   deployer: Pick<Deployer, "replan">,
   refs: readonly ServiceRef[],
-  { host, isLost = false }: { readonly host: string; readonly isLost?: boolean },
+  { host, isLost = false, viewer }: { readonly host: string; readonly isLost?: boolean } & Viewed,
 ): Promise<HostAnswer["services"]> {
   const answers: HostAnswer["services"][number][] = [];
   for (const ref of refs) {
     try {
-      const { generation, changed, problems } = await deployer.replan(ref, isLost ? [host] : []);
+      const { generation, changed, impact, problems } = await deployer.replan(
+        ref,
+        isLost ? [host] : [],
+        { viewer },
+      );
       answers.push({
         ref,
         generation,
         changed,
+        ...(impact && { impact }),
         problems: problems.map((each) => escalateIfStuckOn(host, each)),
       });
     } catch (error) {

@@ -87,7 +87,7 @@ export class HostHandler {
     const affected = planned?.services ??
       (isDraining ? await servicesToDrain(this.kernel, id) : []);
     const refs = affected.map(({ ref }) => ref);
-    const placed = await replanServices(this.kernel.deployer, refs, { host: id });
+    const placed = await replanServices(this.kernel.deployer, refs, { host: id, viewer: {} });
     const services = await Promise.all(
       placed.map((each) => this.#handlePinnedData(each, change.data)),
     );

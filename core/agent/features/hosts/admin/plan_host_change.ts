@@ -83,7 +83,7 @@ async function replanService(
     deployer.change(ref, { action: "place-again" }, () => ({
       suppose,
       unbound: new Set(moved),
-    }), { dryRun: true });
+    }), { dryRun: true, viewer: {} });
   const staying = await plan([]);
   const pinned = staying.problems.filter(({ code }) => code === "PLAN_DATA_STAYS")
     .map(({ where }) => where?.subject);

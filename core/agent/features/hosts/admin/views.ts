@@ -1,7 +1,7 @@
 /** Schemas of hosts and of the cluster status. */
 
 import * as z from "zod";
-import { planView, savedPlan } from "../../../engine/deploy/requests.ts";
+import { impact, planView, savedPlan } from "../../../engine/deploy/requests.ts";
 import {
   type Infer,
   jsonObject,
@@ -82,6 +82,7 @@ export const hostAnswer = z.strictObject({
     generation: z.number(),
     changed: z.boolean(),
     problems,
+    impact: impact.optional(),
     /** The ids of the data moves that a drain has started. The events of a move have its id. */
     moves: z.array(z.string()).optional(),
   })),

@@ -1,0 +1,198 @@
+/** The servers and accounts that a service provides, and the needs of its clients in other services. */
+import { formatServiceRef, ProblemError, type ServiceRef } from "../../../base/mod.ts";
+import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
+import { exposesReplicas } from "../../../mesh/mod.ts";
+import {
+  accountNameOf,
+  externalNodesIn,
+  type FactsChange,
+  hostLocalNodes,
+  type Instance,
+  isOpenToServices,
+  type Need,
+  offeredAccounts,
+  outermost,
+  type Provision,
+  relativeName,
+  targetsAllReplicas,
+} from "../../../plan/mod.ts";
+import { isDamaged } from "../../../store/mod.ts";
+import { readConsumerServices } from "../../services/items/find_callers.ts";
+import { readsRelationship, whyNotDrained } from "../../services/items/replica_clients.ts";
+import { reservesType, targetedReplicas } from "../../services/state/open_ports.ts";
+import { allAlive, type ServiceState } from "../../services/state/service_state.ts";
+import { instanceKey, wire } from "../../services/state/wiring.ts";
+import type { AssessedChange, PlacedGraph } from "../deploy_hooks.ts";
+import type { EngineContext } from "../engine_context.ts";
+
+/** A deletion counts for every service that names the deleted service, even if that connection does not work. */
+const serviceKey = "service";
+
+export async function clientFacts(
+  context: EngineContext,
+  change: AssessedChange,
+): Promise<FactsChange> {
+  const { after, before, state: { ref } } = change;
+  if (!before?.clout.vertexes.values().some(isOpenToServices)) return {};
+  const old = provisionsOf(ref, before);
+  const next = after ? await withSamePasswords(context, ref, old, provisionsOf(ref, after)) : [];
+  if (!mayAffectClients(old, next, change)) return {};
+  const unknown = new Set<string>();
+  // A damaged service must not block the changes of other services.
+  const onError = (error: unknown): undefined => {
+    if (!isDamaged(error)) throw error;
+    unknown.add("A damaged service may be a further client. To find it: khutulun doctor");
+  };
+  const sources = { store: context.store, presence: allAlive, onError };
+  const leaving = new Set(change.leaving?.map(formatServiceRef));
+  const clients = (await readConsumerServices(ref, before.clout, sources))
+    .filter((each) => !each.asked?.spec.deleting && !leaving.has(formatServiceRef(each.ref)));
+  return {
+    before: { provisions: old },
+    after: { provisions: next },
+    needs: clients.flatMap((each) => needsOf(each, ref, before)),
+    unknown: [...unknown],
+  };
+}
+
+function mayAffectClients(
+  before: readonly Provision[],
+  after: readonly Provision[],
+  { isUnattended, restarting }: AssessedChange,
+): boolean {
+  const next = new Map(after.map((each) => [each.key, each]));
+  const differs = ({ key, pause, value }: Provision): boolean => {
+    const found = next.get(key);
+    if (found === undefined || isAccountKey(key) && found.value !== value) return true;
+    return !isUnattended && (found.value !== value || found.pause !== pause);
+  };
+  return before.some(differs) || !isUnattended && Boolean(restarting?.size);
+}
+
+function provisionsOf({ namespace }: ServiceRef, version: PlacedGraph): Provision[] {
+  const open = [...version.clout.vertexes.values()].filter(isOpenToServices);
+  return [
+    { key: serviceKey },
+    ...[...new Set(open.map(({ name }) => name))].flatMap((it) => serverProvisions(version, it)),
+    ...offeredAccounts(version.clout).flatMap(({ grants, name, secret }) =>
+      [namespace, ...grants].map((each) => ({ key: accountKey(name, each), value: secret }))
+    ),
+  ];
+}
+
+/** Returns the node, and for each of its ports the address of the first replica and the addresses of all replicas. */
+function serverProvisions({ clout, instances }: PlacedGraph, node: string): Provision[] {
+  const replicas = instances.filter(({ surge, vertex, want }) =>
+    want !== "absent" && !surge && clout.vertexes.get(vertex)?.name === node
+  ).sort((a, b) => a.index - b.index);
+  if (replicas.length === 0) return [];
+  const isStopped = replicas.every(({ want }) => want === "stopped");
+  const ports = replicas.map((each) => portsOf({ clout, instances }, each));
+  const isLocal = hostLocalNodes(clout).has(node);
+  const addressesAt = (position: number): string[] =>
+    ports.map((each) => `${isLocal ? "" : each[position]?.host}:${each[position]?.claims[0]?.key}`);
+  const named = ports[0].map(({ vertex }, at) => [clout.vertexes.get(vertex)!.name, at] as const);
+  return [
+    { key: serverKey(node), ...(isStopped && { pause: "is stopped" }) },
+    ...[...named, ...named.length > 0 ? [["", 0] as const] : []].flatMap(([port, at]) => [
+      { key: portKey(node, port, false), value: addressesAt(at)[0] },
+      { key: portKey(node, port, true), value: addressesAt(at).join() },
+    ]),
+  ];
+}
+
+/** The programs inside a pod or a container answer on its ports. */
+function portsOf({ clout, instances }: PlacedGraph, replica: Instance): Instance[] {
+  const outer = outermost(clout, clout.vertexes.get(replica.vertex)!).id;
+  const owner = outer === replica.vertex
+    ? replica
+    : instances.find(({ index, vertex, want }) =>
+      vertex === outer && index === replica.index && want !== "absent"
+    );
+  return [...new Set([replica, owner ?? replica])]
+    .flatMap((each) => wire(clout, instances).outgoing.get(instanceKey(each)) ?? [])
+    .filter(({ edge }) => hasType(edge, reservesType)).map(({ target }) => target);
+}
+
+/** An account that names another secret with the same value keeps its password. */
+async function withSamePasswords(
+  { hooks }: EngineContext,
+  { namespace }: ServiceRef,
+  before: readonly Provision[],
+  after: readonly Provision[],
+): Promise<Provision[]> {
+  const secrets = new Map(before.map(({ key, value }) => [key, value]));
+  const open = async (name: string): Promise<string | undefined> => {
+    try {
+      const value = await hooks.first("openSecret", { namespace, name });
+      return new TextDecoder().decode(value).replace(/\n+$/, "");
+    } catch (error) {
+      if (!(error instanceof ProblemError && /^(TRUST|AGENT)_/.test(error.problem.code))) {
+        throw error;
+      }
+    }
+  };
+  return await Promise.all(after.map(async (each) => {
+    const old = secrets.get(each.key);
+    if (!isAccountKey(each.key) || !old || old === each.value) return each;
+    // A server that no longer asks for a password accepts its clients.
+    if (each.value === undefined) return { ...each, value: old };
+    const password = await open(old);
+    const isSame = password !== undefined && password === await open(each.value);
+    return isSame ? { ...each, value: old } : each;
+  }));
+}
+
+function needsOf(state: ServiceState, server: ServiceRef, version: PlacedGraph): Need[] {
+  const { ref: client } = state;
+  const { clout } = state.graph!.spec;
+  const name = relativeName(server, client);
+  return [...externalNodesIn(clout)].flatMap(([id, { node, service }]): Need[] => {
+    if (service !== name) return [];
+    const account = accountNameOf(clout.vertexes.get(id)!);
+    const common = { client, node, account };
+    const keys = [serviceKey, serverKey(node)];
+    const connections = connectionsTo(clout, id).map(([source, edge]): Need => {
+      const port = edge.properties.get("port_name");
+      const target = version.clout.vertexes.values().find((each) => each.name === node);
+      const isBound = target && whyNotDrained(source, edge, { ...target, name: "" }) === "address";
+      return {
+        ...common,
+        kind: "server",
+        keys: [...keys, portKey(node, String(port ?? ""), targetsAllReplicas(edge))],
+        readsAddress: readsRelationship(source.properties, edge),
+        boundTo: isBound ? targetedReplicas(version, node, edge).map((each) => each.id) : [],
+      };
+    });
+    return [
+      ...account === undefined
+        ? []
+        : [{ ...common, kind: "account", keys: [accountKey(account, client.namespace)] } as const],
+      ...connections.length > 0 ? connections : [{ ...common, kind: "server", keys } as const],
+    ];
+  });
+}
+
+function connectionsTo({ vertexes }: Clout, target: string): (readonly [Vertex, Edge])[] {
+  return [...vertexes.values()].flatMap((source) =>
+    source.edges.filter((edge) => edge.target === target && exposesReplicas(edge))
+      .map((edge) => [source, edge] as const)
+  );
+}
+
+function serverKey(node: string): string {
+  return `server ${node}`;
+}
+
+/** `port` is empty for the node's first port. */
+function portKey(node: string, port: string, isOfAllReplicas: boolean): string {
+  return JSON.stringify(["port", node, port, isOfAllReplicas]);
+}
+
+function accountKey(account: string, namespace: string): string {
+  return `account ${namespace} ${account}`;
+}
+
+function isAccountKey(key: string): boolean {
+  return key.startsWith("account ");
+}
