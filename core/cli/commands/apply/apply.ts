@@ -144,7 +144,7 @@ async function withPlan<T>(
   const wanted = await readDesiredFolder(env, path);
   return await withAgent(env, flags, async (client) => {
     const { prune = false, confirm, dryRun, check } = flags;
-    const plan = await planFolder(env, client, wanted, { isPreview: dryRun || check }).catch(
+    const plan = await planFolder(env, client, wanted, { isPreview: dryRun || check, prune }).catch(
       explainOldAgent("apply a folder"),
     );
     const isRefused = !confirm && !dryRun && !check;
@@ -170,7 +170,9 @@ function summarizePlan({ name, services, problems }: FolderPlan) {
       ...(differences && { differences }),
       ...(request?.compose && { notes: request.compose.notes }),
       ...(plan?.secrets && { secrets: plan.secrets }),
-      instances: plan?.service.changes ?? [],
+      ...(plan?.impact && { impact: plan.impact }),
+      ...(plan?.defaultedInputs && { defaultedInputs: plan.defaultedInputs }),
+      instances: request ? plan?.service.changes ?? [] : [],
     })),
     problems,
   };
@@ -190,7 +192,9 @@ async function printPlan(env: CliEnvironment, flags: ApplyFlags, plan: FolderPla
   const options = { leaving: removalMode(flags), isWide: output === "wide" };
   env.stdout.write(formatFolder(plan, painter(env, env.stdout), options));
   for (const { change, plan: shown } of plan.services) {
-    if (shown && change !== "unchanged") env.stderr.write(formatRootNotice(shown));
+    if (shown && change !== "unchanged" && change !== "remove") {
+      env.stderr.write(formatRootNotice(shown));
+    }
   }
 }
 

@@ -7,6 +7,7 @@ import {
   type ServiceRef,
 } from "../../../base/mod.ts";
 import { deployWithNote } from "../../client/release_note.ts";
+import { dependsOnOtherChanges } from "./confirm_plan.ts";
 import type { RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 import { followChange, plannedRows, statusAfter } from "../../client/follow_change.ts";
@@ -39,14 +40,17 @@ export async function applyPlan(
   plan: FolderPlan,
   options: ApplyOptions,
 ): Promise<ApplyResult> {
-  const applier = new Applier(env, client, options);
+  const applier = new Applier(env, client, plan, options);
   const wanted = plan.services.filter(({ change }) => change !== "remove");
   // Record new services first, so that an interrupted apply leaves no service untracked.
   const untracked = wanted.filter(({ ref }) => !(serviceKey(ref) in plan.recorded));
   await record(client, plan, Object.fromEntries(untracked.map(({ ref }) => [serviceKey(ref), ""])));
-  await applier.change(wanted.filter(({ request }) => request !== undefined));
+  let postponed = await applier.change(wanted.filter(({ request }) => request !== undefined));
   const left = plan.services.filter(({ change }) => change === "remove");
-  if (options.leaving === "prune" && applier.failed.length === 0) await applier.change(left);
+  if (options.leaving === "prune" && applier.failed.length === 0) {
+    postponed = await applier.change([...postponed, ...left]);
+  }
+  applier.giveUp(postponed);
 
   const views = await client.call("services", { query: {} });
   const changedAt = new Map(views.map(({ ref, changed }) => [serviceKey(ref), changed]));
@@ -91,21 +95,39 @@ class Applier implements ApplyResult {
   readonly failed: ApplyResult["failed"][number][] = [];
   readonly #env: CliEnvironment;
   readonly #client: Client;
+  readonly #plan: FolderPlan;
   readonly #options: ApplyOptions;
+  /** The last refusal of each postponed change. */
+  readonly #refusals = new Map<PlannedService, readonly Problem[]>();
 
-  constructor(env: CliEnvironment, client: Client, options: ApplyOptions) {
+  constructor(env: CliEnvironment, client: Client, plan: FolderPlan, options: ApplyOptions) {
+    this.#plan = plan;
     this.#env = env;
     this.#client = client;
     this.#options = options;
   }
 
-  async change(services: readonly PlannedService[]): Promise<void> {
+  /** Retries a change whose harms depend on other changes, while those make progress. Returns the changes that are still refused. */
+  async change(services: readonly PlannedService[]): Promise<PlannedService[]> {
     const responses = new Map<PlannedService, DeployAnswer>();
-    for (const each of services) {
-      await this.#attempt(each, async () => void responses.set(each, await this.#send(each)));
+    let pending = [...services];
+    for (let count = -1; responses.size > count && pending.length > 0;) {
+      count = responses.size;
+      for (const each of pending) {
+        this.#refusals.delete(each);
+        await this.#attempt(each, async () => void responses.set(each, await this.#send(each)));
+      }
+      pending = pending.filter((each) => this.#refusals.has(each));
     }
     for (const [each, answer] of responses) {
       await this.#attempt(each, () => this.#await(each, answer));
+    }
+    return pending;
+  }
+
+  giveUp(postponed: readonly PlannedService[]): void {
+    for (const each of postponed) {
+      this.failed.push({ ref: each.ref, problems: this.#refusals.get(each)! });
     }
   }
 
@@ -114,12 +136,16 @@ class Applier implements ApplyResult {
     // `--confirm` applies only to losses that the plan has shown.
     const isConfirmed = this.#options.confirm &&
       plan?.problems.some(needsConfirmation);
+    const hasClients = plan?.impact?.some(({ kind }) => kind === "account" || kind === "server");
     const answer = request
       ? await deployWithNote(this.#client, request, {
         ...request.body,
         ...(isConfirmed && { confirm: true }),
       })
-      : await this.#client.call("delete", { path, query: {} });
+      : await this.#client.call("delete", {
+        path,
+        query: isConfirmed && !hasClients ? { confirm: true } : {},
+      });
     if (hasErrors(answer.problems)) throw new ProblemsError(answer.problems);
     return answer;
   }
@@ -140,16 +166,17 @@ class Applier implements ApplyResult {
     this.#env.stderr.write(request ? `${name} is ${statusAfter[ended]}\n` : `Deleted ${name}\n`);
   }
 
-  async #attempt({ ref, request }: PlannedService, work: () => Promise<void>): Promise<void> {
+  async #attempt(service: PlannedService, work: () => Promise<void>): Promise<void> {
+    const { ref, request } = service;
     if (this.#options.signal.aborted) return;
     try {
       await work();
     } catch (error) {
-      const found = toProblems(error, `change service "${formatServiceRef(ref)}"`);
-      this.failed.push({
-        ref,
-        problems: found.map((one) => request?.source?.toLocalPaths(one) ?? one),
-      });
+      const problems = toProblems(error, `change service "${formatServiceRef(ref)}"`)
+        .map((one) => request?.source?.toLocalPaths(one) ?? one);
+      if (problems.some(needsConfirmation) && dependsOnOtherChanges(service, this.#plan)) {
+        this.#refusals.set(service, problems);
+      } else this.failed.push({ ref, problems });
     }
   }
 }

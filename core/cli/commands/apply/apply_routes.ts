@@ -28,7 +28,7 @@ export const applyCommand = command<ApplyFlags, [string]>({
       yes: switchFlag("Do not ask for confirmation"),
       prune: switchFlag("Delete services that were removed from the folder"),
       confirm: switchFlag(
-        "Confirm deleting many services, leaving an instance without its data, replacing a secret, or making a site public",
+        "Confirm deleting many services, and the harms in the plan's impact",
       ),
       release: switchFlag(
         "Keep services that were removed from the folder, and stop tracking them",

@@ -1,4 +1,4 @@
-/** Guards `apply` against an incomplete checkout, which looks like the removal of many services. */
+/** Finds the changes of `apply` that need confirmation: harms, and the removal of many services, as by an incomplete checkout. */
 import { formatServiceRef, needsConfirmation, type Problem, problem } from "../../../base/mod.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 
@@ -6,6 +6,9 @@ import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.
 const manyMin = 3;
 
 const namedMax = 5;
+
+const uncertainFix = "The folder's other changes are applied first. " +
+  "If the harm remains after them, this change is refused unless you pass --confirm";
 
 /**
  * Adds a problem to the plan for each change that needs `--confirm`. The problems are errors if `isRefused`, and
@@ -16,12 +19,34 @@ export function withConfirmations(
   { prune, isRefused }: { readonly prune: boolean; readonly isRefused: boolean },
 ): FolderPlan {
   const problems = [...plan.problems, ...prune ? pruneProblems(plan) : []];
+  const uncertain = new Set(
+    plan.services.filter((each) => dependsOnOtherChanges(each, plan)).flatMap(({ harms }) => harms),
+  );
   return {
     ...plan,
     problems: problems.map((each) =>
-      isRefused && needsConfirmation(each) ? { ...each, severity: "error" } : each
+      uncertain.has(each)
+        ? { ...each, fix: uncertainFix }
+        : isRefused && needsConfirmation(each)
+        ? { ...each, severity: "error" }
+        : each
     ),
   };
+}
+
+/**
+ * Whether the folder's other changes may remove all harms of a service, as if a client drops an account together with its server.
+ * Each plan sees only the current cluster, so the agent decides after those changes.
+ */
+export function dependsOnOtherChanges({ plan, ref }: PlannedService, folder: FolderPlan): boolean {
+  const harms = plan?.impact?.filter(({ level }) => level === "harm") ?? [];
+  if (harms.length === 0) return false;
+  const others = folder.services.filter((each) => each.ref !== ref && each.plan !== undefined)
+    .map((each) => formatServiceRef(each.ref));
+  // Any other service may bring a front.
+  return harms.every(({ client, kind }) =>
+    kind === "front" ? others.length > 0 : kind !== "secret" && others.includes(client ?? "")
+  );
 }
 
 function pruneProblems({ name, services, recordedFiles, files }: FolderPlan): Problem[] {

@@ -1,6 +1,7 @@
 import { formatServiceRef } from "../../../base/mod.ts";
 import type { FolderPlan, PlannedService } from "./plan_folder.ts";
 import { formatCount } from "../../render/count.ts";
+import { formatDefaultedInputs, formatEntries } from "../../render/impact.ts";
 import { formatDifferences } from "../../render/notes.ts";
 import { formatChanges, formatPlan, formatSecretChanges } from "../../render/plan.ts";
 import type { Paint } from "../../render/terminal/style.ts";
@@ -54,14 +55,20 @@ export function formatFolder(
 }
 
 function formatDetails(
-  { plan, differences = [] }: PlannedService,
+  { change, plan, differences = [] }: PlannedService,
   paint: Paint,
   isWide: boolean,
 ): string[] {
   if (plan === undefined) return differences.map((line) => `  ${line}`);
+  const impact = [
+    ...formatEntries(plan.impact ?? [], paint),
+    ...formatDefaultedInputs(plan).map((line) => `  ${line}`),
+  ];
+  if (change === "remove") return impact;
   if (isWide) return formatPlan(plan, paint, { isWide }).split("\n").slice(2);
   const changes = plan.service.changes.filter(({ change }) => change !== "unchanged");
   return [
+    ...impact,
     ...changes.length > 0 ? formatChanges(changes, paint) : ["  No instance restarts"],
     ...linesOf(formatSecretChanges(plan.secrets, "Store")).map((line) => `  ${line}`),
   ];

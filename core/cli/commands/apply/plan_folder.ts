@@ -1,5 +1,11 @@
 import { type Client, type FolderView, type PlanView, toProblems } from "../../../api/mod.ts";
-import { fail, mapConcurrently, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  fail,
+  mapConcurrently,
+  needsConfirmation,
+  type Problem,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
 import { type GitState, gitStateOf } from "../../client/release_note.ts";
 import { composeRequest, targetOf } from "../../compose/upload_compose.ts";
@@ -20,6 +26,8 @@ export interface PlannedService {
   readonly plan?: PlanView;
   /** Replaces `plan` if the caller may not plan: the parts that differ from the deployed request. */
   readonly differences?: readonly string[];
+  /** The entries of `FolderPlan.problems` that report the harms of this service's plan. */
+  readonly harms?: readonly Problem[];
 }
 
 export interface FolderPlan {
@@ -53,7 +61,8 @@ export async function planFolder(
   env: CliEnvironment,
   client: Client,
   { name, services: wanted }: DesiredFolder,
-  { isPreview = false }: { readonly isPreview?: boolean } = {},
+  { isPreview = false, prune = false }: { readonly isPreview?: boolean; readonly prune?: boolean } =
+    {},
 ): Promise<FolderPlan> {
   const isComparing = isPreview && !await mayPlan(client);
   const folders = await client.call("folders", {});
@@ -82,10 +91,16 @@ export async function planFolder(
       // An up-to-date service's warnings were already shown when it was deployed.
       return { plan, problems: plan.isUpToDate ? [] : plan.problems };
     };
-    const { plan, differences } = await collectProblems(ask, request, { wanted: each, problems });
+    const own: Problem[] = [];
+    const { plan, differences } = await collectProblems(ask, request, {
+      wanted: each,
+      problems: own,
+    });
+    const harms = own.filter(needsConfirmation);
+    problems.push(...own);
     if (now === undefined) {
       const drift = recorded[serviceKey(ref)] ? ["It was deleted by another command"] : [];
-      return { ref, change: "create", drift, request, plan };
+      return { ref, change: "create", drift, request, plan, harms };
     }
     const stopped = (now.stopped ?? []).map(({ instance, by }) =>
       `${instance} was stopped by ${by}, and stays stopped`
@@ -94,11 +109,25 @@ export async function planFolder(
       return { ref, change: "unchanged", drift: stopped };
     }
     const changed = await describeDrift(client, ref, { left: recorded[serviceKey(ref)], now });
-    return { ref, change: "update", drift: [...changed, ...stopped], request, plan, differences };
+    return {
+      ref,
+      change: "update",
+      drift: [...changed, ...stopped],
+      request,
+      plan,
+      differences,
+      harms,
+    };
   });
   const keys = new Set(wanted.map(({ ref }) => serviceKey(ref)));
-  const left = [...deployed].filter(([key]) => key in recorded && !keys.has(key))
-    .map(([, { ref }]): PlannedService => ({ ref, change: "remove", drift: [] }));
+  const removed = [...deployed].filter(([key]) => key in recorded && !keys.has(key));
+  const left = await mapConcurrently(removed, plansMax, async ([key, { ref }]) => {
+    const plan = prune ? await planDeletion(client, ref) : undefined;
+    const harms = plan?.problems.filter(needsConfirmation)
+      .map((each) => ({ ...each, what: `${key}: ${each.what}` }));
+    problems.push(...harms ?? []);
+    return { ref, change: "remove", drift: [], plan, harms } satisfies PlannedService;
+  });
   const unique = new Map(problems.map((each) => [JSON.stringify(each), each]));
   const files = Object.fromEntries(wanted.map(({ ref, file }) => [serviceKey(ref), file]));
   return {
@@ -109,6 +138,13 @@ export async function planFolder(
     recordedFiles,
     problems: [...unique.values()],
   };
+}
+
+/** Returns `undefined` if the deletion cannot be planned, as for a viewer. The deletion itself then reports the cause. */
+function planDeletion(client: Client, ref: ServiceRef): Promise<PlanView | undefined> {
+  const path = { namespace: ref.namespace, name: ref.service };
+  return client.call("delete", { path, query: { dryRun: true, confirm: true } })
+    .then(({ plan }) => plan, () => undefined);
 }
 
 function checkOwnership(wanted: readonly DesiredService[], others: readonly FolderView[]): void {
