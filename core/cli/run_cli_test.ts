@@ -439,6 +439,8 @@ Deno.test("a plan shows its steps as shell commands and file contents", async ()
     [
       `Plan for "hello", a new service`,
       "",
+      "Impact: unknown to this older agent",
+      "",
       "  = port-0  unchanged on alpha",
       "  + web-0   create on alpha: it is new",
       "",

@@ -67,8 +67,8 @@ export const nameAndTemplate = {
   }],
 } as const;
 export const dryRunFlag = switchFlag("Show the plan, and change nothing");
-export const confirmEmptyFlag = switchFlag(
-  "Confirm a change that leaves an instance without its data, replaces a secret, or makes a site public",
+export const confirmHarmsFlag = switchFlag(
+  "Confirm the harms in the plan's impact: lost data, a public path, or a loss for another service",
 );
 export const plannedFlags = {
   ...serviceOutputFlags,

@@ -1,11 +1,18 @@
 import { awaitedNames, formatServiceRef } from "../../base/mod.ts";
 import { changedLines, effectTexts, type PlanView } from "../../api/mod.ts";
 import { formatCount } from "./count.ts";
+import { formatImpact } from "./impact.ts";
 import type { Paint } from "./terminal/style.ts";
 
 type HostPlan = PlanView["hosts"][number];
 type Step = HostPlan["steps"][number];
 type Change = PlanView["service"]["changes"][number];
+
+/** The step that first shows each file content. */
+type ShownFiles = Map<string, { readonly host: string; readonly step: number }>;
+
+/** A shorter file is shown every time, because a reference would save no space. */
+const foldedLinesMin = 3;
 
 const marks = { create: "+", update: "~", move: ">", remove: "-", unchanged: "=" } as const;
 const styles = { create: "green", update: "yellow", move: "yellow", remove: "red" } as const;
@@ -17,7 +24,7 @@ function isEmptyPlan(plan: PlanView): boolean {
 }
 
 /**
- * Formats a plan: the change to each instance, then each host's steps in execution order. With `isWide`, existing files
+ * Formats a plan: the impact, the change to each instance, then each host's steps in execution order. With `isWide`, existing files
  * are shown as diffs.
  */
 export function formatPlan(
@@ -27,21 +34,28 @@ export function formatPlan(
 ): string {
   const name = formatServiceRef(plan.service.ref);
   const secrets = formatSecretChanges(plan.secrets, "Store").split("\n").slice(0, -1);
-  if (isEmptyPlan(plan) && secrets.length === 0) {
-    return plan.changesGraph
-      ? `The deploy changes settings of "${name}", such as a policy or an output, and restarts nothing\n`
-      : `No changes: "${name}" is up to date\n`;
+  const isEmpty = isEmptyPlan(plan) && secrets.length === 0;
+  if (isEmpty && !plan.changesGraph && !plan.impact?.length) {
+    return `No changes: "${name}" is up to date\n`;
   }
   const lines = [
     plan.service.baseGeneration === 0
       ? `Plan for "${name}", a new service`
       : `Plan for "${name}", from generation ${plan.service.baseGeneration}`,
     "",
-    ...formatChanges(plan.service.changes, paint),
-    ...formatDowntime(plan.service.changes, paint),
+    ...formatImpact(plan, paint),
+    "",
+    ...isEmpty
+      ? [
+        `The deploy changes settings of "${name}", such as a policy or an output, and restarts nothing`,
+      ]
+      : formatChanges(plan.service.changes, paint),
     ...secrets.length > 0 ? ["", ...secrets.map((line) => `  ${line}`)] : [],
   ];
-  for (const host of plan.hosts) lines.push("", ...formatHost(host, paint, isWide));
+  const shownFiles: ShownFiles = new Map();
+  for (const host of isEmpty ? [] : plan.hosts) {
+    lines.push("", ...formatHost(host, paint, isWide, shownFiles));
+  }
   return lines.map((line) => `${line.trimEnd()}\n`).join("");
 }
 
@@ -76,37 +90,12 @@ export function formatChanges(changes: readonly Change[], paint: Paint): string[
   });
 }
 
-const interruptionTexts = {
-  address: ["restarts", "keeps the replica's address"],
-  "no-reload": ["restarts", "has no reload_signal"],
-  watch: ["starts", "watches the replica, and does not wait for it"],
-} as const;
-
-/** Warns about downtime: nodes whose only instance, or all of whose instances, restart or move, and clients that cannot be drained. */
-function formatDowntime(changes: readonly Change[], paint: Paint): string[] {
-  const lines = changes.filter(({ away }) => away === "only").map(({ id, change }) =>
-    `${id} is the only instance: it is down while it ${change === "move" ? "moves" : "restarts"}`
-  );
-  const together = changes.filter(({ away }) => away === "together").map(({ id }) => id);
-  const nodes = Map.groupBy(together, (id) => id.slice(0, id.lastIndexOf("-")));
-  for (const [node, ids] of nodes) {
-    lines.push(`All ${ids.length} instances of ${node} restart at once: ${node} is down meanwhile`);
-  }
-  const interruptions = changes.flatMap(({ away, id, interrupts = [] }) =>
-    away ? [] : interrupts.map((each) => ({ ...each, id }))
-  );
-  for (const [client, all] of Map.groupBy(interruptions, ({ client }) => client)) {
-    for (const [cause, replicas] of Map.groupBy(all, ({ cause }) => cause)) {
-      const ids = awaitedNames(replicas.map(({ id }) => id)).join(", ");
-      const [verb, why] = interruptionTexts[cause];
-      const which = replicas.length === 1 ? "the" : "each";
-      lines.push(`${client} cannot reach ${ids} while ${which} replica ${verb}: ${client} ${why}`);
-    }
-  }
-  return lines.length === 0 ? [] : ["", ...lines.map((line) => `  ${paint("yellow", line)}`)];
-}
-
-function formatHost(host: HostPlan, paint: Paint, isWide: boolean): string[] {
+function formatHost(
+  host: HostPlan,
+  paint: Paint,
+  isWide: boolean,
+  shownFiles: ShownFiles,
+): string[] {
   const count = host.steps.length;
   const lines = [
     count === 0 ? `No changes on ${host.host}` : `On ${host.host}, ${formatCount(count, "step")}:`,
@@ -120,12 +109,23 @@ function formatHost(host: HostPlan, paint: Paint, isWide: boolean): string[] {
       `  ${number} ${paint("bold", capitalize(step.why))}${
         paint("dim", formatCondition(step, host))
       }`,
-      ...(isWide && formatChangedFile(step, paint) || formatEffect(step)).map((line) => pad + line),
+      ...(isWide && formatChangedFile(step, paint) ||
+        formatOnce(step, host.host, at + 1, shownFiles)).map((line) => pad + line),
     );
   });
   for (const each of host.later) lines.push("", `  After that: ${each.item}: ${each.why}`);
   for (const { path, why } of host.stays ?? []) lines.push("", `  Stays: "${path}": ${why}`);
   return lines;
+}
+
+/** Formats a step's effect, with a reference instead of a file content that an earlier step has shown. */
+function formatOnce(step: Step, host: string, number: number, shownFiles: ShownFiles): string[] {
+  const text = "write" in step.do ? step.do.write.text ?? "" : "";
+  if (text.trimEnd().split("\n").length < foldedLinesMin) return formatEffect(step);
+  const first = shownFiles.getOrInsert(text, { host, step: number });
+  if (first.host === host && first.step === number) return formatEffect(step);
+  const where = first.host === host ? "" : ` on ${first.host}`;
+  return [...effectTexts(step.do), `  with the same text as in step ${first.step}${where}`];
 }
 
 function formatCondition(step: Step, host: HostPlan): string {

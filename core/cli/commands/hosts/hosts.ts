@@ -13,6 +13,7 @@ import { printPreview } from "./rehearse.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
 import { painter, styleOf, tableColumnsMax } from "../../render/terminal/style.ts";
+import { formatWarnings } from "../../render/impact.ts";
 import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import { table } from "../../render/table/table.ts";
@@ -125,6 +126,15 @@ export async function drainHost(
     problems.filter(({ code }) => code === "PLAN_DATA_LEFT")
   );
   await printProblems(env, [...stays, ...left]);
+  for (const { impact = [], ref } of answer.services) {
+    // The preview has listed the moves, and a drain prints only the problems above.
+    const shown = impact.filter(({ code, kind }) =>
+      code !== "PLAN_DATA_LEFT" && kind !== "downtime"
+    )
+      .map(({ code: _, ...entry }) => entry);
+    const prefix = `${formatServiceRef(ref)}: `;
+    env.stderr.write(formatWarnings({ impact: shown }, painter(env, env.stderr), prefix));
+  }
   if (stays.length > 0) return exitCodes.failed;
   const kept = answer.services.filter(({ problems }) =>
     problems.some(({ code }) => code === "PLAN_DATA_STAYS")

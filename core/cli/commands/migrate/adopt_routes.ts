@@ -54,7 +54,9 @@ export const ejectCommand = command<EjectFlags, [string]>({
   parameters: {
     flags: {
       ...serviceOutputFlags,
-      confirm: switchFlag("Eject the service even if other services connect to it"),
+      confirm: switchFlag(
+        "Eject the service even if other services depend on it, or a restricted path becomes public",
+      ),
       dryRun: dryRunFlag,
       wait: waitFlag,
       timeout: timeoutFlag,

@@ -4,8 +4,10 @@ import type { DeployAnswer } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
 import { followChange, plannedRows, statusAfter } from "../../client/follow_change.ts";
+import { formatWarnings } from "../../render/impact.ts";
 import { formatValue, printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
+import { painter } from "../../render/terminal/style.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
 import type { RolloutFlags, ServiceFlags } from "../../parser/service_flags.ts";
 import type { CliEnvironment } from "../../environment.ts";
@@ -72,6 +74,7 @@ export async function awaitChange(
   if (flags.message && !answer.changed) {
     env.stderr.write("The message is not stored, because the request changes nothing\n");
   }
+  env.stderr.write(formatWarnings(answer, painter(env, env.stderr)));
   const problems = [...answer.problems];
   const planned = messages.isRelease ? plannedRows(answer, flags) : undefined;
   const ended = flags.wait

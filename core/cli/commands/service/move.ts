@@ -1,7 +1,9 @@
 import { fail, formatDurationMs, formatServiceRef } from "../../../base/mod.ts";
 import type { DeployAnswer, EventType } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
+import { formatWarnings } from "../../render/impact.ts";
 import { printProblems } from "../../render/problems.ts";
+import { painter } from "../../render/terminal/style.ts";
 import type { ChangeFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
@@ -38,6 +40,7 @@ export async function moveInstance(
   const move = startedMoveId(answer, instance);
   if (move === undefined) return await reportChange(env, flags, ref, answer);
   await printProblems(env, answer.problems);
+  env.stderr.write(formatWarnings(answer, painter(env, env.stderr)));
   const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
   if (!flags.wait) {
     env.stdout.write(`The move continues in the agents. To follow it: ${watch}\n`);
@@ -63,7 +66,12 @@ export async function moveInstance(
       return undefined;
     });
     if (generation !== undefined) {
-      return await reportChange(env, flags, ref, { ...answer, problems: [], generation });
+      return await reportChange(env, flags, ref, {
+        ...answer,
+        problems: [],
+        impact: undefined,
+        generation,
+      });
     }
   } finally {
     clearTimeout(timer);

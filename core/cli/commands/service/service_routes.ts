@@ -40,7 +40,7 @@ import {
 import { type ComposeFlags, composeFlags } from "../../parser/compose_flags.ts";
 import { sinceForms } from "../../parser/since.ts";
 import {
-  confirmEmptyFlag,
+  confirmHarmsFlag,
   dryRunFlag,
   nameAndTemplate,
   type PlannedFlags,
@@ -100,7 +100,7 @@ const deploy = command<DeployFlags, [string, string?]>({
       ),
       ...rolloutFlags,
       continue: switchFlag("Finish an update that --hold has paused"),
-      confirm: confirmEmptyFlag,
+      confirm: confirmHarmsFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
     },
@@ -125,7 +125,7 @@ const update = command<UpdateFlags, [string, string?]>({
       ...imageFlags,
       dryRun: dryRunFlag,
       ...rolloutFlags,
-      confirm: confirmEmptyFlag,
+      confirm: confirmHarmsFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
     },
@@ -140,7 +140,7 @@ const scale = command<ScaleFlags, [string, ...string[]]>({
   details: "The counts stay until you deploy the service from a template again.",
   load: async () => (await import("./deploy.ts")).scaleService,
   parameters: {
-    flags: { ...plannedFlags, verbose: verboseFlag, confirm: confirmEmptyFlag },
+    flags: { ...plannedFlags, verbose: verboseFlag, confirm: confirmHarmsFlag },
     aliases: serviceOutputAliases,
     positional: {
       kind: "array",
@@ -170,7 +170,7 @@ const rollback = command<RollbackFlags, [string]>({
       },
       restoreSecrets: switchFlag("Also restore the secrets with which that request was deployed"),
       verbose: verboseFlag,
-      confirm: confirmEmptyFlag,
+      confirm: confirmHarmsFlag,
       dryRun: dryRunFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
@@ -214,7 +214,9 @@ const remove = command<DeleteFlags, [string]>({
       volumes: switchFlag(
         "Like --purge, but also delete its volumes, set-aside data and passwords",
       ),
-      confirm: switchFlag("Delete the service even if other services connect to it"),
+      confirm: switchFlag(
+        "Delete the service even if other services depend on it, or a restricted path becomes public",
+      ),
       dryRun: dryRunFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
