@@ -48,7 +48,7 @@ export function displayIdentically(
   others: readonly PlanView[],
 ): boolean {
   const shown = (plans: readonly PlanView[]) =>
-    JSON.stringify(plans.map(({ service, hosts, problems }) => [
+    JSON.stringify(plans.map(({ service, hosts, impact, problems }) => [
       service.changes.map(({ id, change, host, reasons }) => [id, change, host, reasons]),
       hosts.map(({ host, steps }) => [
         host,
@@ -58,6 +58,7 @@ export function displayIdentically(
         ]),
       ]),
       problems.map(({ what }) => what),
+      impact?.map(({ message }) => message),
     ]));
   return shown(some) === shown(others);
 }

@@ -11,10 +11,17 @@ const reasonsMax = 4;
 export function PlanSummaryText({ plans }: { plans: readonly PlanView[] }) {
   const { changed, instances, retried, reasons, steps } = summarizePlans(plans);
   const problems = plans.flatMap((plan) => plan.problems);
+  // An entry with a code is one of the problems.
+  const impact = plans.flatMap((plan) => plan.impact ?? []).filter(({ code }) => !code);
   const stays = plans.flatMap(({ hosts }) => hosts.flatMap((host) => host.stays ?? []));
   const isEmpty = changed.length === 0 && retried.length === 0;
   return (
     <>
+      {impact.map(({ message }) => (
+        <p key={message} class="sum" dir="auto">
+          <b>{sentence(message)}</b>
+        </p>
+      ))}
       {!(isEmpty && hasErrors(problems)) && (
         <p class="sum">
           {isEmpty
