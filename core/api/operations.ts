@@ -93,7 +93,7 @@ export const operations = {
   data: get("/v1/data", "List the data of services, including data set aside"),
   dataFolder: get(
     `${service}/data-folder`,
-    "Get the name of the host folder for the paths that a compose project generates",
+    "Get the host folder for the paths that a compose project generates, and its deployed mounts",
   ),
   purgeData: post("/v1/data/purge", "Delete data that was set aside, permanently"),
 

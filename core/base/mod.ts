@@ -125,6 +125,7 @@ export {
   isCompose,
   problemInComposeTerms,
 } from "./compose_terms.ts";
+export { composeNoteKeys } from "./compose_note_keys.ts";
 export { Mutex } from "./mutex.ts";
 export {
   ArchiveError,

@@ -6,5 +6,12 @@
  *
  *     const { template, notes } = await importFiles(files, ["paperless/compose.yaml"], options);
  */
-export type { ImportFiles, ImportOptions, Note, NoteKind, SourceLine } from "./draft/mod.ts";
+export type {
+  DeployedMount,
+  ImportFiles,
+  ImportOptions,
+  Note,
+  NoteKind,
+  SourceLine,
+} from "./draft/mod.ts";
 export { importFiles, type ImportResult } from "./import_files.ts";

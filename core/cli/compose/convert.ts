@@ -22,6 +22,7 @@ export interface ComposeOptions extends ComposeFlags {
   /** The service name. Defaults to the project's own name. */
   readonly project?: string;
   readonly dataFolder?: ImportOptions["dataFolder"];
+  readonly deployedMounts?: ImportOptions["deployedMounts"];
   readonly isConfined?: boolean;
   /** Variables that override the shell and the env files. */
   readonly variables?: JsonObject;
@@ -55,6 +56,7 @@ export async function convertCompose(
     folder,
     project: options.project,
     dataFolder: options.dataFolder,
+    deployedMounts: options.deployedMounts,
     isConfined: options.isConfined,
     environment: new Map([...env.variables(), ...variableTexts(variables)]),
     envFiles: options.envFile,

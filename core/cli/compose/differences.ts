@@ -1,5 +1,5 @@
 /** The differences between a compose project in Docker Compose and in Khutulun, and the refusal of unsupported settings. */
-import { didYouMean, type Problem, problem, shellLine } from "../../base/mod.ts";
+import { composeNoteKeys, didYouMean, type Problem, problem, shellLine } from "../../base/mod.ts";
 import type { Note } from "../../import/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import type { ConvertedProject } from "./convert.ts";
@@ -16,6 +16,11 @@ export interface ComposeReview {
 
 /** Where the user lists ignored keys: on the command line, or in `services.yaml`. */
 export type IgnoreSyntax = "flag" | "key";
+
+/** Whether a note says that the local files of a folder are not deployed, because the service has the folder as data. */
+export function isDataFolderNote({ key, kind }: Note): boolean {
+  return key === composeNoteKeys.localData && kind === "differs";
+}
 
 export function reviewNotes(
   env: CliEnvironment,
@@ -40,7 +45,9 @@ export function reviewNotes(
       fix: `${note.fix ?? "Remove or change the setting"}\nTo continue anyway, ${remedy}`,
     })
   );
-  const unmatched = [...ignored].filter((key) => !keys.includes(key)).map((key) =>
+  // The command of the first deploy stays valid, although its local data no longer blocks a deploy.
+  const known = [...keys, ...notes.filter(isDataFolderNote).map(({ key }) => key)];
+  const unmatched = [...ignored].filter((key) => !known.includes(key)).map((key) =>
     problem("IMPORT_OPTION", {
       severity: "warning",
       what: `There is no unsupported setting "${key}" to ignore`,

@@ -7,6 +7,7 @@ import {
   normalPath,
   type ServiceRef,
 } from "../../base/mod.ts";
+import type { DeployedMount } from "../../import/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { type SourceUpload, uploadGenerated } from "../files/upload.ts";
 import type { ComposeFlags } from "../parser/compose_flags.ts";
@@ -18,6 +19,8 @@ interface Target {
   /** The name of the service's folder below `/srv`. */
   readonly name: string;
   readonly isConfined?: boolean;
+  /** Absent if the service is not deployed, and in the responses of older agents. */
+  readonly mounts?: readonly DeployedMount[];
 }
 
 interface ComposeRequest {
@@ -40,11 +43,15 @@ export async function composeRequest(
   },
   syntax?: IgnoreSyntax,
 ): Promise<ComposeRequest> {
-  const target = namespace === defaultNamespace ? undefined : await options.askTarget?.();
+  // In the default namespace, only the mounts of some projects depend on the cluster.
+  let answer: Promise<Target> | undefined;
+  const askOnce = (): Promise<Target> | undefined => answer ??= options.askTarget?.();
+  const target = namespace === defaultNamespace ? undefined : await askOnce();
   const project = await convertCompose(env, path, {
     ...options,
     project: service,
     dataFolder: target && target.name !== service ? () => target.name : undefined,
+    deployedMounts: async () => (await askOnce())?.mounts ?? [],
     isConfined: target?.isConfined,
   });
   const { folder, locate, result } = project;

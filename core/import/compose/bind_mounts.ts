@@ -2,15 +2,17 @@
  * Converts bind mounts. An absolute path refers to the container's host. A relative path refers to the user's project
  * folder, which the host may not have: small files are shipped, and other content is reported.
  */
-import { shellQuote } from "../../base/mod.ts";
+import { composeNoteKeys, shellQuote } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
-import { literal, type TemplatePath } from "../draft/mod.ts";
+import { literal, type NodeDraft, type TemplatePath } from "../draft/mod.ts";
 import type { ImportFiles } from "../draft/sources.ts";
+import { isDeployedAsData, isDeployedFolder } from "./deployed_folders.ts";
 import {
   bindMountsOf,
   contains,
   dataFolder,
   hostPath,
+  isHidden,
   localPath,
   looksLikeFile,
   mountHostFile,
@@ -26,7 +28,7 @@ import {
 } from "./mounts.ts";
 import type { ServiceImport } from "./service_import.ts";
 import { listSmallFolder, readIfText, shipFile, shippedLimits } from "./shipped_files.ts";
-import { get, itemsOf, peek, textOf } from "./tree.ts";
+import { textOf } from "./tree.ts";
 
 /** System paths of a host. They are not service data, and must never be copied to another host. */
 const systemPath =
@@ -58,14 +60,16 @@ export async function mountBind(service: ServiceImport, mount: BindMount): Promi
     return mountUnmanaged(service, mount, path);
   }
   const kind = await mountKind(files, path);
-  const isFile = kind === "file" || (kind === undefined && looksLikeFile.test(path));
+  const there = hostPath(service.context, mount.source);
+  const isFile = kind === "file" ||
+    (kind === undefined && looksLikeFile.test(path) &&
+      !await isDeployedFolder(service.context, there));
   const isInPlace = options.inPlace && path.startsWith("/");
   if (isAbsolute || (isInPlace && (kind !== undefined || !isFile))) {
     return isFile ? hostFile(service, mount, path) : hostDirectory(service, mount, path);
   }
   if (kind === "file") return await projectFile(service, mount, path);
   if (!isFile) return await projectFolder(service, mount, path);
-  const there = hostPath(service.context, mount.source);
   const place = hostFile(service, mount, there);
   const what = `is missing: the container mounts ${there} from its host`;
   service.addNote("decide", mount.source, what, { place, item: written, key: "missing-file" });
@@ -92,8 +96,14 @@ function hostFile(service: ServiceImport, mount: Mount, path: string): TemplateP
   return mountHostFile(service, path, mount.target);
 }
 
-/** Mounts a `Directory` node with a fixed path, creating the node on first use. */
+/** Mounts a `Directory` node with a fixed path. */
 function hostDirectory(service: ServiceImport, mount: BindMount, path: string): TemplatePath {
+  const options = becomesVolume(service, mount) ? [...mount.options, "nocopy"] : mount.options;
+  return mountDirectory(service, { ...mount, options }, directoryNode(service, mount, path));
+}
+
+/** Returns the `Directory` node for a path of the host, creating the node on first use. */
+function directoryNode(service: ServiceImport, mount: BindMount, path: string): NodeDraft {
   const { directories, directoryNames, draft } = service.context;
   const parts = nameSource(mount.source).toLowerCase().split("/");
   const inside = mount.target.split("/").findLast((part) => part !== "") ?? "files";
@@ -103,20 +113,15 @@ function hostDirectory(service: ServiceImport, mount: BindMount, path: string): 
     preferred: parts.findLast((part) => !/^[.~]*$/.test(part)) ?? "files",
     fallback: `${service.name}-${inside}`,
   });
-  const isVolume = becomesVolume(service, mount);
   let node = directories.get(`path ${path}`);
   if (!node) {
     node = draft.node(name, "Directory");
-    if (!isVolume) node.properties.set("path", literal(path));
+    if (!becomesVolume(service, mount)) node.properties.set("path", literal(path));
     node.properties.set("keep", true);
     directories.set(`path ${path}`, node);
   }
   if (!mount.isReadOnly) node.properties.set("single_copy", true);
-  return mountDirectory(
-    service,
-    isVolume ? { ...mount, options: [...mount.options, "nocopy"] } : mount,
-    node,
-  );
+  return node;
 }
 
 /** A confined namespace has no host paths, so a folder of the project becomes a volume. Two volumes could not share nested folders. */
@@ -180,15 +185,23 @@ async function projectFolder(
   const home = (): string => isVolume ? "in a volume" : `under /srv/${dataFolder(service.context)}`;
   const hasProject = contains(path, folder);
   const names = hasProject ? undefined : await listSmallFolder(files, path);
+  const isData = (): Promise<boolean> =>
+    isDeployedAsData(service.context, {
+      localPath: path,
+      location: isVolume
+        ? { directory: directoryNode(service, mount, there).name }
+        : { path: there },
+    });
   const isShipped = names !== undefined && names.length > 0 &&
     !await isShared(service, path, !isReadOnly) &&
-    (isReadOnly || (there !== path && await isConfiguration(service, mount, path, names)));
+    (isReadOnly ||
+      (there !== path && await isConfiguration(service, mount, path, names) && !await isData()));
   if (isShipped) {
     // The mount hides the image's own files in that folder, as the original mount does.
     const place = isReadOnly
       ? service.node.addArguments("--tmpfs", literal(`${target}:ro,notmpcopyup,mode=755`))
       : hostDirectory(service, mount, there);
-    for (const name of names.filter((each) => !isHidden(service, target, each))) {
+    for (const name of names.filter((each) => !isHidden(service.definition, target, each))) {
       await shipFile(service, source, `${path}/${name}`, `${target}/${name}`);
       addMountOptions(service, `${target}/${name}`, shippedOptions(mount));
     }
@@ -206,6 +219,12 @@ async function projectFolder(
   } else if (names?.length === 0) {
     const what = `is now ${home()}${isVolume ? "" : "; --in-place keeps the current path"}`;
     service.addNote("differs", source, what, { place, item, key: "moved-folder" });
+  } else if (await isData()) {
+    const what = `${item} holds the service's data, so its local files are not deployed`;
+    const fix = names === undefined
+      ? 'To replace the data, copy the files to the directory that "khutulun data list" shows'
+      : 'To deploy the local files instead of the data, add ":ro" to each mount of the folder';
+    service.addNote("differs", source, what, { place, fix, key: composeNoteKeys.localData });
   } else if (isVolume) {
     const fix =
       "Copy code into the image. Import data after the deploy, with: khutulun service exec --one-off";
@@ -213,7 +232,7 @@ async function projectFolder(
       "lost",
       source,
       `${item} is not copied: the container gets an empty volume instead`,
-      { place, fix, key: "local-data" },
+      { place, fix, key: composeNoteKeys.localData },
     );
   } else {
     const [from, to] = [shellQuote(`${service.shown(path)}/.`), shellQuote(there)];
@@ -234,7 +253,7 @@ function noteHostData(
     writtenPath(source)
   } is not copied: the container mounts ${there} from its host instead`;
   const fix = `To keep the current path, use --in-place. Or copy the data to that host: ${copy}`;
-  service.addNote("lost", source, what, { place, fix, key: "local-data" });
+  service.addNote("lost", source, what, { place, fix, key: composeNoteKeys.localData });
 }
 
 /** Guesses whether a writable folder holds only configuration. */
@@ -276,15 +295,6 @@ async function isShared(service: ServiceImport, path: string, writes: boolean): 
     if (isRelated && await isWriter(service, other, isReadOnly) !== writes) return true;
   }
   return false;
-}
-
-/** Whether another mount of the service covers a file of the folder that is mounted at `target`. */
-function isHidden({ definition }: ServiceImport, target: string, name: string): boolean {
-  return ["volumes", "configs", "secrets"].flatMap((key) => itemsOf(get(definition, key)))
-    .map((item) => peek(get(item, "target")) ?? "")
-    .some((other) =>
-      other.startsWith(`${target}/`) && `${target}/${name}/`.startsWith(`${other}/`)
-    );
 }
 
 /** A container can mount a path that this user cannot reach. Such a path is not uploaded, and stays a path of the host. */

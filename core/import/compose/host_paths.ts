@@ -27,6 +27,15 @@ export function contains(folder: string, path: string): boolean {
   return `${path}/`.startsWith(folder === "/" ? folder : `${folder}/`);
 }
 
+/** Whether another mount of a service covers a file of the folder that is mounted at `target`. */
+export function isHidden(definition: YamlNode | undefined, target: string, name: string): boolean {
+  return ["volumes", "configs", "secrets"].flatMap((key) => itemsOf(get(definition, key)))
+    .map((item) => peek(get(item, "target")) ?? "")
+    .some((other) =>
+      other.startsWith(`${target}/`) && `${target}/${name}/`.startsWith(`${other}/`)
+    );
+}
+
 /** Returns the bind mounts of all services. */
 export function bindMountsOf(
   { services }: ProjectContext,

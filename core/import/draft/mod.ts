@@ -14,6 +14,7 @@ export {
 export { mergeNotes, type Note, type NoteKind, type SourceLine } from "./notes.ts";
 export { type CommentedFile, isSetting } from "./place_comments.ts";
 export {
+  type DeployedMount,
   type DraftResult,
   type ImportFiles,
   type ImportOptions,

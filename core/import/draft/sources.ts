@@ -53,10 +53,24 @@ export interface ImportOptions {
   readonly secrets: ReadonlyMap<string, string>;
   /** Returns the name of the folder below `/srv` and `/mnt`. Called only if a path needs it. The default is the project's name. */
   readonly dataFolder?: () => string;
+  /** Returns the writable mounts of the deployed service. Called only if the conversion of a mount depends on them. */
+  readonly deployedMounts?: () => Promise<readonly DeployedMount[]>;
   /** Choose the settings that a confined namespace allows. */
   readonly isConfined?: boolean;
   /** Keep data directories at their current paths instead of moving them to `/srv`. */
   readonly inPlace: boolean;
+}
+
+/** A writable mount of a directory in a deployed service. */
+export interface DeployedMount {
+  /** The node of the directory, and its host path. A volume has no path. */
+  readonly directory: string;
+  readonly path?: string;
+  /** The node of the container, and the mount point. */
+  readonly container: string;
+  readonly inside: string;
+  /** The template's files below the mount point. `name` is relative to `inside`, and `source` is an artifact's file. */
+  readonly files: readonly { readonly name: string; readonly source?: string }[];
 }
 
 /** The result of a format's importer, before the template is written. */

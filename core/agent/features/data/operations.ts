@@ -2,6 +2,7 @@
 
 import * as z from "zod";
 import { ProblemError, type ServiceRef } from "../../../base/mod.ts";
+import { skipDamaged } from "../../../store/mod.ts";
 import { deployAnswer } from "../../engine/deploy/requests.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
 import {
@@ -34,6 +35,7 @@ import {
   restoreDataOptions,
 } from "./moves/requests.ts";
 import { dataFolderOf } from "./deploy/data_folder.ts";
+import { folderMount, folderMountsOf } from "./deploy/folder_mounts.ts";
 import { readConfinement } from "../../services/confinement/read_confinement.ts";
 
 export function dataHandlers(context: DataContext, { data, moves, exports, backups }: {
@@ -48,10 +50,14 @@ export function dataHandlers(context: DataContext, { data, moves, exports, backu
     data: {
       ...isolation.guardAll({
         ...bindMethods(data, "restore", "purge"),
-        dataFolder: async (ref: ServiceRef) => ({
-          name: await dataFolderOf(context.store, ref),
-          ...await readConfinement(context.store, ref.namespace) && { isConfined: true },
-        }),
+        async dataFolder(ref: ServiceRef) {
+          const graph = await context.store.graph(ref).newest().catch(skipDamaged);
+          return {
+            name: await dataFolderOf(context.store, ref),
+            ...await readConfinement(context.store, ref.namespace) && { isConfined: true },
+            ...graph && { mounts: folderMountsOf(graph.spec.clout) },
+          };
+        },
         list: async (filter: ServiceFilter) =>
           data.list(await readServices(context, filter), filter),
       }),
@@ -110,7 +116,11 @@ export const dataOperations = {
   dataFolder: operation({
     access: { role: "viewer", scope: "namespace" },
     path: servicePath,
-    response: z.strictObject({ name: z.string(), isConfined: z.boolean().optional() }),
+    response: z.strictObject({
+      name: z.string(),
+      isConfined: z.boolean().optional(),
+      mounts: z.array(folderMount).optional(),
+    }),
     handle: (agent, { path }) => agent.data.dataFolder(refOf(path)),
   }),
   purgeData: operation({

@@ -163,12 +163,12 @@ function removalMode({ prune, release }: ApplyFlags): RemovalMode {
 function summarizePlan({ name, services, problems }: FolderPlan) {
   return {
     name,
-    services: services.map(({ ref, change, drift, plan, differences, request }) => ({
+    services: services.map(({ ref, change, drift, plan, differences, notes }) => ({
       ref,
       change,
       drift,
       ...(differences && { differences }),
-      ...(request?.compose && { notes: request.compose.notes }),
+      ...(notes && { notes }),
       ...(plan?.secrets && { secrets: plan.secrets }),
       ...(plan?.impact && { impact: plan.impact }),
       ...(plan?.defaultedInputs && { defaultedInputs: plan.defaultedInputs }),

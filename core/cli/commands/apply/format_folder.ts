@@ -29,7 +29,9 @@ export function formatFolder(
   paint: Paint,
   { leaving, isWide }: { readonly leaving: RemovalMode; readonly isWide: boolean },
 ): string {
-  const shown = services.filter(({ change, drift }) => change !== "unchanged" || drift.length > 0);
+  const shown = services.filter(({ change, drift, notes = [] }) =>
+    change !== "unchanged" || drift.length > 0 || notes.length > 0
+  );
   const lines = shown.flatMap((each) => {
     const { mark, style } = heads[each.change];
     const words = each.change === "remove" ? removalTexts[leaving] : each.change;
@@ -37,9 +39,7 @@ export function formatFolder(
       paint(style, `${mark} ${formatServiceRef(each.ref)}  ${words}`),
       ...each.drift.map((line) => `    drift: ${line}`),
       ...formatDetails(each, paint, isWide).map((line) => `  ${line}`),
-      ...linesOf(formatDifferences(each.request?.compose?.notes, paint)).map((line) =>
-        `    ${line}`
-      ),
+      ...linesOf(formatDifferences(each.notes, paint)).map((line) => `    ${line}`),
     ];
   });
   const count = (change: PlannedService["change"]) =>

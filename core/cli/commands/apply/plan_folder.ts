@@ -8,6 +8,7 @@ import {
 } from "../../../base/mod.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
 import { type GitState, gitStateOf } from "../../client/release_note.ts";
+import { type ComposeNote, isDataFolderNote } from "../../compose/differences.ts";
 import { composeRequest, targetOf } from "../../compose/upload_compose.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type SourceUpload, uploadLibraryTemplate, uploadTemplate } from "../../files/upload.ts";
@@ -24,6 +25,8 @@ export interface PlannedService {
   readonly drift: readonly string[];
   readonly request?: SourcedRequest;
   readonly plan?: PlanView;
+  /** The notes about a compose project. An unchanged service has only the notes about local files that are not deployed. */
+  readonly notes?: readonly ComposeNote[];
   /** Replaces `plan` if the caller may not plan: the parts that differ from the deployed request. */
   readonly differences?: readonly string[];
   /** The entries of `FolderPlan.problems` that report the harms of this service's plan. */
@@ -98,15 +101,16 @@ export async function planFolder(
     });
     const harms = own.filter(needsConfirmation);
     problems.push(...own);
+    const notes = request.compose?.notes;
     if (now === undefined) {
       const drift = recorded[serviceKey(ref)] ? ["It was deleted by another command"] : [];
-      return { ref, change: "create", drift, request, plan, harms };
+      return { ref, change: "create", drift, request, plan, notes, harms };
     }
     const stopped = (now.stopped ?? []).map(({ instance, by }) =>
       `${instance} was stopped by ${by}, and stays stopped`
     );
     if (plan?.isUpToDate || differences?.length === 0) {
-      return { ref, change: "unchanged", drift: stopped };
+      return { ref, change: "unchanged", drift: stopped, notes: notes?.filter(isDataFolderNote) };
     }
     const changed = await describeDrift(client, ref, { left: recorded[serviceKey(ref)], now });
     return {
@@ -115,6 +119,7 @@ export async function planFolder(
       drift: [...changed, ...stopped],
       request,
       plan,
+      notes,
       differences,
       harms,
     };
