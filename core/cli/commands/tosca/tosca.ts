@@ -91,7 +91,8 @@ export async function compileTemplate(
   flags: CompileFlags,
   path: string,
 ): Promise<number> {
-  const { sources, locate } = await openTemplate(env, flags, path);
+  const { sources, locate, warnings = [] } = await openTemplate(env, flags, path);
+  await printProblems(env, warnings);
   const { compile, toPucciniClout } = await import("../../../tosca/mod.ts");
   const { value, problems } = await withProfiles(env, sources, compile);
   await printProblems(env, problems.map(locate));
@@ -115,7 +116,8 @@ export async function drawTemplate(
   flags: GraphFlags,
   path: string,
 ): Promise<number> {
-  const { sources, locate } = await openTemplate(env, flags, path);
+  const { sources, locate, warnings = [] } = await openTemplate(env, flags, path);
+  await printProblems(env, warnings);
   const { compile, toDot, toMermaid, toSvg } = await import("../../../tosca/mod.ts");
   const { value, problems } = await withProfiles(env, sources, compile);
   await printProblems(env, problems.map(locate));
@@ -130,7 +132,12 @@ export async function explainTemplate(
   path: string,
   node: string,
 ): Promise<number> {
-  const { entry, sources, locate, formatPlace } = await openTemplate(env, flags, path);
+  const { entry, sources, locate, formatPlace, warnings = [] } = await openTemplate(
+    env,
+    flags,
+    path,
+  );
+  await printProblems(env, warnings);
   const { explain } = await import("../../../tosca/mod.ts");
   const { value: { nodes, templates }, problems } = await withProfiles(
     env,
@@ -174,6 +181,8 @@ interface OpenedTemplate {
   readonly locate: (problem: Problem) => Problem;
   readonly formatPlace: (position: SourcePosition) => string;
   readonly compose?: ComposeReview;
+  /** The warnings of the conversion. `compose` contains them too. */
+  readonly warnings?: readonly Problem[];
 }
 
 /** Finds a template, or generates the template of a compose project. */
@@ -196,7 +205,6 @@ async function openTemplate(
     variables: await readInputs(env, flags),
   });
   const { folder, result, warnings } = project;
-  await printProblems(env, warnings);
   const profiles = await builtInProfiles(env);
   return {
     entry: path,
@@ -207,6 +215,7 @@ async function openTemplate(
       const source = result.sourceOf(position.line, position.column);
       return source ? `${displayPath(env, source.file)}:${source.line}` : path;
     },
+    warnings,
     compose: reviewNotes(env, project, flags.ignore),
   };
 }
