@@ -3,6 +3,7 @@
  * write, but without comments. The agent receives an ordinary template, and the project's passwords as secrets.
  */
 import {
+  composeNoteKeys,
   didYouMean,
   fail,
   type JsonObject,
@@ -16,7 +17,7 @@ import type { CliEnvironment } from "../environment.ts";
 import { absolutePath, displayPath, importFileAccess } from "../files/import_access.ts";
 import type { ComposeFlags } from "../parser/compose_flags.ts";
 import { defaultFileIn } from "./find_compose.ts";
-import { locateInSources, rethrowWithoutEnvLines } from "./locate_problems.ts";
+import { locateInSources, rethrowWithoutEnvLines, whereIs } from "./locate_problems.ts";
 
 export interface ComposeOptions extends ComposeFlags {
   /** The service name. Defaults to the project's own name. */
@@ -33,7 +34,7 @@ export interface ConvertedProject {
   /** The absolute path that the template's artifact paths are relative to. */
   readonly folder: string;
   readonly notes: readonly Note[];
-  /** One warning for each given variable that the project does not use. */
+  /** Warnings about misspelled keys, and about given variables that the project does not use. */
   readonly warnings: readonly Problem[];
   /** Moves a problem from the generated template to the compose file. `file` is the template's name in problems. */
   readonly locate: (problem: Problem, file: string) => Problem;
@@ -71,15 +72,31 @@ export async function convertCompose(
     folder,
     notes: result.notes.filter(({ isImportOnly }) => !isImportOnly)
       .map((note) => ({ ...note, file: displayPath(env, note.file) })),
-    warnings: Object.keys(variables).filter((name) => !used.has(name)).map((name) =>
-      problem("IMPORT_OPTION", {
-        severity: "warning",
-        what: `The compose project does not use the variable "${name}"`,
-        fix: didYouMean(name, used) ?? "Remove the input. To activate a profile, use --profile",
-      })
-    ),
+    warnings: [...misspelledKeys(env, result), ...unusedVariables(variables, used)],
     locate: locateInSources(env, result, paths),
   };
+}
+
+function misspelledKeys(env: CliEnvironment, result: ImportResult): Problem[] {
+  return result.notes.filter(({ key }) => key === composeNoteKeys.misspelled).map((note) => {
+    const services = note.services.map((each) => `"${each}"`).join(", ");
+    return problem("IMPORT_MISSPELLED", {
+      severity: "warning",
+      what: `The key ${note.what}${services && ` in ${services}`}`,
+      where: whereIs(env, result, note),
+      fix: note.fix,
+    });
+  });
+}
+
+function unusedVariables(variables: JsonObject, used: ReadonlySet<string>): Problem[] {
+  return Object.keys(variables).filter((name) => !used.has(name)).map((name) =>
+    problem("IMPORT_OPTION", {
+      severity: "warning",
+      what: `The compose project does not use the variable "${name}"`,
+      fix: didYouMean(name, used) ?? "Remove the input. To activate a profile, use --profile",
+    })
+  );
 }
 
 function variableTexts(variables: JsonObject): [string, string][] {

@@ -15,8 +15,9 @@ import { applyServiceExtension, applyVolumeExtension } from "./extension.ts";
 import { grantedFileKeys } from "./granted_files.ts";
 import { imageKeys } from "./image.ts";
 import { Inputs, type InputTypes } from "./inputs.ts";
-import { isDefault } from "./load/mod.ts";
+import { extensionKeys, isDefault } from "./load/mod.ts";
 import { minorKeys } from "./minor_keys.ts";
+import { noteMisspelledExtensions } from "./misspelled_extensions.ts";
 import { makeNetworks, networksOf } from "./network_nodes.ts";
 import { addAliases, linkedNames, networkKeys } from "./networks.ts";
 import { optionKeys } from "./options.ts";
@@ -224,6 +225,7 @@ async function importService(service: ServiceImport, keys: KeyImports): Promise<
     const more = { place: node.at(), key: "image", fix: 'Add "image" or "build"' };
     service.addNote("lost", definition, "the service has no image", more);
   }
+  noteMisspelledExtensions(draft, definition, extensionKeys.service, name);
   applyServiceExtension(service);
   const hasSites = await addSites(service);
   if (isCompose) applyExitDefaults(service, hasSites);
@@ -250,6 +252,7 @@ function finishSections(context: ProjectContext): void {
   }
   for (const { name, value, at } of entriesOf(get(root, "volumes"))) {
     const node = directories.get(`volume ${name}`);
+    noteMisspelledExtensions(draft, value, extensionKeys.volume);
     if (node) applyVolumeExtension(context, value, node);
     if (node) draft.recordOrigin(at, node.at());
     else {draft.addNote("differs", {

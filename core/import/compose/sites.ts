@@ -27,10 +27,6 @@ const portExample = `${sitesKey}: [{ site: shop.example.org, port: 8080 }]`;
 /** Adds the service's sites, and returns whether the service has any. */
 export async function addSites(service: ServiceImport): Promise<boolean> {
   const given = get(service.definition, sitesKey);
-  for (const { name, at } of entriesOf(service.definition)) {
-    if (name === sitesKey || !/^x-sites?$/i.test(name)) continue;
-    service.addNote("decide", at, `"${name}" is ignored`, { fix: `Did you mean "${sitesKey}"?` });
-  }
   const all = given ? givenRequests(service, given) : labelRequests(service);
   if (all.length === 0) return false;
   // A redirect reaches no container, so any port will do.

@@ -34,6 +34,13 @@ IMPORT_LIMIT:
     Check that you named the right file. Split a large project and import the parts separately, or
     replace nested aliases with their values.
 
+IMPORT_MISSPELLED:
+  cause: >-
+    A service or a volume has an `x-` key that resembles `x-sites` or `x-khutulun`. Other `x-` keys
+    are ignored, so the settings under the key have no effect. This is a warning.
+  fix: >-
+    Correct the spelling. If the key belongs to another tool, no action is needed.
+
 IMPORT_OPTION:
   cause: >-
     `--secret` names a variable that no imported service has, or `--env` was used with files that

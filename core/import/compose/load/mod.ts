@@ -18,3 +18,4 @@ export {
   withWrittenForm,
   writtenFormOf,
 } from "./scalars.ts";
+export { extensionKeys } from "./schema.ts";

@@ -275,11 +275,19 @@ export const includeList = listOf({
   ...record({ "path env_file": textOrList, project_directory: text }),
 });
 
+/** The `x-` keys that Khutulun reads in the definition of a service and of a named volume. */
+export const extensionKeys = {
+  service: ["x-sites", "x-khutulun"],
+  volume: ["x-khutulun"],
+} as const;
+
 export const projectShape = record({
   "version name": text,
-  services: named(service),
+  services: named({ ...service, extensions: extensionKeys.service }),
   networks: { values: nullable(network) },
-  volumes: named(nullable(record({ ...resource, ...driver }))),
+  volumes: named(
+    nullable({ ...record({ ...resource, ...driver }), extensions: extensionKeys.volume }),
+  ),
   secrets: named(record({ ...resource, ...driver, "file environment template_driver": text })),
   configs: named(record({ ...resource, "file environment content template_driver": text })),
   models: { values: record({ "name model!": text, context_size: integer, runtime_flags: texts }) },

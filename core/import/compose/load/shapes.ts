@@ -31,6 +31,8 @@ export interface Shape {
   readonly isUnique?: boolean;
   /** The keys of a map with fixed keys. Keys that start with `x-` are also allowed. */
   readonly fields?: Readonly<Record<string, Shape>>;
+  /** The `x-` keys that Khutulun reads in this map, for suggestions. */
+  readonly extensions?: readonly string[];
   readonly required?: readonly string[];
   readonly allowsUnknownKeys?: boolean;
   /** The values of a map whose keys the user chooses, and the pattern for those keys. */
@@ -152,7 +154,8 @@ function validateMap(
       diagnostics.reject("unknown-key", {
         at,
         what: `"${name}" is not a key of ${parent}`,
-        fix: didYouMean(name, Object.keys(shape.fields!)) ?? `Remove it, or rename it to x-${name}`,
+        fix: didYouMean(name, [...Object.keys(shape.fields!), ...shape.extensions ?? []]) ??
+          `Remove it, or rename it to x-${name}`,
       });
     }
     return value;
