@@ -67,6 +67,26 @@ Deno.test("stop() keeps an instance stopped until it is started", async () => {
   await cluster.close();
 });
 
+Deno.test("a new replica is created stopped only if all replicas of its node are stopped", async () => {
+  const { cluster, handlers, settled } = await deployed();
+  const scale = (web: number) =>
+    settled(handlers.services.deploy({ ref: helloRef, scale: { web } }));
+  await settled(handlers.services.stop(helloRef, { instances: ["web"], by: "admin:jane" }));
+  const { end, plan, problems } = await scale(2);
+  deepEqual([end?.kind, cluster.running("web")], ["settled", []]);
+  equal(cluster.running("client").length, 1);
+  deepEqual(problems.map(({ code, what, why }) => [code, what, why]), [
+    ["PLAN_STOPPED", "web-0, web-1 stay stopped", "It was stopped by admin:jane"],
+  ]);
+  const { reasons } = plan!.service.changes.find(({ id }) => id === "web-1")!;
+  match(reasons.join("; "), /it is created stopped/);
+
+  await settled(handlers.services.start(helloRef, { instances: ["web-1"] }));
+  await scale(3);
+  equal(cluster.running("web").length, 2);
+  await cluster.close();
+});
+
 Deno.test("a dependent of a stopped instance keeps running, but cannot be started until the instance is started", async () => {
   const { cluster, clock, handlers, settled, service, why } = await deployed();
   const [client] = cluster.running("client");

@@ -11,21 +11,33 @@ export type StopRequests = ReadonlyMap<string, Stopped | undefined>;
 
 /**
  * Returns a function that gives the stop request of a program, or `undefined` if the program should run. A stopped
- * program stays stopped until it is explicitly started. If all programs of a service are stopped, new programs are
- * created stopped too.
+ * program stays stopped until it is explicitly started. A new program is created stopped if all replicas of its node
+ * are stopped, or if all programs of the service are stopped.
  */
 export function stopsOf(
   before: { readonly clout: Clout; readonly instances: readonly Instance[] } | undefined,
   requests: StopRequests = new Map(),
-): (id: string) => Stopped | undefined {
+): (id: string, node: string) => Stopped | undefined {
   const programs = (before?.instances ?? []).filter((each) =>
     each.want !== "absent" && isProgram(before!.clout.vertexes.get(each.vertex))
   );
   const known = new Map(programs.map((each) => [each.id, stoppedBy(each)]));
-  const isNoneRunning = programs.length > 0 &&
-    [...known.values()].every((each) => each !== undefined && each.hold === undefined);
-  const ofNew = isNoneRunning && requests.size === 0 ? [...known.values()][0] : undefined;
-  return (id) => requests.has(id) ? requests.get(id) : known.has(id) ? known.get(id) : ofNew;
+  const replicas = Map.groupBy(programs, ({ vertex }) => before!.clout.vertexes.get(vertex)!.name);
+  const ofNode = new Map([...replicas].map(([node, all]) => [node, stopOfAll(all)]));
+  const ofService = stopOfAll(programs);
+  return (id, node) => {
+    if (requests.has(id)) return requests.get(id);
+    if (known.has(id)) return known.get(id);
+    return requests.size === 0 ? ofNode.get(node) ?? ofService : undefined;
+  };
+}
+
+/** Returns the first stop request if users have stopped all the programs. A temporary stop for a data export does not count. */
+function stopOfAll(programs: readonly Instance[]): Stopped | undefined {
+  const stops = programs.map(stoppedBy);
+  return stops.every((each) => each !== undefined && each.hold === undefined)
+    ? stops[0]
+    : undefined;
 }
 
 /** Returns the stop request of an instance, or `undefined` if the instance is not stopped. */

@@ -83,7 +83,7 @@ export class InstancePlanner {
       this.#current.tombstones.find((each) => each.id === id && each.host === host);
     const restores = restored?.copy ?? (movedFrom || isRestarted ? undefined : known?.restores);
     const moves = this.#input.moves?.has(id) ? this.#input.moves.get(id) : before?.moves;
-    const stopped = isProgram(vertex) ? this.#stopOf(id) : undefined;
+    const stopped = isProgram(vertex) ? this.#stopOf(id, vertex.name) : undefined;
     const isStarted = before?.want === "stopped" && stopped === undefined;
     const isOnHold = this.#input.onHold?.has(id) ?? before?.onHold;
     const revision = replaces?.revision ?? this.#input.revisions?.get(id) ??
@@ -143,7 +143,10 @@ export class InstancePlanner {
     { before, movedFrom, isRestarted, restored, usesRestored }: Causes,
   ): Pick<InstanceChange, "change" | "reasons"> {
     const { vertex, handed } = placed;
-    if (!before) return { change: "create", reasons: [this.#whyNew(placed), ...handed] };
+    if (!before) {
+      const stopped = instance.want === "stopped" ? ["it is created stopped"] : [];
+      return { change: "create", reasons: [this.#whyNew(placed), ...stopped, ...handed] };
+    }
     const reasons = [
       ...(movedFrom ? [this.#whyMoved(movedFrom)] : []),
       ...(isRestarted

@@ -140,8 +140,9 @@ PLAN_NETWORK_SPANS:
 
 PLAN_STOPPED:
   cause: >-
-    The instance was stopped by a command, and a deploy does not start stopped instances. This is a
-    warning: the rest of the change proceeds.
+    The instance was stopped by a command, and a deploy does not start stopped instances. A new
+    replica is stopped too if all replicas of its node are. This is a warning: the rest of the
+    change proceeds.
   fix: >-
     To start the instance, run `khutulun service start SERVICE INSTANCE`. If the instance should
     stay stopped, no action is needed.
