@@ -15,6 +15,7 @@ import type { OutputFlags } from "../../parser/flags.ts";
 import { formatValue, type Listing, printData, printRows } from "../../render/output.ts";
 import { lineWidth, painter } from "../../render/terminal/style.ts";
 import { wrapText } from "../../render/terminal/wrap.ts";
+import { joinLines } from "../../render/table/one_line.ts";
 
 interface LibraryInput {
   readonly name: string;
@@ -128,6 +129,6 @@ const listing: Listing<LibraryView> = {
   name: (row) => row.name,
   columns: [
     { title: "LIBRARY TEMPLATE", of: (row) => row.name },
-    { title: "DESCRIPTION", of: (row) => row.description.split(/\.(?:\s|$)/)[0] },
+    { title: "DESCRIPTION", of: (row) => joinLines(row.description).split(/\.(?:\s|$)/)[0] },
   ],
 };

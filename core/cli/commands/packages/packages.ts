@@ -13,6 +13,7 @@ import { isLibraryName } from "../../files/library.ts";
 import { uploadFolder, uploadPlugin, uploadTemplate } from "../../files/upload.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 import { withSources } from "../../client/with_upload.ts";
+import { joinLines } from "../../render/table/one_line.ts";
 
 export type PackageKind = "template" | "profile" | "plugin";
 
@@ -152,7 +153,7 @@ function listing(env: CliEnvironment, kind: PackageKind): Listing<PackageView> {
       { title: "DIGEST", of: (row) => shortDigest(row.digest) },
       { title: "REGISTERED", of: (row) => ago(row.registered, env.nowMs()) },
       { title: "USED BY", of: (row) => row.usedBy.join(", ") },
-      { title: "DESCRIPTION", wide: true, of: (row) => row.description ?? "" },
+      { title: "DESCRIPTION", wide: true, of: (row) => joinLines(row.description ?? "") },
     ],
   };
 }

@@ -10,6 +10,7 @@ import { wrapText } from "../../render/terminal/wrap.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+import { joinLines } from "../../render/table/one_line.ts";
 
 export type TypeFlags = AgentFlags & NamespaceFlags & OutputFlags & { readonly kind?: TypeKind };
 
@@ -62,7 +63,7 @@ function listingOf(kind: string): Listing<TypeSummary> {
       { title: "TYPE", of: (row) => row.name },
       { title: "PROFILE", of: (row) => row.profile },
       { title: "DERIVED FROM", sparse: true, of: ({ derivedFrom = "" }) => derivedFrom },
-      { title: "DESCRIPTION", of: (row) => firstSentence(row.description ?? "") },
+      { title: "DESCRIPTION", of: (row) => firstSentence(joinLines(row.description ?? "")) },
     ],
   };
 }

@@ -5,6 +5,7 @@ import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { explainOldAgent, withAgent } from "../../client/with_agent.ts";
+import { joinLines } from "../../render/table/one_line.ts";
 
 /** Shows the settings that can change without a new template: the service's inputs and instance counts. */
 export async function showInputs(
@@ -37,7 +38,7 @@ const inputListing: Listing<ServiceOptions["inputs"][number]> = {
       of: ({ default: standard, required }) =>
         standard !== undefined ? formatValue(standard) : required ? "(required)" : "",
     },
-    { title: "DESCRIPTION", sparse: true, of: ({ description = "" }) => description },
+    { title: "DESCRIPTION", sparse: true, of: ({ description = "" }) => joinLines(description) },
   ],
 };
 

@@ -116,7 +116,7 @@ export function runListing(env: CliEnvironment): Listing<RunView> {
       { title: "AT", wide: true, of: (run) => run.at },
       { title: "BY", of: (run) => run.by },
       { title: "INPUTS", wide: true, of: (run) => JSON.stringify(run.inputs) },
-      { title: "WHY", of: (run) => firstLine(run.problem?.why ?? run.problem?.what ?? run.why) },
+      { title: "WHY", of: (run) => run.problem?.why ?? run.problem?.what ?? run.why ?? "" },
     ],
   };
 }
@@ -143,7 +143,7 @@ function taskListing(env: CliEnvironment): Listing<RunView["tasks"][number]> {
       { title: "WHAT", of: (task) => task.what },
       { title: "STATE", of: (task) => task.state },
       { title: "SINCE", of: (task) => ago(task.at, env.nowMs()) },
-      { title: "WHY", of: (task) => firstLine(task.why) },
+      { title: "WHY", of: (task) => task.why ?? "" },
       {
         title: "OUTPUTS",
         sparse: true,
@@ -206,10 +206,6 @@ async function followRun(
 function formatDoneCount({ tasks }: RunView): string {
   const open = tasks.filter(({ state }) => state === "waiting" || state === "running").length;
   return `${tasks.length - open}/${tasks.length}`;
-}
-
-function firstLine(text = ""): string {
-  return text.split("\n")[0];
 }
 
 function followHint(ref: ServiceRef, id: string): string {

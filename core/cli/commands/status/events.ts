@@ -10,6 +10,7 @@ import { listScope } from "../../parser/service_ref.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+import { firstLine } from "../../render/table/one_line.ts";
 
 /** The options of `event list`. */
 export interface EventFlags {
@@ -143,7 +144,7 @@ const listing: Listing<Event> = {
     { title: "SERVICE", of: serviceOf },
     { title: "ITEM", of: (row) => row.item ?? "" },
     { title: "EVENT", of: (row) => row.type },
-    { title: "MESSAGE", of: (row) => firstLine(row.message) },
+    { title: "MESSAGE", of: (row) => row.message },
     { title: "ID", wide: true, of: (row) => row.id },
   ],
 };
@@ -165,11 +166,6 @@ function formatEvent(event: Event, format: Exclude<Flags["output"], "yaml">): st
   if (format === "name") return event.id;
   return [event.at, event.host, serviceOf(event), event.item, event.type, firstLine(event.message)]
     .filter(Boolean).join("  ");
-}
-
-/** Further lines of a message (typically a log tail) are shown by `why` and `-o json`. */
-function firstLine(message: string): string {
-  return message.split("\n", 1)[0];
 }
 
 function serviceOf(event: Event): string {

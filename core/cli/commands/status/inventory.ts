@@ -7,6 +7,7 @@ import { listScope } from "../../parser/service_ref.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+import { firstLine } from "../../render/table/one_line.ts";
 
 type Flags = AgentFlags & OutputFlags & WatchFlags;
 
@@ -138,7 +139,7 @@ const namespaceListing: Listing<NamespaceView> = {
 /** Formats key-value pairs as `pid=42 host=alpha`. */
 export function formatFacts(facts: JsonObject): string {
   return Object.entries(facts).map(([name, value]) =>
-    `${name}=${typeof value === "string" ? value : JSON.stringify(value)}`
+    `${name}=${typeof value === "string" ? firstLine(value) : JSON.stringify(value)}`
   ).join(" ");
 }
 

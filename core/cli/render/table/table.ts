@@ -1,5 +1,6 @@
 import { type Paint, styleOf } from "../terminal/style.ts";
 import { fitWidths, widthOf, wrapCell } from "./fit_widths.ts";
+import { firstLine } from "./one_line.ts";
 
 export interface Column<Row> {
   readonly title: string;
@@ -13,7 +14,7 @@ export interface Column<Row> {
 const gap = "  ";
 
 /**
- * Formats rows as a table with two spaces between columns. Text is never truncated.
+ * Formats rows as a table with two spaces between columns. A cell shows the first line of its text, and that line is never truncated.
  *
  * If the table is wider than `columnsMax`, cells wrap at spaces. If it would still be too wide or too tall, each row
  * becomes a block with one line per column.
@@ -35,12 +36,9 @@ export function table<Row>(
     formatCells(cells, widths, paint);
 }
 
-/** Returns a row's cell texts, each on one line. An empty cell becomes `-`. */
+/** Returns the first line of each cell of a row. An empty cell becomes `-`. */
 export function cellsOf<Row>(row: Row, columns: readonly Column<Row>[]): string[] {
-  return columns.map((column) => {
-    const text = column.of(row);
-    return text === "" ? "-" : text.replaceAll(/\s*\n\s*/g, " ");
-  });
+  return columns.map((column) => firstLine(column.of(row)) || "-");
 }
 
 /** Formats table rows at fixed column widths, without a header. */

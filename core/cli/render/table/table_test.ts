@@ -61,3 +61,16 @@ Deno.test("table() colours titles and phases", () => {
   );
   assert.equal(painted, "<bold>PHASE</>\n<green>ready</>\n");
 });
+
+Deno.test("table() shows only the first line of a cell, and marks the omission", () => {
+  const traceback = "It exited with 1. The end of its log:\n    Traceback\n    KeyError: 'a'";
+  assert.equal(
+    table([["job-0", "failed", traceback], ["web-0", "waits", "\nOne line\r\n"]], columns, plain),
+    [
+      "NAME   PHASE   WHY",
+      "job-0  failed  It exited with 1. The end of its log: …",
+      "web-0  waits   One line",
+      "",
+    ].join("\n"),
+  );
+});
