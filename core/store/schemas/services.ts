@@ -54,9 +54,11 @@ export interface AskedSpec {
   /** The reason that the requesting instance gave. */
   readonly why?: string;
   readonly note?: ReleaseNoteSpec;
-  /** The names of the parts that differ from the graph that ran before. */
+  /** The names of the parts that differ from the graph that ran before. `files` has paths in the template. */
   readonly changed?: Readonly<
-    Partial<Record<"added" | "removed" | "images" | "variables" | "settings", readonly string[]>>
+    Partial<
+      Record<"added" | "removed" | "images" | "files" | "variables" | "settings", readonly string[]>
+    >
   >;
   /** A program of a service made the request. */
   readonly isProposed?: true;

@@ -6,6 +6,7 @@ import { imageTraitOf } from "../../../plugin/mod.ts";
 import { type AskedSpec, skipDamaged } from "../../../store/mod.ts";
 import { indexKeyOf } from "../../services/items/artifact_names.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
+import { profileFile, scriptsOf } from "../../services/packages/profile_files.ts";
 import { substituteFile } from "../../services/packages/substitutes.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { Draft } from "./draft.ts";
@@ -15,6 +16,8 @@ type Description = Pick<AskedSpec, "changed" | "note">;
 /** The comparable parts of a program's node. */
 interface Parts {
   readonly image: unknown;
+  /** The digest of each file or folder that is not part of the image, by its path in the template. */
+  readonly files: Readonly<Record<string, unknown>>;
   readonly variables: Readonly<Record<string, unknown>>;
   readonly settings: unknown;
 }
@@ -51,15 +54,19 @@ function changedNames(
   const kept = [...after.keys()].filter((node) => before.has(node));
   const differing = (part: keyof Parts): string[] =>
     kept.filter((node) => !sameJson(before.get(node)![part], after.get(node)![part]));
-  const variables = kept.flatMap((node) => {
-    const [old, now] = [before.get(node)!.variables, after.get(node)!.variables];
-    return Object.keys({ ...old, ...now }).filter((name) => !sameJson(old[name], now[name]));
-  });
+  const differingKeys = (part: "files" | "variables"): string[] => {
+    const keys = kept.flatMap((node) => {
+      const [old, now] = [before.get(node)![part], after.get(node)![part]];
+      return Object.keys({ ...old, ...now }).filter((name) => !sameJson(old[name], now[name]));
+    });
+    return [...new Set(keys)].sort();
+  };
   const all = {
     added: [...after.keys()].filter((node) => !before.has(node)),
     removed: [...before.keys()].filter((node) => !after.has(node)),
     images: differing("image"),
-    variables: [...new Set(variables)].sort(),
+    files: differingKeys("files"),
+    variables: differingKeys("variables"),
     settings: differing("settings"),
   };
   return Object.fromEntries(Object.entries(all).filter(([, names]) => names.length > 0));
@@ -82,15 +89,28 @@ function partsOfNode(vertex: Vertex, files: ArtifactIndex): Parts {
   const artifacts = Object.groupBy(
     [...vertex.artifacts].map(([name, each]) => ({
       name,
-      // The path of a substituting template's file changes with every version of that template.
-      json: { ...json.artifacts![name], file: substituteFile(each.file)?.path ?? each.file },
+      json: { ...json.artifacts![name], file: pathOf(each.file) },
       digest: files.get(indexKeyOf(name, each))?.digest,
     })),
     ({ name }) => Object.values(imageFiles).includes(name) ? "image" : "other",
   );
+  // An operation names either an artifact or a file.
+  const scripts = [vertex, ...vertex.edges].flatMap(scriptsOf).filter((name) =>
+    !vertex.artifacts.has(name)
+  );
+  const others = artifacts.other ?? [];
   return {
     image: [image, artifacts.image],
+    files: Object.fromEntries([
+      ...others.map(({ digest, json }) => [json.file.replace(/(?<=.)\/$/, ""), digest]),
+      ...scripts.map((file) => [pathOf(file), files.get(file)?.digest]),
+    ]),
     variables: { ...environment, ...secrets },
-    settings: [properties, artifacts.other, json.edges],
+    settings: [properties, others.map(({ name, json }) => [name, json]), json.edges],
   };
+}
+
+/** The full path of a file of a substituting template or a profile changes with every version of that package. */
+function pathOf(file: string): string {
+  return (substituteFile(file) ?? profileFile(file))?.path ?? file;
 }

@@ -26,6 +26,7 @@ import {
 } from "./retained_requests.ts";
 
 const digestShown = 12;
+const filesNamedMax = 5;
 const updateSettingsChange = "update settings";
 const supersededRollback = "no effect: another change superseded this automatic rollback";
 const whyUnknownRequest =
@@ -100,10 +101,16 @@ function summaryOf(
   before: ServiceSpec | undefined,
   changes: readonly string[],
 ): string[] {
-  const kinds = ["added", "removed", "images", "variables", "settings"] as const;
-  const named = kinds.flatMap((kind) =>
-    changed[kind] ? `${kind}: ${changed[kind].join(", ")}` : []
-  );
+  const kinds = ["added", "removed", "images", "files", "variables", "settings"] as const;
+  const named = kinds.flatMap((kind) => {
+    const names = changed[kind];
+    if (!names) return [];
+    const rest = kind === "files" ? names.length - filesNamedMax : 0;
+    const shown = rest > 0
+      ? `${names.slice(0, filesNamedMax).join(", ")} and ${rest} more`
+      : names.join(", ");
+    return `${kind}: ${shown}`;
+  });
   const hasDigest = before?.template.name === template.name &&
     before.template.digest !== template.digest;
   const others = changes.slice(hasDigest && named.length > 0 ? 1 : 0);

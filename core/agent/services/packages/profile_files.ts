@@ -29,7 +29,8 @@ export function profilesWithFilesIn(clout: Clout): { prefix: string; ref: Packag
   return [...found].map(([prefix, ref]) => ({ prefix, ref }));
 }
 
-function scriptsOf({ interfaces }: Pick<Vertex, "interfaces">): string[] {
+/** Returns the artifact names and file paths that implement the operations of a node or a relationship. */
+export function scriptsOf({ interfaces }: Pick<Vertex, "interfaces">): string[] {
   return [...interfaces.values()].flatMap(({ operations }) => [...operations.values()])
     .flatMap(({ implementation: it }) => it ? [it.primary ?? "", ...it.dependencies] : []);
 }
