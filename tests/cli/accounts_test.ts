@@ -1,28 +1,7 @@
 /** A compose service gets the URL of an account that another service offers. */
 import { deepEqual, doesNotMatch, equal, match, notEqual } from "node:assert/strict";
 import { ComposeHost } from "../support/cli/compose_host.ts";
-
-const server = `tosca_definitions_version: tosca_2_0
-imports: [{ profile: org.khutulun:1.1 }]
-service_template:
-  inputs:
-    teams: { type: list, entry_schema: string, default: [team] }
-    url: { type: string, default: "sql://{name}:{password}@{endpoint}/one" }
-    port: { type: integer, default: 5432 }
-  node_templates:
-    sql: { type: Port, properties: { port: { $get_input: port } } }
-    main:
-      type: Container
-      properties: { image: "example.org/db:1" }
-      capabilities: { connectable: { directives: [internal, external] } }
-      requirements: [{ port: sql }]
-  policies:
-    - cache: { type: Offer, targets: [main], properties: { url: "redis://{endpoint}" } }
-    - accounts:
-        type: Offer
-        targets: [main]
-        properties: { url: { $get_input: url }, passwords: { shop: pw, wiki: pw }, grants: { wiki: { $get_input: teams } } }
-`;
+import { accountServer as server } from "../support/fixtures/account_server.ts";
 
 function withServer(test) {
   return ComposeHost.with(async (it) => {

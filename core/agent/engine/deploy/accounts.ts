@@ -4,7 +4,14 @@
  * The password is copied to a secret of the client, so a host reads no secret of another namespace. The address may
  * differ between hosts, so the host puts the password into the URL (see `urlVariable`).
  */
-import { didYouMean, fail, isDnsLabel, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  didYouMean,
+  fail,
+  isDnsLabel,
+  type Problem,
+  ProblemError,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import {
   Call,
   type Clout,
@@ -23,7 +30,7 @@ import {
   relativeName,
   resolveName,
 } from "../../../plan/mod.ts";
-import type { Store } from "../../../store/mod.ts";
+import { isDamaged, skipDamaged, type Store } from "../../../store/mod.ts";
 import { notGranted } from "../../services/items/external_nodes.ts";
 import { urlVariable } from "../../services/state/secret_values.ts";
 import type { SecretsContext } from "./request_secrets.ts";
@@ -35,7 +42,10 @@ import {
 } from "../../services/state/service_state.ts";
 import { hasPendingChange } from "../../services/state/pending_changes.ts";
 
-/** @param earlier A graph whose accounts stay valid without an offer, so that a missing service blocks no rollback. */
+/**
+ * @param earlier The deployed graph, unless a user has sent a template. With this graph, a missing or damaged server
+ * causes no error, so that no failover or rollback is blocked. `requireOfferedAccounts` checks the changes of users.
+ */
 export async function withAccounts(
   store: Store,
   ref: ServiceRef,
@@ -46,17 +56,12 @@ export async function withAccounts(
   if (accounts.length === 0) return clout;
   const vertexes = new Map(clout.vertexes);
   for (const account of accounts) {
-    const { owner, offered, refusal } = await findOffer(store, ref, account);
-    const known = accountsIn(earlier).find((each) =>
-      secretOf(ref, each) === secretOf(ref, account)
-    );
-    if (!offered && !known) refuse(account, refusal);
-    const url = offered?.url ?? String(known!.properties.get("url"));
-    const node = offered?.node ?? externalNodeOf(known!)!.node;
-    vertexes.set(
-      account.id,
-      withProperties(account, { service: relativeName(owner, ref), node, url }),
-    );
+    const { node, url } = earlier
+      ? (await findOffer(store, ref, account).catch(skipDamaged))?.offered ??
+        await lastKnownOffer(store, ref, account, earlier)
+      : await requireOffer(store, ref, account);
+    const service = relativeName(serverOf(ref, account), ref);
+    vertexes.set(account.id, withProperties(account, { service, node, url }));
     for (const { id, edges } of clout.vertexes.values()) {
       for (const edge of edges.filter(({ target }) => target === account.id)) {
         vertexes.set(id, withUrl(ref, vertexes.get(id)!, edge, vertexes.get(account.id)!));
@@ -66,17 +71,43 @@ export async function withAccounts(
   return { ...clout, vertexes };
 }
 
-/** Refuses a new account that its server may not have created yet. The server's status never blocks an existing client. */
-export async function requireCreatedAccounts(
+/** Reads an account's node and URL from the client's newest graph with that account. Without such a graph, the client waits for a deploy. */
+async function lastKnownOffer(
   store: Store,
-  { graph, ref }: ServiceState,
+  ref: ServiceRef,
+  account: Vertex,
+  deployed: Clout,
+): Promise<Pick<OfferedAccount, "node" | "url">> {
+  const findIn = (clout: Clout | undefined): Vertex | undefined =>
+    accountsIn(clout).find((each) => secretOf(ref, each) === secretOf(ref, account));
+  let known = findIn(deployed);
+  const generations = known ? [] : await store.graph(ref).history();
+  for (const generation of generations.toSorted((a, b) => b - a)) {
+    known ??= findIn((await store.graph(ref).at(generation).catch(skipDamaged))?.spec.clout);
+  }
+  const url = known ? String(known.properties.get("url")) : "{endpoint}";
+  return { node: externalNodeOf(known ?? account)!.node, url };
+}
+
+/** Refuses a new account that its server does not offer. */
+export async function requireOfferedAccounts(
+  store: Store,
+  state: ServiceState,
   clout: Clout,
 ): Promise<void> {
-  const known = new Set(accountsIn(graph?.spec.clout).map((each) => secretOf(ref, each)));
-  for (const account of accountsIn(clout).filter((each) => !known.has(secretOf(ref, each)))) {
-    const { owner, offered: { createdBy } = {} } = await findOffer(store, ref, account);
+  for (const account of newAccountsIn(state, clout)) await requireOffer(store, state.ref, account);
+}
+
+/** Refuses a new account that its server does not offer, or may not have created yet. The server's status never blocks an existing client. */
+export async function requireCreatedAccounts(
+  store: Store,
+  client: ServiceState,
+  clout: Clout,
+): Promise<void> {
+  for (const account of newAccountsIn(client, clout)) {
+    const { createdBy } = await requireOffer(store, client.ref, account);
     if (createdBy === undefined) continue;
-    const state = await readServiceState(store, owner, allAlive, "newest");
+    const state = await readServiceState(store, serverOf(client.ref, account), allAlive, "newest");
     const creators = state.instances.filter(({ vertex }) =>
       state.graph!.spec.clout.vertexes.get(vertex)?.name === createdBy
     );
@@ -99,36 +130,109 @@ export async function requireCreatedAccounts(
   }
 }
 
-/** Returns the passwords of a graph's accounts as the secrets of a request, escaped for a URL. */
+/** Returns the passwords of a graph's accounts as the secrets of a request. */
 export async function accountSecrets(
-  { hooks, store }: SecretsContext,
+  context: SecretsContext,
   ref: ServiceRef,
   clout: Clout,
 ): Promise<Record<string, string>> {
   const secrets: Record<string, string> = {};
   for (const account of accountsIn(clout)) {
-    const { owner, offered } = await findOffer(store, ref, account);
-    if (offered?.secret === undefined) continue;
-    if (!isDnsLabel(offered.secret)) {
-      refuse(account, {
-        why: 'Its entry in "passwords" is not the name of a secret',
-        fix: "Correct the Offer of that service",
-      });
-    }
-    const source = { namespace: owner.namespace, name: offered.secret };
-    if ((await store.secret(source).newest())?.spec.only) {
-      refuse(account, {
-        why: "Only some hosts may read its password, but all hosts could read the copy",
-        fix: "Set the password again, without --host",
-      });
-    }
-    const password = new TextDecoder().decode(await hooks.first("openSecret", source)).replace(
-      /\n+$/,
-      "",
-    );
-    secrets[secretOf(ref, account)] = btoa(encodeURIComponent(password));
+    const password = await readPassword(context, ref, account);
+    if (password) secrets[secretOf(ref, account)] = password.base64;
   }
   return secrets;
+}
+
+/** Returns the names of the secrets that hold a graph's copies of passwords. */
+export function passwordCopiesIn(ref: ServiceRef, clout: Clout | undefined): string[] {
+  return accountsIn(clout).map((each) => secretOf(ref, each));
+}
+
+/** The current password of an account that a client uses. */
+export interface AccountPassword {
+  readonly account: string;
+  readonly server: ServiceRef;
+  /** The server's secret, in the server's namespace. */
+  readonly source: string;
+  /** The client's secret. */
+  readonly copy: string;
+  /** The value that the copy must have: the password, escaped for a URL. */
+  readonly base64: string;
+  readonly isOutdated: boolean;
+}
+
+/** Compares a client's copies with the servers' passwords. Omits an account if either value is unavailable on this host. */
+export async function comparePasswords(
+  context: SecretsContext,
+  ref: ServiceRef,
+  clout: Clout | undefined,
+): Promise<AccountPassword[]> {
+  const found: AccountPassword[] = [];
+  for (const account of accountsIn(clout)) {
+    try {
+      const password = await readPassword(context, ref, account);
+      if (password === undefined) continue;
+      const copy = { namespace: ref.namespace, name: secretOf(ref, account) };
+      const stored = await context.store.secret(copy).newest() &&
+        await context.hooks.first("openSecret", copy);
+      found.push({
+        ...password,
+        account: accountNameOf(account)!,
+        server: serverOf(ref, account),
+        copy: copy.name,
+        isOutdated: stored?.toBase64() !== password.base64,
+      });
+    } catch (error) {
+      const code = error instanceof ProblemError ? error.problem.code : "";
+      if (code !== "AGENT_ACCOUNT" && !code.startsWith("TRUST_") && !isDamaged(error)) throw error;
+    }
+  }
+  return found;
+}
+
+/** Returns `undefined` if the account is not offered, or has no password. */
+async function readPassword(
+  { hooks, store }: SecretsContext,
+  ref: ServiceRef,
+  account: Vertex,
+): Promise<Pick<AccountPassword, "source" | "base64"> | undefined> {
+  const { offered } = await findOffer(store, ref, account);
+  if (offered?.secret === undefined) return undefined;
+  if (!isDnsLabel(offered.secret)) {
+    refuse(account, {
+      why: 'Its entry in "passwords" is not the name of a secret',
+      fix: "Correct the Offer of that service",
+    });
+  }
+  const source = { namespace: serverOf(ref, account).namespace, name: offered.secret };
+  if ((await store.secret(source).newest())?.spec.only) {
+    refuse(account, {
+      why: "Only some hosts may read its password, but all hosts could read the copy",
+      fix: "Set the password again, without --host",
+    });
+  }
+  const text = new TextDecoder().decode(await hooks.first("openSecret", source));
+  return { source: source.name, base64: btoa(encodeURIComponent(text.replace(/\n+$/, ""))) };
+}
+
+/** Returns the accounts of `clout` that the deployed graph lacks. */
+function newAccountsIn({ graph, ref }: ServiceState, clout: Clout): Vertex[] {
+  const known = passwordCopiesIn(ref, graph?.spec.clout);
+  return accountsIn(clout).filter((each) => !known.includes(secretOf(ref, each)));
+}
+
+function serverOf(ref: ServiceRef, account: Vertex): ServiceRef {
+  return resolveName(externalNodeOf(account)!.service, ref);
+}
+
+async function requireOffer(
+  store: Store,
+  ref: ServiceRef,
+  account: Vertex,
+): Promise<OfferedAccount> {
+  const { offered, refusal } = await findOffer(store, ref, account);
+  return offered ?? refuse(account, refusal);
 }
 
 function accountsIn(clout: Clout | undefined): Vertex[] {
@@ -136,20 +240,18 @@ function accountsIn(clout: Clout | undefined): Vertex[] {
 }
 
 interface Lookup {
-  readonly owner: ServiceRef;
   readonly offered?: OfferedAccount;
   readonly refusal: Pick<Problem, "why" | "fix">;
 }
 
 async function findOffer(store: Store, ref: ServiceRef, account: Vertex): Promise<Lookup> {
-  const owner = resolveName(externalNodeOf(account)!.service, ref);
+  const owner = serverOf(ref, account);
   const name = accountNameOf(account)!;
   const graph = isDnsLabel(owner.service) ? await store.graph(owner).newest() : undefined;
   const all = offeredAccounts(graph?.spec.clout);
   const offered = all.find((each) => each.name === name);
   if (owner.namespace !== ref.namespace) {
     return {
-      owner,
       refusal: notGranted,
       ...(offered?.grants.includes(ref.namespace) && { offered }),
     };
@@ -164,7 +266,7 @@ async function findOffer(store: Store, ref: ServiceRef, account: Vertex): Promis
       why: `There is no such service in namespace "${ref.namespace}"`,
       fix: "Deploy that service first. For another namespace, write NAMESPACE/SERVICE",
     };
-  return { owner, offered, refusal };
+  return { offered, refusal };
 }
 
 function withUrl(ref: ServiceRef, client: Vertex, edge: Edge, account: Vertex): Vertex {
@@ -211,7 +313,7 @@ function withProperties(vertex: Vertex, values: Record<string, Value>): Vertex {
 }
 
 function secretOf(ref: ServiceRef, account: Vertex): string {
-  const { namespace, service } = resolveName(externalNodeOf(account)!.service, ref);
+  const { namespace, service } = serverOf(ref, account);
   const hash = hashText(`${ref.service} ${namespace} ${service} ${accountNameOf(account)}`);
   return `${ref.service.slice(0, 40)}-account-${hash.toString(36)}`;
 }

@@ -1,12 +1,19 @@
-/** Finds the secret values that a rollback restores. A request names generations of its secrets, and contains no value. */
+/**
+ * Finds the secret values that a rollback restores. A request names generations of its secrets, and contains no value.
+ * The copy of an account's password is never restored, because the server accepts only its current password.
+ */
 import { formatServiceRef, type Problem, problem, ProblemError } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
-import { outdatedIn } from "../../services/state/outdated_secrets.ts";
+import { outdatedIn, reads } from "../../services/state/outdated_secrets.ts";
 import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
+import { comparePasswords, passwordCopiesIn } from "./accounts.ts";
 import type { ServiceChange } from "./draft.ts";
 import { planSecrets, type SecretsContext } from "./request_secrets.ts";
 
 type Generations = Readonly<Record<string, number>>;
+
+type SecretsChange = Pick<ServiceChange, "secrets" | "revisions">;
 
 export interface EarlierSecrets {
   /** The part of the rollback that restores the secrets whose value differs. */
@@ -20,6 +27,7 @@ export async function secretsBeforeUpdate(
   context: SecretsContext,
   state: ServiceState,
   request: number,
+  target: Clout | undefined,
 ): Promise<EarlierSecrets> {
   const { namespace, service } = state.ref;
   const own: Record<string, number> = {};
@@ -28,7 +36,7 @@ export async function secretsBeforeUpdate(
       own[name] = generation;
     }
   }
-  return await earlierSecrets(context, state, own);
+  return await earlierSecrets(context, state, own, target);
 }
 
 /** Returns the secrets with which an earlier request was deployed. Version 0.1.0 did not record them. */
@@ -37,12 +45,49 @@ export async function secretsOfRequest(
   state: ServiceState,
   request: number,
   { asked }: ServiceSpec,
+  target: Clout | undefined,
 ): Promise<EarlierSecrets> {
   return await earlierSecrets(
     context,
     state,
     asked.secrets ?? await replacedAfter(context, state, request),
+    target,
   );
+}
+
+/** Adds the current passwords of the accounts in `target` to a rollback. A copy stays unchanged if its server is unavailable. */
+export async function withCurrentPasswords(
+  context: SecretsContext,
+  deployed: ServiceState,
+  target: Clout | undefined,
+  { secrets, revisions }: SecretsChange,
+): Promise<SecretsChange> {
+  const passwords = await comparePasswords(context, deployed.ref, target);
+  if (passwords.length === 0) return { secrets, revisions };
+  // An instance that the failed update has not reached still reads a copy that the deployed graph has dropped.
+  const graph = deployed.graph!;
+  const state = { ...deployed, graph: { ...graph, spec: { ...graph.spec, clout: target! } } };
+  const values = Object.fromEntries(passwords.map(({ copy, base64 }) => [copy, base64]));
+  const copies = await planSecrets(context, state, values);
+  // The pending restart of an instance with an earlier password must not be cancelled.
+  const remaining = new Map(revisions);
+  for (const { copy: name, isOutdated } of passwords) {
+    const stored = await context.store.secret({ namespace: state.ref.namespace, name }).newest();
+    const ids = isOutdated
+      ? state.instances.filter((each) => reads(state, each, name)).map(({ id }) => id)
+      : outdatedIn(state, name, stored?.spec.readers ?? {});
+    for (const id of ids) remaining.delete(id);
+  }
+  return {
+    secrets: {
+      changes: [...secrets?.changes ?? [], ...copies.changes],
+      restarts: new Map([...secrets?.restarts ?? [], ...copies.restarts]),
+      // A copy belongs to its account, so its replacement needs no confirmation.
+      problems: secrets?.problems ?? [],
+      generations: { ...secrets?.generations, ...copies.generations },
+    },
+    ...(remaining.size > 0 && { revisions: remaining }),
+  };
 }
 
 async function replacedAfter(
@@ -61,13 +106,16 @@ async function earlierSecrets(
   context: SecretsContext,
   state: ServiceState,
   generations: Generations,
+  target: Clout | undefined,
 ): Promise<EarlierSecrets> {
   const { namespace } = state.ref;
   const values: Record<string, string> = {};
   const unavailable: string[] = [];
   /** For each secret that has changed only once, the instances whose processes still have the earlier value. */
   const unaffected = new Map<string, readonly string[]>();
+  const copies = [target, state.graph?.spec.clout].flatMap((it) => passwordCopiesIn(state.ref, it));
   for (const [name, generation] of Object.entries(generations)) {
+    if (copies.includes(name)) continue;
     const current = await context.store.secret({ namespace, name }).newest();
     if (current?.generation === generation) continue;
     try {

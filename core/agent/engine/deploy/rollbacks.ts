@@ -6,27 +6,30 @@ import {
   ProblemError,
   type ServiceRef,
 } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../services/state/rolled_back.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import { pinnedRequest } from "../../services/state/substitute_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { requireOfferedAccounts } from "./accounts.ts";
 import { parentRolledBack } from "./child_requests.ts";
 import type { Deployer } from "./deployer.ts";
+import { Drafter, type ServiceChange } from "./draft.ts";
 import { earlierSpec, hasUserRequestAfter } from "./history.ts";
 import { failStale, withProblems } from "./plan_view.ts";
 import type { DeployAnswer, RollbackOptions } from "./requests.ts";
 import { readRequest } from "./retained_requests.ts";
 import { askedNow } from "./write_draft.ts";
-import { keptSecretProblems, secretsBeforeUpdate, secretsOfRequest } from "./rollback_secrets.ts";
+import {
+  keptSecretProblems,
+  secretsBeforeUpdate,
+  secretsOfRequest,
+  withCurrentPasswords,
+} from "./rollback_secrets.ts";
 
 const removedPackageCodes = new Set(["STATE_PACKAGE_MISSING", "AGENT_PACKAGE_UNKNOWN"]);
-
-type RollbackContext = Pick<
-  EngineContext,
-  "clock" | "hooks" | "options" | "recorder" | "shutdown" | "store"
->;
 
 /** How long an automatic rollback waits for the graph of a newer request. After that, the request counts as interrupted. */
 const newerRequestWaitMs = 10_000;
@@ -37,7 +40,7 @@ const newerRequestPollMs = 1_000;
  * rollback. Does nothing if `generation` is not the newest, or if there is no earlier request.
  */
 export async function rollBackFailedUpdate(
-  context: RollbackContext,
+  context: EngineContext,
   deployer: Pick<Deployer, "change">,
   ref: ServiceRef,
   generation: number,
@@ -57,34 +60,45 @@ export async function rollBackFailedUpdate(
     const { previous } = graph.spec;
     if (previous !== undefined) {
       const before = await readRequest(store, state, previous);
+      if (before === undefined) return undefined;
       // If no user has made a request since then, a proposed input value caused the failure and must be rolled back
       // too.
       const keepsProposedInputs = await hasUserRequestAfter(store, ref, previous);
-      const previousParent = before?.asked.parent;
-      const parent = parentRolledBack(asked.spec.asked.parent, previousParent, askedNow(context));
+      const parent = parentRolledBack(
+        asked.spec.asked.parent,
+        before.asked.parent,
+        askedNow(context),
+      );
+      const target = await compileTarget(context, state, { spec: before, keepsProposedInputs });
       const { change, unavailable: keptSecrets } = await secretsBeforeUpdate(
         context,
         state,
         previous,
+        target,
       );
       const secrets = change.secrets.changes.map(({ name }) => name);
       if (secrets.length > 0) rolledBack = { ...rolledBack, secrets };
       if (keptSecrets.length > 0) rolledBack = { ...rolledBack, keptSecrets };
-      const spec = before && { ...before, rolledBack };
-      return spec &&
-        {
-          ...change,
-          spec,
-          keepsProposedInputs,
-          parent,
-          rollbackTo: previous,
-          updateAction: "release",
-        };
+      return {
+        ...await withCurrentPasswords(context, state, target, change),
+        spec: { ...before, rolledBack },
+        keepsProposedInputs,
+        parent,
+        rollbackTo: previous,
+        updateAction: "release",
+      };
     }
     const revisions = notRestarted(state);
     if (revisions.size === 0) return undefined;
     rolledBack = { ...rolledBack, isRestart: true };
-    return { spec: { ...pinnedRequest(state)!, rolledBack }, revisions, updateAction: "release" };
+    // The failed instance gets the current passwords at its next start. The other instances keep running.
+    const { secrets } = await withCurrentPasswords(context, state, graph.spec.clout, {});
+    return {
+      spec: { ...pinnedRequest(state)!, rolledBack },
+      revisions,
+      secrets: secrets && { ...secrets, restarts: new Map() },
+      updateAction: "release",
+    };
   }, { isRolledBack: true, confirm: true });
   if (!changed) return undefined;
 
@@ -94,9 +108,18 @@ export async function rollBackFailedUpdate(
   return found;
 }
 
+/** Compiles the request that a rollback restores, to find its accounts. The deployer reports any errors. */
+async function compileTarget(
+  context: EngineContext,
+  state: ServiceState,
+  request: ServiceChange,
+): Promise<Clout | undefined> {
+  return (await new Drafter(context).prepareChange(state, request)).graph?.clout;
+}
+
 /** Returns whether a graph has followed `generation` in time. A deploy that is being written may correct the failure. */
 async function waitForNewerGraph(
-  { clock, shutdown, store }: RollbackContext,
+  { clock, shutdown, store }: EngineContext,
   ref: ServiceRef,
   generation: number,
 ): Promise<boolean> {
@@ -109,7 +132,7 @@ async function waitForNewerGraph(
 
 /** Restores the request of an earlier generation. */
 export async function rollBackTo(
-  context: RollbackContext,
+  context: EngineContext,
   deployer: Pick<Deployer, "change">,
   ref: ServiceRef,
   { to, restoreSecrets = false, ...options }: RollbackOptions & RequestedBy,
@@ -127,18 +150,21 @@ export async function rollBackTo(
   let warnings: readonly Problem[] = [];
   const change = async (state: ServiceState) => {
     const { spec } = await earlierSpec(store, state, generation);
-    const secrets = await secretsOfRequest(context, state, generation, spec);
-    warnings = keptSecretProblems(state, generation, secrets, restoreSecrets);
-    if (restoreSecrets && warnings.length > 0) throw new ProblemError(warnings[0]);
     const request = {
       spec,
       keepsProposedInputs: true,
       rollbackTo: generation,
       updateAction: "release",
     } as const;
+    const target = await compileTarget(context, state, request);
+    if (target) await requireOfferedAccounts(store, state, target);
+    const secrets = await secretsOfRequest(context, state, generation, spec, target);
+    warnings = keptSecretProblems(state, generation, secrets, restoreSecrets);
+    if (restoreSecrets && warnings.length > 0) throw new ProblemError(warnings[0]);
     // The replicas on hold must not restart for a secret that only the canary has tried.
     const unreached = generation === held && !restoreSecrets && { revisions: notRestarted(state) };
-    return { ...request, ...unreached, ...(restoreSecrets && secrets.change) };
+    const restored = { ...unreached, ...(restoreSecrets && secrets.change) };
+    return { ...request, ...await withCurrentPasswords(context, state, target, restored) };
   };
   try {
     const cause = { action: "roll-back", to: generation } as const;
