@@ -21,7 +21,7 @@ import { hostPlanRequest, ownedThere } from "../runtime/members/peers.ts";
 import { upkeepAnswer, upkeepRequest } from "../runtime/members/maintenance_requests.ts";
 import { checkPlanAccess, checkUpload } from "../services/packages/upload_access.ts";
 import type { packageHandlers } from "../services/packages/operations.ts";
-import { withSitePhases } from "../services/sites/site_phases.ts";
+import { viewsWithDependencies } from "../services/state/dependency_phases.ts";
 import { serviceView } from "../services/state/views.ts";
 import {
   compareBody,
@@ -79,7 +79,7 @@ export function engineHandlers(kernel: Kernel) {
         "continueUpdate",
       ),
       list: async (namespace?: string) =>
-        withSitePhases(kernel, (await summaries.all(namespace)).map(({ view }) => view)),
+        viewsWithDependencies(kernel, await summaries.all(namespace)),
       async script(request: DeployRequest) {
         const { hosts, problems, hasSecretInputs } = await deployer.planFresh(request);
         const error = problems.find((each) => each.severity === "error");

@@ -8,12 +8,14 @@ import {
   type ServiceView,
 } from "../../../mesh/mod.ts";
 import {
+  accountNameOf,
   type ExternalNode,
   externalNodesIn,
   hostLocalNodes,
   type Instance,
   isGranted,
   isOpenToServices,
+  offeredAccounts,
   resolveName,
 } from "../../../plan/mod.ts";
 import { isDamaged, type Store } from "../../../store/mod.ts";
@@ -32,12 +34,27 @@ export interface Sources {
   readonly addressesOf: AddressesOf;
 }
 
+/** A placeholder vertex for a node or an account of another service. */
+export interface ExternalUse extends ExternalNode {
+  readonly vertex: string;
+  readonly account?: string;
+}
+
+type Reason = Pick<Problem, "why" | "fix">;
+
 /** The same for a missing service, so that a namespace learns nothing about another namespace. */
-export const notGranted: Pick<Problem, "why" | "fix"> = {
+export const notGranted: Reason = {
   why: "No such account is granted to this namespace",
   fix:
     "Check the names, and ask an administrator to add this namespace to the grants of that service",
 };
+
+export function externalUsesIn(clout: Clout): ExternalUse[] {
+  return [...externalNodesIn(clout)].map(([vertex, node]) => {
+    const account = accountNameOf(clout.vertexes.get(vertex)!);
+    return { vertex, ...node, ...(account !== undefined && { account }) };
+  });
+}
 
 /** Resolves the nodes of other services that a graph refers to. Reads nothing if there are none. */
 export async function findExternalNodes(
@@ -49,7 +66,7 @@ export async function findExternalNodes(
   const unreadable = new Set<string>();
   const openedBy = new Map<Edge, readonly string[]>();
   const problems: Problem[] = [];
-  const wanted = Map.groupBy(externalNodesIn(clout), ([, { service }]) => service);
+  const wanted = Map.groupBy(externalUsesIn(clout), ({ service }) => service);
   for (const [service, nodes] of wanted) {
     const other = resolveName(service, ref);
     const isForeign = other.namespace !== ref.namespace;
@@ -60,18 +77,18 @@ export async function findExternalNodes(
       problems.push(...nodes.map((each) => cannotConnect(other, each, { why, fix })));
     });
     if (state === undefined) {
-      for (const [vertex] of nodes) unreadable.add(vertex);
+      for (const { vertex } of nodes) unreadable.add(vertex);
       continue;
     }
     const usable = new Map<string, string>();
-    for (const [vertex, { node }] of nodes) {
-      const isAllowed = !isForeign ||
-        isGranted(state.graph?.spec.clout, clout.vertexes.get(vertex)!, ref.namespace);
-      const why = isAllowed ? whyNotConnectable(state, node) : notGranted;
-      if (why) {
-        problems.push(cannotConnect(other, [vertex, { node }], why));
-        continue;
-      }
+    const server = state.graph?.spec.clout;
+    for (const use of nodes) {
+      const { vertex, node } = use;
+      const why = whyUnusable(ref, use, server);
+      if (why) problems.push(cannotConnect(other, use, why));
+      // Within a namespace, a client keeps the address of a withdrawn account, so its configuration stays unchanged.
+      const isAllowed = !isForeign || isGranted(server, clout.vertexes.get(vertex)!, ref.namespace);
+      if (!isAllowed || whyNotConnectable(server, node)) continue;
       usable.set(vertex, node);
       for (const [edge, ports] of portsOpened(state, node, edgesTo(clout, vertex))) {
         openedBy.set(edge, ports.map((port) => `${service}/${port}`));
@@ -130,10 +147,10 @@ function portsOpened(
   ]);
 }
 
-function cannotConnect(
+export function cannotConnect(
   other: ServiceRef,
-  [vertex, { node }]: readonly [string, Pick<ExternalNode, "node">],
-  why: Pick<Problem, "why" | "fix">,
+  { vertex, node }: ExternalUse,
+  why: Reason,
 ): Problem {
   return problem("AGENT_ELSEWHERE", {
     severity: "warning",
@@ -165,17 +182,37 @@ async function observedOf(state: ServiceState, addressesOf: AddressesOf): Promis
   return observedService({ clout: graph!.spec.clout, instances, addresses, attributes }, state);
 }
 
-function whyNotConnectable(
-  { graph }: ServiceState,
-  name: string,
-): Pick<Problem, "why" | "fix"> | undefined {
-  if (graph === undefined) {
+/** Returns why a client cannot use a node or an account. `server` is the graph of the other service, if it exists. */
+export function whyUnusable(
+  client: ServiceRef,
+  { account, node, service }: ExternalUse,
+  server: Clout | undefined,
+): Reason | undefined {
+  const offered = offeredAccounts(server).find(({ name }) => name === account);
+  const isForeign = resolveName(service, client).namespace !== client.namespace;
+  if (isForeign && !offered?.grants.includes(client.namespace)) return notGranted;
+  if (server === undefined || account === undefined || offered?.node === node) {
+    return whyNotConnectable(server, node);
+  }
+  return offered
+    ? {
+      why: `That service now offers the account "${account}" on "${offered.node}"`,
+      fix: `Deploy the client again: khutulun service deploy ${formatServiceRef(client)}`,
+    }
+    : {
+      why: `That service no longer offers the account "${account}"`,
+      fix: "Add the account to that service again, or deploy the client with another account",
+    };
+}
+
+function whyNotConnectable(server: Clout | undefined, name: string): Reason | undefined {
+  if (server === undefined) {
     return {
       why: "There is no such service",
       fix: "Deploy that service, or remove the connection from this template",
     };
   }
-  const found = [...graph.spec.clout.vertexes.values()].find((each) => each.name === name);
+  const found = [...server.vertexes.values()].find((each) => each.name === name);
   if (found === undefined) {
     return {
       why: "That service has no such node",

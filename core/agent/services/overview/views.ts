@@ -6,7 +6,7 @@ import { type Infer, problem, serviceRef, texts } from "../../runtime/api/schema
 export const causeView = z.strictObject({
   /** An id that does not change while the cause persists. */
   id: z.string(),
-  /** `change`: an update was rolled back. `place`: instances cannot be placed. `cluster`: no change is possible. */
+  /** `change`: an update was rolled back. `place`: instances cannot be placed. `cluster`: no change is possible. `connection`: an account or server is gone. */
   kind: z.enum([
     "instances",
     "host",
@@ -23,6 +23,7 @@ export const causeView = z.strictObject({
     "memory",
     "tasks",
     "data",
+    "connection",
   ]),
   title: z.string(),
   since: z.string().optional(),

@@ -2,6 +2,7 @@ import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
 import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
+import { activeUsesOf } from "../items/broken_connections.ts";
 import { isEarlierBoot } from "./current_status.ts";
 import type { CachedSummary, ServiceSummary, SummaryCache } from "./summary_cache.ts";
 import { viewService } from "./make_views.ts";
@@ -137,12 +138,14 @@ function summaryOf(state: ServiceState): ServiceSummary {
   const hosts = usageByHost(graph?.spec.clout, instances, (each) => isRemoved(state, each));
   const metrics = metricsPorts(state);
   const certificates = certificatesIn(graph?.spec.clout);
+  const uses = activeUsesOf(state);
   return {
     view: viewService(state),
     hosts,
     standing: serviceHealthOf(state),
     ...(metrics.length > 0 && { metrics }),
     ...(certificates.length > 0 && { certificates }),
+    ...(uses.length > 0 && { uses }),
   };
 }
 

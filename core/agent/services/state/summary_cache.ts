@@ -1,6 +1,7 @@
 import type { NamedCertificate, ServiceHostUsage } from "../../../plan/mod.ts";
 import type { Files } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
+import type { ExternalUse } from "../items/external_nodes.ts";
 import type { MetricsPort } from "./metrics_ports.ts";
 import type { ServiceHealth } from "./service_health.ts";
 import type { ServiceView } from "./views.ts";
@@ -18,7 +19,7 @@ export interface CachedSummary {
 }
 
 /** Increment this when the summary format changes, because all agents that run from a checkout have the same version. */
-const formatVersion = 5;
+const formatVersion = 6;
 
 /**
  * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that
@@ -72,4 +73,6 @@ export interface ServiceSummary {
   readonly standing: ServiceHealth;
   readonly metrics?: readonly MetricsPort[];
   readonly certificates?: readonly NamedCertificate[];
+  /** The nodes and accounts of other services that running instances use. */
+  readonly uses?: readonly ExternalUse[];
 }

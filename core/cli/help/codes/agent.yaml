@@ -392,7 +392,7 @@ AGENT_TEMPLATE_WARNING:
 
 AGENT_ELSEWHERE:
   cause: >-
-    The template connects to a node in another service, but that service or node does not exist,
+    The template connects to a node in another service, but that service, node or account does not exist,
     does not accept connections from other services, or has not opened its port yet. This is a
     warning: the connection does not work until the target is available.
   fix: >-

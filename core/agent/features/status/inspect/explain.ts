@@ -49,9 +49,11 @@ export function explain(
   /** The service's placement failures. */
   refused: readonly Problem[] = [],
   data: DataNotes = { isMissed: false, lines: [] },
+  /** See `StatusNotes.caveat`. */
+  caveat?: string,
 ): Explanation {
   const explained = subject.kind === "service"
-    ? explainService(subject.state, events, data)
+    ? explainService(subject.state, events, data, caveat)
     : explainInstance(subject, events);
   const { isLost = false, ...rest } = explained;
   const failures = refused.filter((each) =>
@@ -204,6 +206,7 @@ function explainService(
   state: ServiceState,
   events: readonly StateEvent[],
   data: DataNotes,
+  caveat: string | undefined,
 ): Explanation & { readonly isLost?: boolean } {
   const phase = serviceStatus(state);
   const subject = formatServiceRef(state.ref);
@@ -229,6 +232,8 @@ function explainService(
       ? `The deploy of service "${subject}" was interrupted before anything started`
       : phase === "working"
       ? `All instances of "${subject}" are in their desired state, but ${describeBusyHosts(state)}`
+      : caveat !== undefined
+      ? `All instances of "${subject}" are in their desired state, but ${caveat}`
       : data.isMissed
       ? `Service "${subject}" is ready, but does not use all of its data`
       : `Service "${subject}" is up to date: ${

@@ -11,6 +11,7 @@ import { isAbout, resolvePart } from "../../../../plan/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
+import { activeUsesOf, findBrokenConnections } from "../../../services/items/broken_connections.ts";
 import type { ExternalNodes } from "../../../services/items/built_item.ts";
 import { explainOutdatedSecrets } from "../../../services/state/outdated_secrets.ts";
 import { readServices } from "../../../services/state/read_services.ts";
@@ -79,10 +80,11 @@ async function explainAmong(
     ? await placementFailures(ref)
     : [];
   const notes = dataNotes(subject.state, await data(subject.state), item);
-  const base = explain(subject, events, placementFailure, notes);
   const added = subject.kind === "service"
-    ? await new HookChain(features).run("why", subject.state)
+    ? await new HookChain([connectionNotes(context), ...features]).run("why", subject.state)
     : [];
+  const caveat = added.find((each) => each.caveat)?.caveat;
+  const base = explain(subject, events, placementFailure, notes, caveat);
   const secrets = await explainOutdatedSecrets(subject.state, context.store, item);
   const fix = added.find((each) => each.preferredFix)?.preferredFix ?? base.fix ??
     added.find((each) => each.fix)?.fix ?? secrets.fix;
@@ -110,6 +112,20 @@ async function explainAmong(
     ...all,
     lines: all.lines.map(inComposeTerms),
     ...(all.fix && { fix: fixInComposeTerms(all.fix) }),
+  };
+}
+
+/** Degrades a service whose account or server is gone. `Sources.externalNodes` provides the cause and the fix. */
+function connectionNotes({ store }: MembersContext): StatusSource {
+  return {
+    async why(state) {
+      const [broken] = await findBrokenConnections(store, [{
+        ref: state.ref,
+        uses: activeUsesOf(state),
+      }]);
+      const caveat = "a connection to another service is broken";
+      return { lines: [], ...(broken && { isDegraded: true, caveat }) };
+    },
   };
 }
 

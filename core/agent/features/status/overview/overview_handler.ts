@@ -7,10 +7,11 @@ import type { HostFacts } from "../../../services/overview/cause.ts";
 import { type FailureCause, failuresAsCauses } from "../../../services/overview/failures.ts";
 import { findCauses, type Symptoms } from "../../../services/overview/find_causes.ts";
 import type { CauseView, ClusterOverview, OverviewHost } from "../../../services/overview/views.ts";
-import { withSitePhases } from "../../../services/sites/site_phases.ts";
+import { withDependencyPhases } from "../../../services/state/dependency_phases.ts";
 import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
 import type { ServiceSummaries } from "../../../services/state/summaries.ts";
 import { buildOverview } from "./build_overview.ts";
+import { type CheckedSummary, connectionCauses } from "./connection_causes.ts";
 import { type FindPlacementFailures, PlacementFailureCache } from "./placement_failures.ts";
 
 interface OverviewContext extends AgentContext {
@@ -101,7 +102,10 @@ export class OverviewHandler {
       : { ...buildOverview(services, hosts), causes: findCauses(symptoms) };
     const live = hosts.filter(({ liveness }) => liveness === undefined || liveness === "suspect");
     const names = new Map(live.map(({ name, id = name }) => [id, name]));
-    const failures = await failuresAsCauses(this.context.store, names, this.parts.pressure?.());
+    const failures = [
+      ...await failuresAsCauses(this.context.store, names, this.parts.pressure?.()),
+      ...connectionCauses(services),
+    ];
     const withFailures = failures.length > 0
       ? {
         ...overview,
@@ -111,10 +115,8 @@ export class OverviewHandler {
     return this.#last = { facts, symptoms, failures, overview, withFailures };
   }
 
-  async #services(): Promise<ServiceSummary[]> {
-    const all = await this.context.summaries.all();
-    const views = await withSitePhases(this.context, all.map(({ view }) => view));
-    return all.map((each, at) => each.view === views[at] ? each : { ...each, view: views[at] });
+  async #services(): Promise<CheckedSummary[]> {
+    return await withDependencyPhases(this.context, await this.context.summaries.all());
   }
 
   async #symptomsOf({ hosts, services, unwritten }: OverviewInputs): Promise<Symptoms> {
