@@ -19,6 +19,7 @@ import { fallbackSettings, SiteCertificates } from "./certificates/site_certific
 import { certificateMetrics, certificateNotes } from "./certificates/certificate_status.ts";
 import { NfsGuard } from "./nfs_guard/nfs_guard.ts";
 import { securityHandlers } from "./operations.ts";
+import { outdatedPasswordNotes } from "./trust/account_clients.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
 import { holderChecker } from "./trust/holder_checker.ts";
@@ -79,13 +80,14 @@ export async function securityFeature(
       authority: (request) => trust.require().rotation.applyStage(request),
     },
     status: {
-      why: async (state) => ({
-        lines: await certificateNotes(
-          kernel,
-          state,
-          await viewServiceSites(kernel, openSecret, state),
-        ),
-      }),
+      async why(state) {
+        const sites = await viewServiceSites(kernel, openSecret, state);
+        const notes = await outdatedPasswordNotes(kernel, state);
+        return {
+          ...notes,
+          lines: [...notes.lines, ...await certificateNotes(kernel, state, sites)],
+        };
+      },
       doctor: () => nfsGuard.doctor(),
       metrics: (perService) => certificateMetrics(kernel, perService),
     },

@@ -17,6 +17,7 @@ import type { CertificateController } from "./certificates/certificate_controlle
 import { renewCertificates } from "./certificates/renew_certificates.ts";
 import type { SealedKeys } from "./certificates/sealed_keys.ts";
 import { certificateView, viewCertificates } from "./certificates/certificate_status.ts";
+import { withAccountClients } from "./trust/account_clients.ts";
 import type { Requester } from "./trust/context_handler.ts";
 import type { TrustHandler } from "./trust/trust_handler.ts";
 import {
@@ -31,6 +32,7 @@ import {
   joinRequest,
   keysView,
   revocationAnswer,
+  type SecretRequest,
   secretRequest,
   secretView,
   tokenAnswer,
@@ -52,7 +54,6 @@ export function securityHandlers(kernel: Kernel, { trust, certificates, keys }: 
         "join",
         "leave",
         "rotateAuthority",
-        "setSecret",
         "audit",
       ),
       createToken: (options: TokenOptions, requester: Requester) =>
@@ -66,7 +67,17 @@ export function securityHandlers(kernel: Kernel, { trust, certificates, keys }: 
       contexts: () => trust.require().contexts.list(),
       revokeContext: (name: string, cascade: boolean) =>
         trust.require().contexts.revoke(name, cascade),
-      secrets: (namespace?: string) => trust.require().secrets.list(namespace),
+      secrets: async (namespace?: string, grant: Pick<Grant, "namespaces"> = {}) =>
+        withAccountClients(kernel, await trust.require().secrets.list(namespace), grant),
+      async setSecret(
+        ref: SecretRef,
+        request: SecretRequest,
+        by: string,
+        grant: Pick<Grant, "namespaces"> = {},
+      ) {
+        const view = await trust.setSecret(ref, request, by);
+        return (await withAccountClients(kernel, [view], grant))[0];
+      },
       revealSecret: async (ref: SecretRef) => ({
         base64: (await trust.openSecret(ref)).toBase64(),
       }),
@@ -209,14 +220,16 @@ export const securityOperations = {
     access: { role: "deployer", scope: "list" },
     query: namespaceQuery,
     response: z.array(secretView),
-    handle: ({ trust }, { query }) => trust.secrets(query.namespace),
+    handle: ({ trust }, { query }, { namespaces }) =>
+      trust.secrets(query.namespace, { namespaces }),
   }),
   setSecret: operation({
     access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: secretRequest,
     response: secretView,
-    handle: ({ trust }, { path, body }, { by }) => trust.setSecret(path, body, by),
+    handle: ({ trust }, { path, body }, { by, namespaces }) =>
+      trust.setSecret(path, body, by, { namespaces }),
   }),
   revealSecret: operation({
     access: { role: "deployer", scope: "namespace" },

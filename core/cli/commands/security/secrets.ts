@@ -64,7 +64,30 @@ async function printSecret(
   view: SecretView,
 ): Promise<void> {
   await printRows(env, flags.output, [view], listing);
-  if (flags.output === "table" || flags.output === "wide") printOutdated(env, flags, view);
+  if (flags.output !== "table" && flags.output !== "wide") return;
+  printOutdated(env, flags, view);
+  printClients(env, flags, view);
+}
+
+/** Lists the clients of the accounts that have a secret as their password. */
+function printClients(env: CliEnvironment, flags: AgentFlags, { clients = [] }: SecretView): void {
+  const hidden = "a service of another namespace";
+  const current = clients.filter(({ isOutdated }) => !isOutdated)
+    .map(({ ref }) => ref ? formatServiceRef(ref) : hidden);
+  if (current.length > 0) {
+    env.stderr.write(`These clients have a current copy of the password: ${current.join(", ")}\n`);
+  }
+  const commands = clients.filter(({ isOutdated }) => isOutdated).map(({ ref }) =>
+    `  ${
+      ref ? commandLine(env, flags, "service", "deploy", formatServiceRef(ref)) : `# ${hidden}`
+    }\n`
+  );
+  if (commands.length === 0) return;
+  env.stderr.write(
+    `These clients have an earlier password. When their server accepts the new one, run:\n${
+      commands.join("")
+    }`,
+  );
 }
 
 /** Prints the commands that restart the instances that have an earlier value of a secret. */

@@ -2,7 +2,13 @@
 
 import * as z from "zod";
 import type { AuditEntry } from "../../../../store/mod.ts";
-import { dnsLabel, type Infer, secretValue, texts } from "../../../runtime/api/schemas.ts";
+import {
+  dnsLabel,
+  type Infer,
+  secretValue,
+  serviceRef,
+  texts,
+} from "../../../runtime/api/schemas.ts";
 
 /** All fields are bounded, because the caller is not authenticated. */
 export const joinRequest = z.strictObject({
@@ -132,6 +138,10 @@ export const secretView = z.strictObject({
   hosts: texts,
   /** Instances that started with an earlier value. */
   outdated: z.array(z.strictObject({ service: z.string(), instances: texts })).optional(),
+  /** The services that have copied the value as an account's password. `ref` is absent if the caller may not see the service. */
+  clients: z.array(
+    z.strictObject({ ref: serviceRef.optional(), isOutdated: z.literal(true).optional() }),
+  ).optional(),
 }).meta({ id: "Secret" });
 export type SecretView = Infer<typeof secretView>;
 
