@@ -8,7 +8,7 @@ import {
   type Problem,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import { resolveName } from "../../../plan/mod.ts";
+import { resolveName, targetsAllReplicas } from "../../../plan/mod.ts";
 import { isDamaged, type Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { cannotConnect, type ExternalUse, externalUsesIn, whyUnusable } from "./external_nodes.ts";
@@ -20,14 +20,19 @@ interface Client {
   readonly uses?: readonly ExternalUse[];
 }
 
-/** Returns the nodes of other services that a service's running instances refer to. */
+/**
+ * Returns the nodes of other services that a service's running instances need. A relationship to all replicas does not
+ * count: a proxy that many services share works with an empty list.
+ */
 export function activeUsesOf({ graph, instances }: ServiceState): ExternalUse[] {
   if (graph === undefined) return [];
   const { clout } = graph.spec;
   return externalUsesIn(clout).filter((use) =>
     instances.some(({ vertex, want }) =>
       want === "running" &&
-      clout.vertexes.get(vertex)?.edges.some(({ target }) => target === use.vertex)
+      clout.vertexes.get(vertex)?.edges.some((edge) =>
+        edge.target === use.vertex && !targetsAllReplicas(edge)
+      )
     )
   );
 }
