@@ -121,3 +121,23 @@ Deno.test("a configuration that one front rejects fails the site's deploy, with 
     await web.cluster.clock.advance(6 * 60_000);
     doesNotMatch(await whyText(web, "shop") + await whyText(web, "front"), /ALERT/);
   }));
+
+Deno.test("why reports that the sites are not served while the cluster has no running front", () =>
+  withFronts(async (web) => {
+    const { services } = web.handlers;
+    const ref = { namespace: "default", service: "front" };
+    const assertNotServed = async (fix: RegExp) => {
+      const answer = await web.run(web.handlers.why("shop", "default"));
+      equal(answer.phase, "degraded");
+      match(answer.lines.join("\n"), /but its sites are not served\n[^]*No front runs/);
+      match(answer.fix!, fix);
+    };
+    await deploySites(web, "shop", template);
+    await web.run(services.stop(ref, {}));
+    await assertNotServed(/service start front$/);
+    await web.run(services.delete(ref, { confirm: true }));
+    await assertNotServed(/service deploy front library\/front$/);
+    equal((await web.deploy("shop", withoutCheck)).at(-1)!.kind, "settled");
+    await deploySites(web, "front", front);
+    equal((await web.run(web.handlers.why("shop", "default"))).phase, "ready");
+  }));

@@ -39,7 +39,7 @@ export interface StatusNotes {
   readonly preferredFix?: string;
   /** Clients cannot use the service, even if its instances are ready. */
   readonly isDegraded?: boolean;
-  /** Completes "All instances are in their desired state, but …", which replaces the statement that the service is up to date. */
+  /** Completes "Service X runs, but …", which replaces the statement that the service is up to date. */
   readonly caveat?: string;
 }
 

@@ -1,7 +1,7 @@
 /** Claims the sites of a deploy, and checks that they work. `services/sites/` has the claims and the lists from which fronts are configured. */
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { answerSiteCheck, checkSites } from "../../services/sites/check_sites.ts";
+import { answerSiteCheck, checkSites, findMissingFront } from "../../services/sites/check_sites.ts";
 import { frontWarnings } from "../../services/sites/front_warnings.ts";
 import { missingFrontWarnings } from "../../services/sites/fronts.ts";
 import {
@@ -29,6 +29,11 @@ export function sitesFeature(kernel: Kernel) {
     },
     status: {
       async why(state) {
+        const missing = await findMissingFront(kernel, state);
+        if (missing) {
+          const caveat = "its sites are not served";
+          return { lines: [missing.why!], fix: missing.fix, isDegraded: true, caveat };
+        }
         const { failure, unknown } = await checkSites(kernel, state);
         const warnings = await frontWarnings(kernel, state);
         const lines = [...failure ? [failure] : [], ...unknown, ...warnings].map(({ what, why }) =>

@@ -10,7 +10,7 @@ import {
   type ServiceState,
   servingPhaseOf,
 } from "../state/service_state.ts";
-import { type Front, readFronts } from "./fronts.ts";
+import { type Front, missingFrontWarnings, readFronts } from "./fronts.ts";
 import { checkLocalFronts, siteProblem } from "./local_site_check.ts";
 import { localSiteErrors, siteErrorProblem } from "./site_errors.ts";
 
@@ -65,6 +65,16 @@ export async function checkSites(
     } else confirmed.add(host);
   }
   return { failure, unknown };
+}
+
+/** Reports ready sites that no front serves. This is not part of `checkSites`, because a deploy succeeds without a front. */
+export async function findMissingFront(
+  { membership, store }: ServicesContext,
+  state: ServiceState,
+): Promise<Problem | undefined> {
+  if (runningSites(state).length === 0) return undefined;
+  const sources = { store, presence: membership };
+  return (await missingFrontWarnings(state.ref, state.graph!.spec.clout, sources)).at(0);
 }
 
 /** Returns this host's part of a check. */

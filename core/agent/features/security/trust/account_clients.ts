@@ -81,5 +81,7 @@ export async function outdatedPasswordNotes(
     `The account "${account}" of service "${formatServiceRef(server)}" has a new password. ` +
     `To copy it: ${fix}`
   );
-  return lines.length > 0 ? { lines, fix, caveat: "they use an outdated password" } : { lines };
+  return lines.length > 0
+    ? { lines, fix, caveat: "its copy of a password is outdated" }
+    : { lines };
 }

@@ -233,7 +233,7 @@ function explainService(
       : phase === "working"
       ? `All instances of "${subject}" are in their desired state, but ${describeBusyHosts(state)}`
       : caveat !== undefined
-      ? `All instances of "${subject}" are in their desired state, but ${caveat}`
+      ? `Service "${subject}" runs, but ${caveat}`
       : data.isMissed
       ? `Service "${subject}" is ready, but does not use all of its data`
       : `Service "${subject}" is up to date: ${
