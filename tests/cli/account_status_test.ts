@@ -1,5 +1,5 @@
 /** The status of a client reports an outdated password, and an account or server that is gone. */
-import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, notEqual } from "node:assert/strict";
 import { clientDeploy, damageServer, withAccountServer } from "../support/cli/account_host.ts";
 import type { ComposeHost } from "../support/cli/compose_host.ts";
 import { accountServer } from "../support/fixtures/account_server.ts";
@@ -64,7 +64,7 @@ Deno.test("a caller sees only the names of the clients in its namespaces", () =>
 Deno.test("a damaged server blocks no secret command, and no status of its client", () =>
   withAccountServer(async (cli) => {
     await cli.succeed(clientDeploy(cli, "team/wiki", { account: "default/db/wiki" }));
-    damageServer(cli);
+    damageServer(cli.host.machine.disk);
     await cli.succeed("secret show pw");
     await cli.succeed("service list -n team");
     await cli.succeed("why wiki -n team");
@@ -120,4 +120,16 @@ Deno.test("a client is degraded while its grant or its server is gone", () =>
       deepEqual(await phasesOf(cli, "team", "wiki"), ["ready"], change);
     }
     equal(cli.pids()["web-0"], before);
+  }));
+
+Deno.test("a connection to an empty service name is refused, and the agent keeps running", () =>
+  withAccountServer(async (cli) => {
+    cli.files["app.yaml"] = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: org.khutulun:1.1 }]
+service_template:
+  node_templates:
+    db: { type: Elsewhere, properties: { service: "", node: main } }
+    web: { type: Container, properties: { image: "example.org/web:1" }, requirements: [{ connection: db }] }`;
+    notEqual((await cli.run("service deploy app app.yaml")).code, 0);
+    doesNotMatch((await cli.succeed("service list")).stdout, /app/);
   }));

@@ -115,8 +115,8 @@ export function serviceStore(documents: SharedDocuments, removal: ServiceRemoval
       return documents.generations(layout.service(ref), "job", plainCodec("job"));
     },
 
-    observers(ref: ServiceRef): Promise<string[]> {
-      return writersIn(`${layout.service(ref)}/observed`);
+    async observers(ref: ServiceRef): Promise<string[]> {
+      return await writersIn(`${layout.service(ref)}/observed`);
     },
 
     images(ref: ServiceRef): ImageFiles {
