@@ -1,7 +1,10 @@
 /** An account's password follows its server in a rollback, and the server's state blocks no automatic rollback. */
 import { deepEqual, doesNotMatch, equal, match, notEqual } from "node:assert/strict";
 import { clientDeploy, damageServer, withAccountServer } from "../support/cli/account_host.ts";
-import type { ComposeHost } from "../support/cli/compose_host.ts";
+import { ComposeHost } from "../support/cli/compose_host.ts";
+import { accountServer } from "../support/fixtures/account_server.ts";
+import { openStore } from "../../core/store/mod.ts";
+import { instancesOf } from "../../core/agent/services/state/service_state.ts";
 
 /** Asserts that both replicas of "shop" have started with a password. */
 async function assertPassword(cli: ComposeHost, password: string): Promise<void> {
@@ -95,7 +98,7 @@ Deno.test("a failed restart updates the copy, and leaves the other replica runni
 
 const serverFaults: Record<string, (cli: ComposeHost) => unknown> = {
   "is deleted": (cli) => cli.succeed("service delete db --confirm"),
-  "is damaged": damageServer,
+  "is damaged": (cli) => damageServer(cli.host.machine.disk),
   "has lost its password": (cli) => cli.succeed("secret remove pw"),
 };
 
@@ -128,4 +131,29 @@ service_template:
     match((await cli.run("service update app -i account=wika")).stderr, /Did you mean "wiki"/);
     await cli.succeed("service delete db --confirm");
     match((await cli.run("service rollback shop")).stderr, /AGENT_ACCOUNT/);
+  }));
+
+Deno.test("a client fails over although its server is damaged, and a deploy of the client was interrupted", () =>
+  ComposeHost.inCluster(async (cli, hosts) => {
+    cli.files["db.yaml"] = accountServer;
+    await cli.succeed("service deploy db db.yaml");
+    await cli.succeed(clientDeploy(cli, "shop", { account: "db/cache" }));
+    const ref = { namespace: "default", service: "shop" };
+    const writer = { host: "alpha", boot: "test" };
+    const store = await cli.host.clock.run(
+      openStore({ ...cli.host.ports().ports, root: "/state", writer }),
+    );
+    const hostsOfWeb = async () =>
+      instancesOf(await cli.host.clock.run(store.graph(ref).newest()))
+        .filter(({ id, want }) => id.startsWith("web-") && want === "running").map(({ host }) =>
+          host
+        );
+    // A request without a graph makes the failover compile the template.
+    const asked = (await cli.host.clock.run(store.asked(ref).newest()))!;
+    await cli.host.clock.run(store.asked(ref).write(asked.spec, asked.generation));
+    const lost = (await hostsOfWeb()).find((host) => host !== "alpha")!;
+    damageServer(hosts.cluster.shared, "");
+    await hosts.cluster.powerOff(lost);
+    await hosts.pass(120_000);
+    equal((await hostsOfWeb()).includes(lost), false);
   }));

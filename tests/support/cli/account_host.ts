@@ -48,8 +48,8 @@ export function clientDeploy(
 }
 
 /** Makes the first graph of "db" unreadable. */
-export function damageServer({ host: { machine: { disk } } }: ComposeHost): void {
-  const path = "/state/namespaces/default/service/db/clout.1";
+export function damageServer(disk: ComposeHost["host"]["machine"]["disk"], state = "/state"): void {
+  const path = `${state}/namespaces/default/service/db/clout.1`;
   disk.remove(path);
   disk.writeNew(path, new TextEncoder().encode("damaged"), 0o644);
 }
