@@ -82,8 +82,6 @@ export async function withCurrentPasswords(
     secrets: {
       changes: [...secrets?.changes ?? [], ...copies.changes],
       restarts: new Map([...secrets?.restarts ?? [], ...copies.restarts]),
-      // A copy belongs to its account, so its replacement needs no confirmation.
-      problems: secrets?.problems ?? [],
       generations: { ...secrets?.generations, ...copies.generations },
     },
     ...(remaining.size > 0 && { revisions: remaining }),

@@ -1,15 +1,19 @@
 /** The secrets that a change replaces, and the needs of their other readers, as facts for the impact. */
 import type { FactsChange, Need } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
+import { passwordCopiesIn } from "../../engine/deploy/accounts.ts";
 import type { AssessedChange } from "../../engine/deploy_hooks.ts";
 import { otherUsersOfSecret } from "../../services/state/secrets_read.ts";
 
 export async function replacedSecretFacts(
   store: Store,
-  { secrets, state: { ref } }: AssessedChange,
+  { after, isRequested, secrets, state: { ref } }: AssessedChange,
 ): Promise<FactsChange[]> {
   const facts: FactsChange[] = [];
-  for (const { name } of secrets.filter(({ change }) => change === "update")) {
+  // The copy of a password follows its server in a rollback, without confirmation.
+  const copies = isRequested ? [] : passwordCopiesIn(ref, after?.clout);
+  for (const { change, name } of secrets) {
+    if (change === "create" || copies.includes(name)) continue;
     const stored = (await store.secret({ namespace: ref.namespace, name }).newest())?.spec;
     if (stored === undefined) continue;
     const key = `secret ${name}`;

@@ -172,7 +172,7 @@ function summarizePlan({ name, services, problems }: FolderPlan) {
       ...(plan?.secrets && { secrets: plan.secrets }),
       ...(plan?.impact && { impact: plan.impact }),
       ...(plan?.defaultedInputs && { defaultedInputs: plan.defaultedInputs }),
-      instances: request ? plan?.service.changes ?? [] : [],
+      instances: change === "remove" ? [] : plan?.service.changes ?? [],
     })),
     problems,
   };
