@@ -1,5 +1,5 @@
 /** The servers and accounts that a service provides, and the needs of its clients in other services. */
-import { formatServiceRef, ProblemError, type ServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, ProblemError, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
@@ -22,6 +22,7 @@ import { readsRelationship, whyNotDrained } from "../../services/items/replica_c
 import { reservesType, targetedReplicas } from "../../services/state/open_ports.ts";
 import { allAlive, type ServiceState } from "../../services/state/service_state.ts";
 import { instanceKey, wire } from "../../services/state/wiring.ts";
+import { comparePasswords } from "../deploy/accounts.ts";
 import type { AssessedChange, PlacedGraph } from "../deploy_hooks.ts";
 import type { EngineContext } from "../engine_context.ts";
 
@@ -47,12 +48,33 @@ export async function clientFacts(
   const leaving = new Set(change.leaving?.map(formatServiceRef));
   const clients = (await readConsumerServices(ref, before.clout, sources))
     .filter((each) => !each.asked?.spec.deleting && !leaving.has(formatServiceRef(each.ref)));
-  return {
-    before: { provisions: old },
-    after: { provisions: next },
-    needs: clients.flatMap((each) => needsOf(each, ref, before)),
-    unknown: [...unknown],
-  };
+  const needs = clients.flatMap((each) => needsOf(each, ref, before));
+  if (changesPassword(old, next)) {
+    for (const each of clients) needs.push(...await passwordNeedsOf(context, each, ref, needs));
+  }
+  return { before: { provisions: old }, after: { provisions: next }, needs, unknown: [...unknown] };
+}
+
+function changesPassword(before: readonly Provision[], after: readonly Provision[]): boolean {
+  const secrets = new Map(before.map(({ key, value }) => [key, value]));
+  return after.some(({ key, value }) =>
+    isPasswordKey(key) && secrets.has(key) && secrets.get(key) !== value
+  );
+}
+
+/** A client with an outdated copy cannot lose the current password. */
+async function passwordNeedsOf(
+  context: EngineContext,
+  { graph, ref: client }: ServiceState,
+  server: ServiceRef,
+  needs: readonly Need[],
+): Promise<Need[]> {
+  const current = (await comparePasswords(context, client, graph?.spec.clout))
+    .filter((each) => !each.isOutdated && sameJson(each.server, server))
+    .map(({ account }) => account);
+  return needs.filter((it) =>
+    it.kind === "account" && it.client === client && current.includes(it.account!)
+  ).map((each) => ({ ...each, keys: [...each.keys, passwordKey(each.account!)] }));
 }
 
 function mayAffectClients(
@@ -63,10 +85,10 @@ function mayAffectClients(
   const next = new Map(after.map((each) => [each.key, each]));
   const differs = ({ key, pause, value }: Provision): boolean => {
     const found = next.get(key);
-    if (found === undefined || isAccountKey(key) && found.value !== value) return true;
-    return !isUnattended && (found.value !== value || found.pause !== pause);
+    return found === undefined || !isUnattended && (found.value !== value || found.pause !== pause);
   };
-  return before.some(differs) || !isUnattended && Boolean(restarting?.size);
+  return before.some(differs) || changesPassword(before, after) ||
+    !isUnattended && Boolean(restarting?.size);
 }
 
 function provisionsOf({ namespace }: ServiceRef, version: PlacedGraph): Provision[] {
@@ -74,9 +96,10 @@ function provisionsOf({ namespace }: ServiceRef, version: PlacedGraph): Provisio
   return [
     { key: serviceKey },
     ...[...new Set(open.map(({ name }) => name))].flatMap((it) => serverProvisions(version, it)),
-    ...offeredAccounts(version.clout).flatMap(({ grants, name, secret }) =>
-      [namespace, ...grants].map((each) => ({ key: accountKey(name, each), value: secret }))
-    ),
+    ...offeredAccounts(version.clout).flatMap(({ grants, name, secret }) => [
+      ...[namespace, ...grants].map((each) => ({ key: accountKey(name, each) })),
+      { key: passwordKey(name), value: secret },
+    ]),
   ];
 }
 
@@ -134,7 +157,7 @@ async function withSamePasswords(
   };
   return await Promise.all(after.map(async (each) => {
     const old = secrets.get(each.key);
-    if (!isAccountKey(each.key) || !old || old === each.value) return each;
+    if (!isPasswordKey(each.key) || !old || old === each.value) return each;
     // A server that no longer asks for a password accepts its clients.
     if (each.value === undefined) return { ...each, value: old };
     const password = await open(old);
@@ -193,6 +216,11 @@ function accountKey(account: string, namespace: string): string {
   return `account ${namespace} ${account}`;
 }
 
-function isAccountKey(key: string): boolean {
-  return key.startsWith("account ");
+/** The value of this provision is the name of the password's secret. */
+function passwordKey(account: string): string {
+  return `password ${account}`;
+}
+
+function isPasswordKey(key: string): boolean {
+  return key.startsWith("password ");
 }
