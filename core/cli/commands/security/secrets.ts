@@ -2,6 +2,8 @@ import { defaultNamespace, fail, formatServiceRef } from "../../../base/mod.ts";
 import type { SecretView } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { askHidden } from "../../render/terminal/prompt.ts";
+import { formatWarnings } from "../../render/impact.ts";
+import { painter } from "../../render/terminal/style.ts";
 import { commandLine } from "../../render/command_line.ts";
 import type { NamespaceFlags, QueryFlags } from "../../parser/flags.ts";
 import { type Listing, printData, printRows } from "../../render/output.ts";
@@ -47,6 +49,10 @@ export async function setSecret(
     flags,
     (client) => client.call("setSecret", { path: pathOf(flags, name), body }),
   );
+  // The services with outdated instances are listed with the commands that restart them.
+  const listed = view.outdated?.map(({ service }) => formatServiceRef({ ...view, service })) ?? [];
+  const impact = view.impact?.filter(({ client = "" }) => !listed.includes(client));
+  env.stderr.write(formatWarnings({ impact }, painter(env, env.stderr)));
   if (!restart || view.outdated === undefined) {
     await printSecret(env, flags, view);
     return exitCodes.ok;

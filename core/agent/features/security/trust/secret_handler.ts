@@ -1,11 +1,5 @@
-import {
-  defaultNamespace,
-  fail,
-  formatServiceRef,
-  isDnsLabel,
-  nearest,
-  ProblemError,
-} from "../../../../base/mod.ts";
+import { defaultNamespace, fail, isDnsLabel, nearest, ProblemError } from "../../../../base/mod.ts";
+import type { ImpactEntry } from "../../../../plan/mod.ts";
 import {
   changeDocument,
   isConflict,
@@ -14,7 +8,7 @@ import {
 } from "../../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { outdatedInstances, runningReaders } from "../../../services/state/outdated_secrets.ts";
-import { usersOfSecret } from "../../../services/state/secrets_read.ts";
+import { secretImpact } from "../secret_facts.ts";
 import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { SecretRequest, SecretView } from "./views.ts";
@@ -50,10 +44,15 @@ export class SecretHandler {
     }
     const value = Uint8Array.fromBase64(base64);
     const at = formatRfc3339(this.#context.clock.nowMs());
+    let impact: readonly ImpactEntry[] = [];
     const written = await changeDocument(
       this.#context.store.secret(ref),
       async (before) => {
-        const readers = await this.#hasValue(ref, before, base64)
+        const isSame = await this.#hasValue(ref, before, base64);
+        // A deploy has computed its own impact.
+        const isReplaced = before !== undefined && !isSame && service === undefined;
+        impact = isReplaced ? await secretImpact(this.#context.store, ref, "replaced") : [];
+        const readers = isSame
           ? before?.readers
           : await runningReaders(ref, this.#context.store, request);
         // A deploy cannot list hosts, so it keeps the restriction.
@@ -68,7 +67,9 @@ export class SecretHandler {
         };
       },
     );
-    return await this.#view(ref, written!.spec, written!.generation);
+    const warnings = impact.map(({ code: _, ...each }) => ({ ...each, level: "warning" as const }));
+    const view = await this.#view(ref, written!.spec, written!.generation);
+    return { ...view, ...(warnings.length > 0 && { impact: warnings }) };
   }
 
   /** Whether a secret already has this value. Returns false if this host cannot decrypt the secret. */
@@ -101,11 +102,12 @@ export class SecretHandler {
   /** Deletes a secret, unless a service or an alert receiver still needs it. */
   async remove(ref: SecretRef): Promise<void> {
     await this.#latest(ref);
-    const users = await usersOfSecret(ref, this.#context.store);
+    const impact = await secretImpact(this.#context.store, ref, "removed");
+    const users = impact.map(({ client, message }) => client ? `"${client}"` : message);
     if (users.length > 0) {
       fail("TRUST_SECRET_IN_USE", {
         what: `Cannot remove the secret "${nameOf(ref)}"`,
-        why: `It is read by ${users.map((each) => `"${formatServiceRef(each)}"`).join(", ")}`,
+        why: `It is read by ${users.join(", ")}`,
         fix: "Delete these services, or deploy them without it; to replace its value, set it again",
       });
     }

@@ -2,6 +2,7 @@
 
 import * as z from "zod";
 import type { AuditEntry } from "../../../../store/mod.ts";
+import { impact } from "../../../engine/deploy/requests.ts";
 import {
   dnsLabel,
   type Infer,
@@ -142,6 +143,8 @@ export const secretView = z.strictObject({
   clients: z.array(
     z.strictObject({ ref: serviceRef.optional(), isOutdated: z.literal(true).optional() }),
   ).optional(),
+  /** After `secret set`: the warnings about the services that use the replaced value. */
+  impact: impact.optional(),
 }).meta({ id: "Secret" });
 export type SecretView = Infer<typeof secretView>;
 
