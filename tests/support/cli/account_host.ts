@@ -6,6 +6,7 @@ import { ComposeHost } from "./compose_host.ts";
 export function withAccountServer(
   test: (cli: ComposeHost) => Promise<void>,
   isCrashing: () => boolean = () => false,
+  surroundings?: Parameters<typeof ComposeHost.with>[2],
 ): Promise<void> {
   return ComposeHost.with(
     async (cli) => {
@@ -20,6 +21,7 @@ export function withAccountServer(
     },
     (argv) =>
       isCrashing() || argv.join(" ").includes("broken") ? { exitsAfterMs: 100, exitCode: 1 } : {},
+    surroundings,
   );
 }
 

@@ -1,0 +1,105 @@
+/** A change states which data a program would no longer find at its path. */
+import { deepEqual, doesNotMatch, match } from "node:assert/strict";
+import {
+  entriesOf,
+  eventMessages,
+  impactOf,
+  refusalOf,
+  webDeploy,
+  withImpactHost,
+} from "../support/cli/impact_host.ts";
+
+const volumes = { volumes: { store: {}, other: {} } };
+const mounting = (cli, mounts, more = {}) =>
+  webDeploy(cli, "app", { volumes: mounts, ...more }, volumes).replace(" --no-wait", "");
+const dataImpactOf = async (cli, command) =>
+  (await impactOf(cli, command)).filter((line) => !line.includes("only instance"));
+
+Deno.test("a changed mount path needs confirmation, unless the program's settings follow it", () =>
+  withImpactHost(async (cli) => {
+    const at = (path) => ({ environment: { DATA: `${path}/db` } });
+    await cli.succeed(mounting(cli, ["store:/data"], at("/data")));
+    for (
+      const [mounts, settings] of [[["store:/dta"], "/data"], [["store:/data/db"], "/data"], [[
+        "store:/dta",
+      ], "/x"]]
+    ) {
+      await refusalOf(cli, mounting(cli, mounts, at(settings)), "PLAN_DATA_EMPTY");
+    }
+    deepEqual((await entriesOf(cli, mounting(cli, ["store:/dta"], at("/data"))))[0], {
+      ...{ level: "harm", kind: "data", code: "PLAN_DATA_EMPTY", instances: ["web-0"] },
+      ...{ path: "/data", message: 'web-0 would start without the data in store-0 at "/data"' },
+    });
+    deepEqual(await dataImpactOf(cli, mounting(cli, ["store:/data/"], at("/data"))), []);
+    deepEqual(
+      await dataImpactOf(cli, mounting(cli, ["store:/data", "other:/data/db"], at("/data"))),
+      [
+        'warning: The new mount at "/data/db" in web-0 hides any files that store-0 has there',
+      ],
+    );
+    await cli.succeed(mounting(cli, ["store:/new"], at("/new")));
+    await cli.succeed("service rollback app");
+  }));
+
+Deno.test("the data of a scaled-down replica, and of a renamed container, keeps its path too", () =>
+  withImpactHost(async (cli) => {
+    await cli.succeed(mounting(cli, ["/srv/app:/data"]));
+    const renamed = (mount) => {
+      const command = mounting(cli, [mount]);
+      cli.files["projects/app/compose.yaml"] = cli.files["projects/app/compose.yaml"].replace(
+        '"web":',
+        '"api":',
+      );
+      return command;
+    };
+    match(await refusalOf(cli, renamed("/srv/app:/dta"), "PLAN_DATA_EMPTY"), /api-0 of "app"/);
+    await cli.succeed(renamed("/srv/app:/data"));
+
+    await cli.succeed("service delete app --volumes");
+    await cli.succeed(mounting(cli, ["store:/data"]));
+    await cli.succeed("service scale app web=0");
+    await refusalOf(cli, mounting(cli, ["store:/dta"]), "PLAN_DATA_EMPTY");
+    await cli.succeed(mounting(cli, ["store:/data"]));
+  }));
+
+Deno.test("a database that moves to an account is reported as removed", () =>
+  withImpactHost(async (cli) => {
+    const project = (db, web) => {
+      const image = "example.org/web:1";
+      const services = {
+        ...db && { db: { image, volumes: ["db:/data"] } },
+        web: { image, ...web },
+      };
+      cli.files["compose.yaml"] = JSON.stringify({ services, volumes: { db: {} } });
+      return "service deploy crm compose.yaml";
+    };
+    await cli.succeed(project(true, {}));
+    const { stderr } = await cli.succeed(
+      project(false, { "x-khutulun": { connect: { URL: "db/shop" } } }),
+    );
+    match(
+      stderr,
+      /^Warning: db-0 is removed, and no program uses the data in db\S+ \(".*"\) any more$/m,
+    );
+    doesNotMatch(stderr, /would start/);
+  }));
+
+Deno.test("the end of scheduled backups is a warning", () =>
+  withImpactHost(async (cli) => {
+    const backup = { "x-khutulun": { backup: { to: "/mnt/backup", schedule: "daily" } } };
+    await cli.succeed(mounting(cli, ["store:/data"], backup));
+    deepEqual(await dataImpactOf(cli, mounting(cli, ["store:/data"])), [
+      'warning: The scheduled backups of "store" end',
+    ]);
+  }));
+
+Deno.test("an automatic rollback is not blocked by a harm, and leaves an event", () =>
+  withImpactHost(async (cli) => {
+    await cli.succeed(mounting(cli, ["store:/data"]));
+    const broken = mounting(cli, ["store:/dta"], { image: "example.org/broken:1" });
+    await refusalOf(cli, `${broken} --confirm`, "AGENT_ROLLED_BACK");
+    deepEqual(await eventMessages(cli, "impact"), [
+      'Impact of generation 2: web-0 would start without the data in store-0 at "/data"',
+      'Impact of generation 3: web-0 would start without the data in store-0 at "/dta"',
+    ]);
+  }));
