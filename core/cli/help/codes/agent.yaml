@@ -370,11 +370,11 @@ AGENT_SERVICE_UNKNOWN:
 
 AGENT_SERVICE_USED:
   cause: >-
-    Deleting the service would break the connections of the services that the message lists. The
-    service was not deleted.
+    The services that the message lists would lose an account, a server or the cluster's last front.
+    The change is refused unless you confirm it.
   fix: >-
-    Delete those services first, or deploy them without the connection. To delete the service
-    anyway, run `khutulun service delete SERVICE --confirm`.
+    Check the service's name and inputs: an input that is a map replaces the whole map. Otherwise,
+    change or delete those services first, or repeat the command with `--confirm`.
 
 AGENT_ACCOUNT:
   cause: >-

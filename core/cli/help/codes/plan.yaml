@@ -20,11 +20,11 @@ PLAN_REFUSED:
 
 PLAN_DATA_EMPTY:
   cause: >-
-    The new template renames, removes or replaces a directory that holds data, or mounts another
-    directory in its place, so a program would start without that data. Or a replica that was scaled
+    The new template renames, removes or replaces a directory that holds data, changes its mount
+    path, or mounts another directory in its place, so a program would start without that data. Or a replica that was scaled
     down cannot return to the host that has its data. The change is refused unless you confirm it.
   fix: >-
-    To keep the data, keep the names of the Directory node and of the nodes that use it. To start
+    To keep the data, keep the names of the Directory node and of the nodes that use it, and the mount path. To start
     without the data, repeat the command with `--confirm`. The data of a removed node is set aside
     for 30 days. See concepts/data.md in the manual, or deploy/compose.md for a compose file.
 
@@ -268,8 +268,8 @@ PLAN_NOT_MADE:
 
 PLAN_SITE_PUBLIC:
   cause: >-
-    The running version restricts a site with `allow` or `login`, and the new version serves it to
-    everyone. This often happens in a rollback to a version from before the restriction.
+    A path is restricted with `allow` or `login`, and after the change a front would serve it to
+    everyone. The restriction is removed, as in a rollback, or the path falls to another public site.
   fix: >-
     Deploy the wanted version with the restriction. To make the site public, add `--confirm`.
 
