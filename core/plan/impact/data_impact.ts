@@ -25,11 +25,14 @@ interface Loss {
 
 export function dataImpact(before: Facts, after: Facts, viewpoint: Viewpoint): Consequence[] {
   const comparison = new DataComparison(before, after);
-  return before.directories.flatMap((old) => {
+  const abandoned: DirectoryFact[] = [];
+  const found = before.directories.flatMap((old) => {
     const loss = comparison.lossOf(old);
     if (loss) return lossEntry(old, loss, after, viewpoint);
-    return comparison.isAbandoned(old) ? abandonedEntry(old) : comparison.hiddenParts(old);
+    if (comparison.isAbandoned(old)) abandoned.push(old);
+    return comparison.hiddenParts(old);
   });
+  return [...found, ...Map.groupBy(abandoned, ({ vertex }) => vertex).values().map(abandonedEntry)];
 }
 
 class DataComparison {
@@ -204,11 +207,13 @@ function lossEntry(
   };
 }
 
-function abandonedEntry(old: DirectoryFact): Consequence {
-  const users = formatNames(old.users.map(({ program }) => program));
-  return {
-    level: "warning",
-    kind: "data",
-    message: `${users} is removed, and no program uses the data in ${describeData(old)} any more`,
-  };
+/** `directories` are the instances of one node. */
+function abandonedEntry(directories: readonly DirectoryFact[]): Consequence {
+  const users = new Set(directories.flatMap(({ users }) => users.map(({ program }) => program)));
+  const data = directories.length === 1
+    ? describeData(directories[0])
+    : formatNames(directories.map(({ id }) => id));
+  const removed = `${formatNames([...users])} ${users.size === 1 ? "is" : "are"} removed`;
+  const message = `${removed}, and no program uses the data in ${data} any more`;
+  return { level: "warning", kind: "data", message };
 }
