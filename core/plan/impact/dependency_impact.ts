@@ -9,6 +9,7 @@ import {
   visibleName,
 } from "./entries.ts";
 import type { Facts, Need, Provision } from "./facts.ts";
+import { isAdmitted } from "./subnet_lists.ts";
 
 type Provisions = ReadonlyMap<string, Provision>;
 type Effect = Pick<Consequence, "level" | "message"> & Partial<Pick<Consequence, "kind">>;
@@ -57,6 +58,13 @@ function effectOn(
     const level = need.kind === "address" ? "warning" : "harm";
     return { level, message: `${client} loses ${object}` };
   }
+  const blocked = need.sources?.find((source) =>
+    pairs.some(({ old, next }) => admits(old, source) && !admits(next!, source))
+  );
+  if (blocked) {
+    const why = `whose port no longer admits host "${blocked.host}"`;
+    return { level: "harm", message: `${client} loses ${object}, ${why}` };
+  }
   const pause = pairs.find(({ old, next }) => !old.pause && next!.pause)?.next?.pause;
   if (pause) return { level: "warning", message: `${client} depends on ${object}, which ${pause}` };
   if (pairs.every(({ old, next }) => old.value === next!.value)) return undefined;
@@ -72,6 +80,16 @@ function effectOn(
   if (!need.readsAddress) return undefined;
   const message = `${client} restarts, because the address of ${object} changes`;
   return { level: "warning", kind: "restart", message };
+}
+
+/** A client with an unknown address counts as admitted. */
+function admits(
+  { firewall }: Provision,
+  { address, host }: Required<Need>["sources"][number],
+): boolean {
+  if (firewall === undefined || address === undefined || firewall.hosts.includes(host)) return true;
+  return firewall.openTo.some((each) => ["all", "cluster", "connections"].includes(each)) ||
+    isAdmitted(address, firewall.openTo);
 }
 
 function describeNeed(need: Need, viewpoint: Viewpoint): string {

@@ -86,6 +86,8 @@ export interface Provision {
   readonly value?: string;
   /** Set if the provision exists but does not work, as in "is stopped". */
   readonly pause?: string;
+  /** For a port with `open_to`: its entries, and the hosts of the port, which are always allowed. */
+  readonly firewall?: { readonly openTo: readonly string[]; readonly hosts: readonly string[] };
 }
 
 /** A dependency on the provisions with the given keys. */
@@ -102,6 +104,8 @@ export interface Need {
   /** The origin of a secret, for a need without a client. */
   readonly why?: string;
   readonly sites?: readonly string[];
+  /** The hosts from which the client connects. */
+  readonly sources?: readonly { readonly host: string; readonly address?: string }[];
   /** The client has the server's address in its settings, so the client restarts if the address changes. */
   readonly readsAddress?: boolean;
   /** The replicas whose restart interrupts the client, because the client cannot switch to another replica. */

@@ -102,3 +102,17 @@ Deno.test("rewritesPath() holds only if each setting with the old path has the n
   equal(follows({ A: "/srv/data", B: "/database" }, { A: "/srv/new", B: "/newbase" }), false);
   equal(follows(["/data", "/new"], ["/data", "/new"]), false);
 });
+
+Deno.test("computeImpact() reports a client that a narrower open_to or a move of its server locks out", () => {
+  const client = { namespace: "default", service: "crm" };
+  const sources = [{ host: "h2", address: "10.0.0.2" }];
+  const needs = [{ kind: "server", keys: ["sql"], node: "db", client, sources }];
+  const side = (openTo, hosts = ["h1"]) => ({
+    provisions: [{ key: "sql", firewall: { openTo, hosts } }],
+  });
+  const lost = ['harm: Service "crm" loses the server "db", whose port no longer admits host "h2"'];
+  deepEqual(linesOf({ before: side(["connections"]), after: side(["10.1.0.0/16"]), needs }), lost);
+  deepEqual(linesOf({ before: side([], ["h2"]), after: side([]), needs }), lost);
+  deepEqual(linesOf({ before: side(["cluster"]), after: side(["10.0.0.0/24"]), needs }), []);
+  deepEqual(linesOf({ before: side(["10.1.0.0/16"]), after: side([]), needs }), []);
+});

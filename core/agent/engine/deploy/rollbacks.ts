@@ -99,7 +99,7 @@ export async function rollBackFailedUpdate(
       secrets: secrets && { ...secrets, restarts: new Map() },
       updateAction: "release",
     };
-  }, { isRolledBack: true, confirm: true });
+  }, { isRolledBack: true });
   if (!changed) return undefined;
 
   const found = rollingBackProblem(ref, rolledBack, cause);

@@ -1,17 +1,13 @@
-/** The servers and accounts that a service provides, and the needs of its clients in other services. */
+/** The needs of a service's clients in other services, as facts for the impact. */
 import { formatServiceRef, ProblemError, sameJson, type ServiceRef } from "../../../base/mod.ts";
-import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
+import type { Clout, Edge, Vertex } from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
   accountNameOf,
   externalNodesIn,
   type FactsChange,
-  hostLocalNodes,
-  type Instance,
   isOpenToServices,
   type Need,
-  offeredAccounts,
-  outermost,
   type Provision,
   relativeName,
   targetsAllReplicas,
@@ -19,15 +15,20 @@ import {
 import { isDamaged } from "../../../store/mod.ts";
 import { readConsumerServices } from "../../services/items/find_callers.ts";
 import { readsRelationship, whyNotDrained } from "../../services/items/replica_clients.ts";
-import { reservesType, targetedReplicas } from "../../services/state/open_ports.ts";
-import { allAlive, type ServiceState } from "../../services/state/service_state.ts";
-import { instanceKey, wire } from "../../services/state/wiring.ts";
+import { targetedReplicas } from "../../services/state/open_ports.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
 import { comparePasswords } from "../deploy/accounts.ts";
 import type { AssessedChange, PlacedGraph } from "../deploy_hooks.ts";
 import type { EngineContext } from "../engine_context.ts";
-
-/** A deletion counts for every service that names the deleted service, even if that connection does not work. */
-const serviceKey = "service";
+import {
+  accountKey,
+  isPasswordKey,
+  passwordKey,
+  portKey,
+  provisionsOf,
+  serverKey,
+  serviceKey,
+} from "./server_provisions.ts";
 
 export async function clientFacts(
   context: EngineContext,
@@ -44,7 +45,7 @@ export async function clientFacts(
     if (!isDamaged(error)) throw error;
     unknown.add("A damaged service may be a further client. To find it: khutulun doctor");
   };
-  const sources = { store: context.store, presence: allAlive, onError };
+  const sources = { store: context.store, presence: context.membership, onError };
   const leaving = new Set(change.leaving?.map(formatServiceRef));
   const clients = (await readConsumerServices(ref, before.clout, sources))
     .filter((each) => !each.asked?.spec.deleting && !leaving.has(formatServiceRef(each.ref)));
@@ -83,58 +84,13 @@ function mayAffectClients(
   { isUnattended, restarting }: AssessedChange,
 ): boolean {
   const next = new Map(after.map((each) => [each.key, each]));
-  const differs = ({ key, pause, value }: Provision): boolean => {
-    const found = next.get(key);
-    return found === undefined || !isUnattended && (found.value !== value || found.pause !== pause);
+  const differs = (old: Provision): boolean => {
+    const found = next.get(old.key);
+    return found === undefined || !sameJson(found.firewall?.openTo, old.firewall?.openTo) ||
+      !isUnattended && !sameJson(found, old);
   };
   return before.some(differs) || changesPassword(before, after) ||
     !isUnattended && Boolean(restarting?.size);
-}
-
-function provisionsOf({ namespace }: ServiceRef, version: PlacedGraph): Provision[] {
-  const open = [...version.clout.vertexes.values()].filter(isOpenToServices);
-  return [
-    { key: serviceKey },
-    ...[...new Set(open.map(({ name }) => name))].flatMap((it) => serverProvisions(version, it)),
-    ...offeredAccounts(version.clout).flatMap(({ grants, name, secret }) => [
-      ...[namespace, ...grants].map((each) => ({ key: accountKey(name, each) })),
-      { key: passwordKey(name), value: secret },
-    ]),
-  ];
-}
-
-/** Returns the node, and for each of its ports the address of the first replica and the addresses of all replicas. */
-function serverProvisions({ clout, instances }: PlacedGraph, node: string): Provision[] {
-  const replicas = instances.filter(({ surge, vertex, want }) =>
-    want !== "absent" && !surge && clout.vertexes.get(vertex)?.name === node
-  ).sort((a, b) => a.index - b.index);
-  if (replicas.length === 0) return [];
-  const isStopped = replicas.every(({ want }) => want === "stopped");
-  const ports = replicas.map((each) => portsOf({ clout, instances }, each));
-  const isLocal = hostLocalNodes(clout).has(node);
-  const addressesAt = (position: number): string[] =>
-    ports.map((each) => `${isLocal ? "" : each[position]?.host}:${each[position]?.claims[0]?.key}`);
-  const named = ports[0].map(({ vertex }, at) => [clout.vertexes.get(vertex)!.name, at] as const);
-  return [
-    { key: serverKey(node), ...(isStopped && { pause: "is stopped" }) },
-    ...[...named, ...named.length > 0 ? [["", 0] as const] : []].flatMap(([port, at]) => [
-      { key: portKey(node, port, false), value: addressesAt(at)[0] },
-      { key: portKey(node, port, true), value: addressesAt(at).join() },
-    ]),
-  ];
-}
-
-/** The programs inside a pod or a container answer on its ports. */
-function portsOf({ clout, instances }: PlacedGraph, replica: Instance): Instance[] {
-  const outer = outermost(clout, clout.vertexes.get(replica.vertex)!).id;
-  const owner = outer === replica.vertex
-    ? replica
-    : instances.find(({ index, vertex, want }) =>
-      vertex === outer && index === replica.index && want !== "absent"
-    );
-  return [...new Set([replica, owner ?? replica])]
-    .flatMap((each) => wire(clout, instances).outgoing.get(instanceKey(each)) ?? [])
-    .filter(({ edge }) => hasType(edge, reservesType)).map(({ target }) => target);
 }
 
 /** An account that names another secret with the same value keeps its password. */
@@ -183,6 +139,8 @@ function needsOf(state: ServiceState, server: ServiceRef, version: PlacedGraph):
         ...common,
         kind: "server",
         keys: [...keys, portKey(node, String(port ?? ""), targetsAllReplicas(edge))],
+        sources: state.instances.filter((it) => it.vertex === source.id && it.want !== "absent")
+          .map(({ host }) => ({ host, address: state.addressOf?.(host) })),
         readsAddress: readsRelationship(source.properties, edge),
         boundTo: isBound ? targetedReplicas(version, node, edge).map((each) => each.id) : [],
       };
@@ -201,26 +159,4 @@ function connectionsTo({ vertexes }: Clout, target: string): (readonly [Vertex, 
     source.edges.filter((edge) => edge.target === target && exposesReplicas(edge))
       .map((edge) => [source, edge] as const)
   );
-}
-
-function serverKey(node: string): string {
-  return `server ${node}`;
-}
-
-/** `port` is empty for the node's first port. */
-function portKey(node: string, port: string, isOfAllReplicas: boolean): string {
-  return JSON.stringify(["port", node, port, isOfAllReplicas]);
-}
-
-function accountKey(account: string, namespace: string): string {
-  return `account ${namespace} ${account}`;
-}
-
-/** The value of this provision is the name of the password's secret. */
-function passwordKey(account: string): string {
-  return `password ${account}`;
-}
-
-function isPasswordKey(key: string): boolean {
-  return key.startsWith("password ");
 }

@@ -61,7 +61,7 @@ function portsOf({ vertexes }: Clout): PortFact[] {
   );
 }
 
-function openToOf({ properties }: Vertex): string[] | undefined {
+export function openToOf({ properties }: Vertex): string[] | undefined {
   const value = properties.get("open_to");
   return Array.isArray(value) ? value.map(String) : undefined;
 }

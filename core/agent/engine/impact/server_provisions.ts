@@ -1,0 +1,90 @@
+/** The servers, ports and accounts that a service provides to other services, each with its key. */
+import type { ServiceRef } from "../../../base/mod.ts";
+import { hasType } from "../../../clout/mod.ts";
+import {
+  hostLocalNodes,
+  type Instance,
+  isOpenToServices,
+  offeredAccounts,
+  outermost,
+  type Provision,
+} from "../../../plan/mod.ts";
+import { reservesType } from "../../services/state/open_ports.ts";
+import { instanceKey, wire } from "../../services/state/wiring.ts";
+import type { PlacedGraph } from "../deploy_hooks.ts";
+import { openToOf } from "./program_facts.ts";
+
+/** A deletion counts for every service that names the deleted service, even if that connection does not work. */
+export const serviceKey = "service";
+
+export function provisionsOf({ namespace }: ServiceRef, version: PlacedGraph): Provision[] {
+  const open = [...version.clout.vertexes.values()].filter(isOpenToServices);
+  return [
+    { key: serviceKey },
+    ...[...new Set(open.map(({ name }) => name))].flatMap((it) => serverProvisions(version, it)),
+    ...offeredAccounts(version.clout).flatMap(({ grants, name, secret }) => [
+      ...[namespace, ...grants].map((each) => ({ key: accountKey(name, each) })),
+      { key: passwordKey(name), value: secret },
+    ]),
+  ];
+}
+
+/** Returns the node, and for each of its ports the address of the first replica and the addresses of all replicas. */
+function serverProvisions({ clout, instances }: PlacedGraph, node: string): Provision[] {
+  const replicas = instances.filter(({ surge, vertex, want }) =>
+    want !== "absent" && !surge && clout.vertexes.get(vertex)?.name === node
+  ).sort((a, b) => a.index - b.index);
+  if (replicas.length === 0) return [];
+  const isStopped = replicas.every(({ want }) => want === "stopped");
+  const ports = replicas.map((each) => portsOf({ clout, instances }, each));
+  const isLocal = hostLocalNodes(clout).has(node);
+  const addressesAt = (position: number): string[] =>
+    ports.map((each) => `${isLocal ? "" : each[position]?.host}:${each[position]?.claims[0]?.key}`);
+  const firewallAt = (position: number): Pick<Provision, "firewall"> => {
+    const openTo = openToOf(clout.vertexes.get(ports[0][position].vertex)!);
+    return openTo ? { firewall: { openTo, hosts: replicas.map(({ host }) => host) } } : {};
+  };
+  const named = ports[0].map(({ vertex }, at) => [clout.vertexes.get(vertex)!.name, at] as const);
+  return [
+    { key: serverKey(node), ...(isStopped && { pause: "is stopped" }) },
+    ...[...named, ...named.length > 0 ? [["", 0] as const] : []].flatMap(([port, at]) => [
+      { key: portKey(node, port, false), value: addressesAt(at)[0], ...firewallAt(at) },
+      { key: portKey(node, port, true), value: addressesAt(at).join(), ...firewallAt(at) },
+    ]),
+  ];
+}
+
+/** The programs inside a pod or a container answer on its ports. */
+function portsOf({ clout, instances }: PlacedGraph, replica: Instance): Instance[] {
+  const outer = outermost(clout, clout.vertexes.get(replica.vertex)!).id;
+  const owner = outer === replica.vertex
+    ? replica
+    : instances.find(({ index, vertex, want }) =>
+      vertex === outer && index === replica.index && want !== "absent"
+    );
+  return [...new Set([replica, owner ?? replica])]
+    .flatMap((each) => wire(clout, instances).outgoing.get(instanceKey(each)) ?? [])
+    .filter(({ edge }) => hasType(edge, reservesType)).map(({ target }) => target);
+}
+
+export function serverKey(node: string): string {
+  return `server ${node}`;
+}
+
+/** `port` is empty for the node's first port. */
+export function portKey(node: string, port: string, isOfAllReplicas: boolean): string {
+  return JSON.stringify(["port", node, port, isOfAllReplicas]);
+}
+
+export function accountKey(account: string, namespace: string): string {
+  return `account ${namespace} ${account}`;
+}
+
+/** The value of this provision is the name of the password's secret. */
+export function passwordKey(account: string): string {
+  return `password ${account}`;
+}
+
+export function isPasswordKey(key: string): boolean {
+  return key.startsWith("password ");
+}
