@@ -5,7 +5,7 @@ import { releasedCommits, releaseName } from "../lab/released.ts";
 import { lanesMax } from "../lab/run.ts";
 import { directedCases } from "./directed/mod.ts";
 import { labPlayers } from "./lab/lab_player.ts";
-import { type CaseId, type Player, runCases } from "./run_cases.ts";
+import { type CaseId, type Player, runCases, type RunSummary } from "./run_cases.ts";
 import { SimPlayer } from "./sim/sim_player.ts";
 
 const uncoveredShownMax = 200;
@@ -20,6 +20,12 @@ const { values, words } = readArguments({
       about: "the seed of the first case; each further case has the next seed (default: 1)",
     },
     cases: { value: "N", range: [1, 100_000], about: "the number of cases (default: 1)" },
+    law: {
+      value: "NAME",
+      oneOf: ["surprises"] as const,
+      conflictsWith: ["directed"],
+      about: "checks this law, on cases of several services (default: the other laws)",
+    },
     directed: { about: "also runs the directed cases" },
     lab: { about: "runs the cases on lab hosts, as root, instead of in the simulator" },
     release: {
@@ -44,7 +50,7 @@ const { values, words } = readArguments({
   },
   words: { name: "CASE", about: "runs these seeds or directed cases, instead of a range" },
 });
-const { seed = 1, cases = 1, directed, lab, release, keep, verbose } = values;
+const { seed = 1, cases = 1, law, directed, lab, release, keep, verbose } = values;
 const ids: readonly CaseId[] = [
   ...words.length > 0 ? words.map(parseId) : Array.from({ length: cases }, (_, at) => seed + at),
   ...directed ? Object.keys(directedCases) : [],
@@ -58,26 +64,37 @@ await buildPlugins();
 const players: readonly Player[] = lab
   ? await labPlayers({ clusters: count, release, keep })
   : Array.from({ length: count }, () => new SimPlayer());
-const options = { shrinksMax: values.shrink ?? (lab ? 10 : 100), isVerbose: verbose };
-const { counts, coverage } = await runCases(players, ids, options);
+const options = { law, shrinksMax: values.shrink ?? (lab ? 10 : 100), isVerbose: verbose };
+const summary = await runCases(players, ids, options);
+const { counts } = summary;
 
-const uncovered = coverage.uncovered();
-const more = uncovered.length > uncoveredShownMax
-  ? `, and ${uncovered.length - uncoveredShownMax} more`
-  : "";
-console.log(
-  `The cases that passed cover ${coverage.percent.toFixed(1)} % of the pairs of features.`,
-);
-if (uncovered.length > 0) {
-  console.log(`Not covered: ${uncovered.slice(0, uncoveredShownMax).join(" ")}${more}`);
-}
-console.log(`${counts.refused} services fit on no host, and were refused without a change.`);
+if (law) printSteps(summary);
+else printCoverage(summary);
 console.log(`${counts.passed} passed, ${counts.failed} failed, 0 skipped`);
 Deno.exit(counts.failed === 0 ? 0 : 1);
 
+function printCoverage({ counts, coverage }: RunSummary): void {
+  const uncovered = coverage.uncovered();
+  const more = uncovered.length > uncoveredShownMax
+    ? `, and ${uncovered.length - uncoveredShownMax} more`
+    : "";
+  console.log(
+    `The cases that passed cover ${coverage.percent.toFixed(1)} % of the pairs of features.`,
+  );
+  if (uncovered.length > 0) {
+    console.log(`Not covered: ${uncovered.slice(0, uncoveredShownMax).join(" ")}${more}`);
+  }
+  console.log(`${counts.refused} services fit on no host, and were refused without a change.`);
+}
+
+function printSteps({ frequencies }: RunSummary): void {
+  const steps = [...frequencies].map(([feature, count]) => `${feature} ${count}`).sort();
+  console.log(`The steps of the cases that passed, by harm: ${steps.join(", ")}`);
+}
+
 function parseId(word: string): CaseId {
   if (/^\d+$/.test(word)) return Number(word);
-  if (Object.hasOwn(directedCases, word)) return word;
+  if (!law && Object.hasOwn(directedCases, word)) return word;
   console.error(`"${word}" is neither a seed nor the name of a case in tests/laws/directed/`);
   Deno.exit(2);
 }

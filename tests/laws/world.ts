@@ -9,6 +9,10 @@ export interface WitnessRecord {
   readonly version: string;
   readonly host: string;
   readonly pid: number;
+  /** The systemd unit of a running witness, if Khutulun has started it. */
+  readonly unit?: string;
+  /** Whether the witness checks the logins of its clients. */
+  readonly hasAccounts?: boolean;
   readonly cwd: string;
   readonly uid: number;
   /** The variables whose names start with `LAW_`. */
@@ -59,6 +63,13 @@ export interface Existing {
   readonly hosts: readonly string[];
 }
 
+export interface SiteAnswer {
+  /** The status for a client that has no login, and that no allow list admits. */
+  readonly status: number;
+  /** The witness's answer to a client that every restriction admits. Empty if no witness answers. */
+  readonly body: string;
+}
+
 export interface CommandOutput {
   readonly code: number;
   readonly stdout: string;
@@ -68,6 +79,8 @@ export interface CommandOutput {
 export interface World {
   /** The arguments after `service deploy front`, and the files that they name. */
   readonly front: { readonly template: string; readonly files: Files };
+  /** Whether the cluster runs a released executable, whose plans have no `impact`. */
+  readonly isReleased: boolean;
   /** How long a correct state must last, so that a late teardown cannot hide. */
   readonly quietMs: number;
   /** The companions that earlier cases have deployed. */
@@ -84,9 +97,13 @@ export interface World {
   /** Makes each witness write a new token to its directories. */
   overwriteData(): Promise<void>;
   observe(): Promise<Observation>;
+  /** Returns the `programs` of an observation, which takes less time. */
+  witnesses(): Promise<readonly WitnessRecord[]>;
   resources(): Promise<readonly Resource[]>;
   /** Requests a site through a front. Returns the answer, or an error that starts with `!`. */
   request(site: string): Promise<string>;
+  /** Requests each `NAME` or `NAME/PATH` from the first host with a front. Returns `undefined` if no host has a front. */
+  requestAll(addresses: readonly string[]): Promise<Record<string, SiteAnswer> | undefined>;
   /** Runs `work` while a client requests the sites. Returns the requests that this client and the witnesses have lost. */
   underLoad(sites: readonly string[], work: () => Promise<void>): Promise<readonly LostRequest[]>;
   /** Removes what a correct purge leaves: existing programs, packages, backups and the effects of `create`. */

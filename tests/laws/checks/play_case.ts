@@ -18,6 +18,8 @@ export interface CaseResult {
   readonly features: readonly string[];
   /** Whether the first deploy or a step was refused. */
   readonly hasRefusal?: boolean;
+  /** Whether all commands of a failed case have succeeded, so that the next case can use the cluster. */
+  readonly isClusterIntact?: boolean;
   readonly failure?: { readonly law: Law; readonly kind: string; readonly detail: string };
   readonly transcript: readonly string[];
 }

@@ -9,6 +9,7 @@ export const laws = {
   history: "3. History does not matter",
   operations: "4. Every operation works on every service",
   makeBeforeBreak: "5. Make before break",
+  surprises: "6. No surprises",
 } as const;
 export type Law = keyof typeof laws;
 
@@ -61,9 +62,14 @@ export class Session {
     await this.world.startExisting(existing);
   }
 
+  /** Adds a command to the transcript. */
+  record(args: readonly string[]): void {
+    this.transcript.push(shellLine(["khutulun", ...args]));
+  }
+
   /** Runs a command. The transcript has the output of a command that fails. */
   async run(args: readonly string[]): Promise<Outcome> {
-    this.transcript.push(shellLine(["khutulun", ...args]));
+    this.record(args);
     const output = await this.world.khutulun(args);
     const text = `${output.stdout}${output.stderr}`;
     if (output.code !== 0) {

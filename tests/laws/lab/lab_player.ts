@@ -1,4 +1,4 @@
-/** Plays cases on lab hosts. The hosts are booted once, and again only after a failure, which may leave anything. */
+/** Plays cases on lab hosts. The hosts are booted once, and again only after a failure that may leave anything. */
 import { fileURLToPath } from "node:url";
 import { must } from "../../lab/command.ts";
 import { Host } from "../../lab/host.ts";
@@ -17,9 +17,9 @@ import { releasedNeed } from "../../lab/released.ts";
 import type { Scenario } from "../../lab/scenarios.ts";
 import { clearExcept, namesIn } from "../../lab/stage.ts";
 import { parseTranscript } from "../../lab/transcript.ts";
-import type { Case } from "../cases/model.ts";
 import { hosts } from "../cases/queries.ts";
-import { type CaseResult, playCase } from "../checks/play_case.ts";
+import type { CaseResult } from "../checks/play_case.ts";
+import { type AnyCase, playAnyCase } from "../families.ts";
 import type { Player } from "../run_cases.ts";
 import { LabWorld } from "./lab_world.ts";
 
@@ -87,11 +87,11 @@ class LabPlayer implements Player {
     this.#staged = new Set(namesIn(laboratory.shared));
   }
 
-  async play(generated: Case): Promise<CaseResult> {
+  async play(generated: AnyCase): Promise<CaseResult> {
     const world = this.#world ?? await this.#boot();
     this.#world = undefined;
-    const result = await playCase(world, generated);
-    if (result.outcome !== "failed") this.#world = world;
+    const result = await playAnyCase(world, generated);
+    if (result.outcome !== "failed" || result.isClusterIntact) this.#world = world;
     return result;
   }
 
@@ -111,6 +111,6 @@ class LabPlayer implements Player {
     const byName = new Map(this.#hosts.map((host) => [host.name, host]));
     await play(this.scenario, byName, (line) => lines.push(line), new AbortController().signal)
       .catch((cause) => Promise.reject(new Error(lines.join("\n"), { cause })));
-    return new LabWorld(this.#hosts, shared);
+    return new LabWorld(this.#hosts, shared, this.scenario.release !== undefined);
   }
 }

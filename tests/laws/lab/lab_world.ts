@@ -8,6 +8,8 @@ import type {
   LostRequest,
   Observation,
   Resource,
+  SiteAnswer,
+  WitnessRecord,
   World,
 } from "../world.ts";
 
@@ -23,7 +25,11 @@ export class LabWorld implements World {
   #caseSince = unixTime();
 
   /** `shared` is the folder that the hosts see as `/mnt/lab`. */
-  constructor(readonly hosts: readonly LabHost[], readonly shared: string) {}
+  constructor(
+    readonly hosts: readonly LabHost[],
+    readonly shared: string,
+    readonly isReleased: boolean,
+  ) {}
 
   nowMs(): number {
     return performance.now();
@@ -90,12 +96,25 @@ export class LabWorld implements World {
     };
   }
 
+  async witnesses(): Promise<readonly WitnessRecord[]> {
+    return (await this.#onEach<WitnessRecord[]>(["witnesses"])).flat();
+  }
+
   async resources(): Promise<readonly Resource[]> {
     return (await this.#onEach<Resource[]>(["resources"])).flat();
   }
 
   async request(site: string): Promise<string> {
     return (await this.#onEach<string>(["request", site], this.hosts.slice(0, 1)))[0];
+  }
+
+  async requestAll(addresses: readonly string[]): Promise<Record<string, SiteAnswer> | undefined> {
+    for (const host of this.hosts) {
+      const args = ["answers", ...addresses];
+      const [answers] = await this.#onEach<Record<string, SiteAnswer> | null>(args, [host]);
+      if (answers) return answers;
+    }
+    return undefined;
   }
 
   async underLoad(

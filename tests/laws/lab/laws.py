@@ -6,9 +6,11 @@
   laws existing KIND NAME ROLE   starts a witness as an administrator's own unit or container
   laws overwrite                 makes each witness write new data
   laws observe SINCE             prints the records of witnesses, of jobs since a Unix time, and of scripts
+  laws witnesses                 prints the records of witnesses
   laws lost SINCE                prints the requests that witnesses have lost since a Unix time
   laws resources                 prints what the host has of the service
   laws request SITE              prints a site's answer
+  laws answers ADDRESS...        prints the answers of this host's front to an anonymous and to an admitted client
   laws load STOP_FILE SITE...    requests the sites until the file exists, and prints the lost requests
   laws reset                     removes what a correct purge leaves
 """
@@ -27,6 +29,8 @@ from pathlib import Path
 
 HOST = socket.gethostname()
 HOSTS = ["h1", "h2", "h3"]
+# The address in the generated allow lists, and the login "ann:secret".
+ADMITTED = ["127.0.0.2", "Authorization: Basic YW5uOnNlY3JldA==\r\n"]
 LOAD_SECONDS_MAX = 900
 UNIT_FOLDERS = ["/etc/systemd/system", "/etc/containers/systemd"]
 FOLDERS = [
@@ -81,7 +85,9 @@ def witnesses():
                 continue
             for path in glob.glob(f"{process}/fd/*")[::-1]:
                 if os.path.islink(path) and "law-record" in os.readlink(path):
-                    found.append(json.loads(Path(path).read_text()) | {"host": HOST, "pid": int(process[6:])})
+                    units = re.findall(r"/(khutulun\.[^/]+\.service)", Path(process, "cgroup").read_text())
+                    origin = {"host": HOST, "pid": int(process[6:])} | ({"unit": units[0]} if units else {})
+                    found.append(json.loads(Path(path).read_text()) | origin)
         except (OSError, ValueError):
             pass  # The process has exited, or has not written its first record.
     return found
@@ -131,18 +137,38 @@ def resources():
     return [each | {"host": HOST} for each in found if re.search(r"\.shop\.|srv.law|law-own.*\.d$", each["name"])]
 
 
-def request(site, host=HOSTS[0]):
+def fetch(address, host, source="", header=""):
+    """Returns the status and the body for NAME or NAME/PATH."""
     import ssl  # Loading this module takes longer than most commands.
 
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    name, _, path = address.partition("/")
+    plain = socket.create_connection((host, 443), timeout=10, source_address=(source, 0))
+    with context.wrap_socket(plain, server_hostname=name) as connection:
+        connection.sendall(f"GET /{path} HTTP/1.0\r\nHost: {name}\r\n{header}\r\n".encode())
+        head, _, body = connection.makefile("rb").read().decode().partition("\r\n\r\n")
+    return int(head[9:12] or 0), body
+
+
+def request(site, host=HOSTS[0]):
     try:
-        with context.wrap_socket(socket.create_connection((host, 443), timeout=10), server_hostname=site) as connection:
-            connection.sendall(f"GET / HTTP/1.0\r\nHost: {site}\r\n\r\n".encode())
-            head, _, body = connection.makefile("rb").read().decode().partition("\r\n\r\n")
-        return body if " 200 " in head[:15] else f"! {host}: {head[:15]}"
+        status, body = fetch(site, host)
+        return body if status == 200 else f"! {host}: status {status}"
     except OSError as error:
         return f"! {host}: {error!r}"
+
+
+def answers(*addresses):
+    found = {}
+    try:
+        for address in addresses:
+            anonymous, body = fetch(address, "127.0.0.1")
+            status, body = fetch(address, "127.0.0.1", *ADMITTED) if anonymous in (401, 403) else (anonymous, body)
+            found[address] = {"status": anonymous, "body": body if status == 200 else ""}
+    except OSError:
+        return None
+    return found
 
 
 def load(stop_file, *sites):
@@ -167,7 +193,7 @@ def reset():
     """)
 
 
-commands = [write, pack, existing, overwrite, observe, lost, resources, request, load, reset]
+commands = [write, pack, existing, overwrite, observe, witnesses, lost, resources, request, answers, load, reset]
 command = {each.__name__: each for each in commands}.get("".join(sys.argv[1:2]))
 if command is None:
     sys.exit(__doc__)

@@ -8,6 +8,7 @@ Flags: slow (listens after a delay), job (records once, and exits), reloads (nee
   tcp, udp     a port to listen on           file  a file to record at the start
   write, read  a directory with a token      pem   a certificate file
   peer         a peer's endpoints            url   a variable with a peer's URL
+  account      a variable with a password    login a variable with a URL, whose name and password the peer must accept
   list         a file with peers' endpoints, which is read again at SIGHUP
 
 The record is in an anonymous file, which root can read in /proc whatever the sandbox. Jobs and lost requests go to the journal.
@@ -71,7 +72,7 @@ def reload():
     listed = {row[0]: row[1:-1] for row in rows if row and row[0].startswith("n")}
 
 
-def request(endpoint):
+def request(endpoint, login=""):
     """Connects to one address of the endpoint's name, and does not retry."""
     try:
         name, port = endpoint.rsplit(":", 1)
@@ -79,7 +80,8 @@ def request(endpoint):
         with socket.socket() as connection:
             connection.settimeout(REQUEST_TIMEOUT_SECONDS)
             connection.connect(addresses[os.urandom(1)[0] % len(addresses)][4])
-            connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+            header = f"Login: {login}\r\n" if login else ""
+            connection.sendall(f"GET / HTTP/1.0\r\n{header}\r\n".encode())
             return connection.recv(4096).decode().split("\r\n\r\n")[1]
     except (OSError, ValueError, IndexError) as error:
         return f"! {endpoint}: {error!r}"
@@ -89,6 +91,9 @@ def request_peers():
     peers = {label: [each for each in value.split(",") if each] for label, value in values("peer")}
     peers |= {label: [os.environ.get(name, "").split("@")[-1].strip("/")] for label, name in values("url")}
     answers = {label: [request(each) for each in endpoints] for label, endpoints in (peers | listed).items()}
+    for label, name in values("login"):
+        login, _, endpoint = os.environ.get(name, "").removeprefix("http://").strip("/").rpartition("@")
+        answers[label] = [request(endpoint, login)]
     for label, found in answers.items():
         failures = [each for each in found if each.startswith("!")]
         if len(failures) == len(found) or (failures and "reloads" in words and label in listed):
@@ -96,12 +101,18 @@ def request_peers():
     return answers
 
 
+def body_for(text):
+    logins = [line.removeprefix("Login: ") for line in text.splitlines() if line.startswith("Login: ")]
+    accepted = [f"{account}:{os.environ[name]}" for account, name in values("account") if name in os.environ]
+    return f"{role} {version}" if set(logins) <= set(accepted) else f"! rejected by {role}"
+
+
 def answer(connection):
-    body = f"{role} {version}"
     with connection:
         try:
             connection.settimeout(REQUEST_TIMEOUT_SECONDS)
-            if connection.recv(4096):
+            if received := connection.recv(4096):
+                body = body_for(received.decode(errors="replace"))
                 head = f"HTTP/1.0 200 OK\r\nContent-Length: {len(body)}\r\nConnection: close"
                 connection.sendall(f"{head}\r\n\r\n{body}".encode())
         except OSError:
@@ -130,7 +141,8 @@ def first_record():
     files |= {label: read(path) for label, path in values("file")}
     files |= {label: "PEM" if "-----BEGIN" in read(path) else read(path) for label, path in values("pem")}
     plain = {name: value for name, value in variables.items() if name not in files}
-    return {"role": role, "version": version, "cwd": os.getcwd(), "uid": os.getuid(), "variables": plain, "files": files}
+    record = {"role": role, "version": version, "cwd": os.getcwd(), "uid": os.getuid(), "variables": plain, "files": files}
+    return record | {"hasAccounts": bool(values("account"))}
 
 
 def tokens():

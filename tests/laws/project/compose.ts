@@ -105,7 +105,7 @@ function serviceOf(nodes: Nodes, id: string, name: (id: string) => string): Json
   });
 }
 
-function withoutEmpty(object: Readonly<Record<string, Json | undefined>>): JsonObject {
+export function withoutEmpty(object: Readonly<Record<string, Json | undefined>>): JsonObject {
   return Object.fromEntries(
     Object.entries(object).filter(([, value]) =>
       value !== undefined && (typeof value !== "object" || Object.keys(value ?? {}).length > 0)

@@ -128,7 +128,9 @@ export function formatYaml(value: object): string {
     }
     const entries = Array.isArray(each)
       ? each.map((item) => ["-", item])
-      : Object.entries(each!).map(([key, item]) => [`${key}:`, item]);
+      : Object.entries(each!).map((
+        [key, item],
+      ) => [`${key.startsWith("*") ? `"${key}"` : key}:`, item]);
     return entries.map(([key, item]) => `\n${indent}${key}${format(item, `${indent}  `)}`).join("");
   };
   return `${format(value, "").trimStart()}\n`;

@@ -16,7 +16,7 @@ export class WitnessNetwork {
   constructor(readonly hosts: readonly NetworkHost[]) {}
 
   /** Returns the answer of `ADDRESS:PORT` or `NAME:PORT`, or an error that starts with `!`. */
-  request(from: NetworkHost, endpoint: string, namespace?: Namespace): string {
+  request(from: NetworkHost, endpoint: string, namespace?: Namespace, login?: string): string {
     const [name, port] = endpoint.split(":");
     const socket = `tcp/${port}`;
     const to = name === "127.0.0.1" ? from : this.hosts.find(({ address }) => address === name);
@@ -25,12 +25,14 @@ export class WitnessNetwork {
     }
     if (to) {
       return isAllowed(from, to, port)
-        ? answer(listenerOn(to, socket), endpoint)
+        ? answer(listenerOn(to, socket), endpoint, login)
         : `! ${endpoint}: blocked`;
     }
     // A client may choose any of a name's addresses.
     const answers = this.#resolve(from, name, namespace)
-      .map((each) => answer(each && listenerIn(each.host, each.namespace.name, socket), endpoint));
+      .map((each) =>
+        answer(each && listenerIn(each.host, each.namespace.name, socket), endpoint, login)
+      );
     return answers.find((each) => each.startsWith("!")) ?? answers[0] ??
       `! ${endpoint}: unknown name`;
   }
@@ -78,8 +80,8 @@ function listenerOn(host: NetworkHost, socket: string): Witness | undefined {
   return listenerIn(host, owner?.name, owner?.published.get(socket) ?? socket);
 }
 
-function answer(witness: Witness | undefined, endpoint: string): string {
-  return witness ? `${witness.role} ${witness.version}` : `! ${endpoint}: connection refused`;
+function answer(witness: Witness | undefined, endpoint: string, login?: string): string {
+  return witness?.answer(login) ?? `! ${endpoint}: connection refused`;
 }
 
 function isAllowed(from: NetworkHost, to: NetworkHost, port: string): boolean {

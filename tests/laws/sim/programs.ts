@@ -93,7 +93,7 @@ export class HostPrograms {
     if (process.argv[1] === "start" && process.argv[0].endsWith("/podman")) this.#adopt(process);
     if (process.argv[0].endsWith("/nft")) this.applyRules(process.argv[1]);
     const witness = launch.argv.some(isWitness)
-      ? new Witness(this.host, launch, process.pid)
+      ? new Witness(this.host, launch, process.pid, process.unit)
       : undefined;
     if (witness?.has("job")) this.jobs.push(witness.record());
     const own = launch.enclosing === undefined ? launch.namespace : undefined;

@@ -1,6 +1,6 @@
 /** Plays cases in the simulator, on a thread of their own. */
-import type { Case } from "../cases/model.ts";
 import type { CaseResult } from "../checks/play_case.ts";
+import type { AnyCase } from "../families.ts";
 import type { Player } from "../run_cases.ts";
 
 /** A thread caches the results of plugin calls, so it is replaced after this many cases. */
@@ -13,7 +13,7 @@ export class SimPlayer implements Player {
   #worker?: Worker;
   #count = 0;
 
-  async play(generated: Case): Promise<CaseResult> {
+  async play(generated: AnyCase): Promise<CaseResult> {
     if (++this.#count % casesPerWorkerMax === 0) await this.close();
     const worker = this.#worker ??= new Worker(new URL("./sim_worker.ts", import.meta.url), {
       type: "module",

@@ -22,11 +22,13 @@ import type {
   LostRequest,
   Observation,
   Resource,
+  SiteAnswer,
+  WitnessRecord,
   World,
 } from "../world.ts";
 import { namesIn, readText, writeText } from "./disk.ts";
 import { archiveOf, borgCommand } from "./file_commands.ts";
-import { frontFiles, requestSite } from "./front.ts";
+import { frontFiles, requestAddresses, requestSite } from "./front.ts";
 import { hostCommands } from "./host_commands.ts";
 import { unitFolder } from "./launch.ts";
 import { type NetworkHost, WitnessNetwork } from "./network.ts";
@@ -50,6 +52,7 @@ let embedded: ReturnType<typeof readEmbedded> | undefined;
 
 export class SimWorld implements World {
   readonly front = { template: "front/service.yaml", files: frontFiles };
+  readonly isReleased = false;
   readonly quietMs = 6_000;
   readonly prepared = new Set<string>();
   readonly #hosts: WorldHost[] = [];
@@ -91,7 +94,8 @@ export class SimWorld implements World {
         disk: host.machine.disk,
         nowMs: () => this.nowMs(),
         newToken: () => `token-${++this.#tokens}`,
-        request: ({ launch }, endpoint) => this.#network.request(entry, endpoint, launch.namespace),
+        request: ({ launch }, endpoint, login) =>
+          this.#network.request(entry, endpoint, launch.namespace, login),
       });
       const entry: WorldHost = { name, address, host, programs };
       this.#hosts.push(entry);
@@ -211,9 +215,7 @@ export class SimWorld implements World {
         text: readText(disk, `${folder}/${name}`)!,
       }));
     return Promise.resolve({
-      programs: this.#hosts.flatMap(({ programs }) =>
-        programs.witnesses().map((each) => each.record())
-      ),
+      programs: this.#records(),
       jobs: this.#hosts.flatMap(({ programs }) => programs.jobs),
       marks: [
         ...marksIn("shared storage", this.#nas, markFolders.shared),
@@ -226,6 +228,14 @@ export class SimWorld implements World {
     });
   }
 
+  witnesses(): Promise<readonly WitnessRecord[]> {
+    return Promise.resolve(this.#records());
+  }
+
+  #records(): WitnessRecord[] {
+    return this.#hosts.flatMap(({ programs }) => programs.witnesses().map((each) => each.record()));
+  }
+
   resources(): Promise<readonly Resource[]> {
     return Promise.resolve(
       this.#hosts.flatMap(({ name, programs }) => resourcesOn(name, programs)),
@@ -234,6 +244,10 @@ export class SimWorld implements World {
 
   request(site: string): Promise<string> {
     return Promise.resolve(requestSite(this.#network, site));
+  }
+
+  requestAll(addresses: readonly string[]): Promise<Record<string, SiteAnswer> | undefined> {
+    return Promise.resolve(requestAddresses(this.#network, addresses));
   }
 
   async underLoad(

@@ -13,7 +13,7 @@ export interface WitnessHost {
   nowMs(): number;
   newToken(): string;
   /** Returns the answer of an endpoint, or an error that starts with `!`. */
-  request(from: Witness, endpoint: string): string;
+  request(from: Witness, endpoint: string, login?: string): string;
 }
 
 export class Witness {
@@ -24,7 +24,12 @@ export class Witness {
   readonly #listensAtMs: number;
   #listed = new Map<string, string[]>();
 
-  constructor(readonly host: WitnessHost, readonly launch: Launch, readonly pid: number) {
+  constructor(
+    readonly host: WitnessHost,
+    readonly launch: Launch,
+    readonly pid: number,
+    readonly unit?: string,
+  ) {
     const { argv, env } = launch;
     [this.role, this.version, ...this.#words] = argv.slice(argv.findIndex(isWitness) + 1);
     this.#listensAtMs = host.nowMs() + (this.has("slow") ? slowStartMs : startMs);
@@ -59,6 +64,21 @@ export class Witness {
     return this.#listed.get(name);
   }
 
+  /** The names in the rendered file. */
+  get listedNames(): string[] {
+    return [...this.#listed.keys()];
+  }
+
+  /** `login` is `NAME:PASSWORD`, if the client has an account. */
+  answer(login?: string): string {
+    const { role, version, launch: { env } } = this;
+    const isAccepted = login === undefined ||
+      this.#values("account").some(([account, name]) =>
+        name in env && login === `${account}:${env[name]}`
+      );
+    return isAccepted ? `${role} ${version}` : `! rejected by ${role}`;
+  }
+
   reload(): void {
     const lines = this.#values("list").flatMap(([, path]) =>
       (this.launch.read(path) ?? "").split("\n")
@@ -91,7 +111,7 @@ export class Witness {
   }
 
   record(): WitnessRecord {
-    const { role, version, pid, launch: { cwd, uid, env } } = this;
+    const { role, version, pid, unit, launch: { cwd, uid, env } } = this;
     const tokenIn = (inside: string): string => {
       const path = this.launch.hostPath(inside);
       if (path === undefined || !this.host.disk.find(path)) return `! ${inside} is missing`;
@@ -99,7 +119,8 @@ export class Witness {
     };
     const directories = [...this.#values("write"), ...this.#values("read")];
     return {
-      ...{ role, version, host: this.host.name, pid, cwd, uid, files: this.#files },
+      ...{ role, version, host: this.host.name, pid, unit, cwd, uid, files: this.#files },
+      hasAccounts: this.#values("account").length > 0,
       variables: Object.fromEntries(
         Object.entries(env).filter(([name]) => /^LAW_(?!.*_FILE$)/.test(name)),
       ),
@@ -118,11 +139,15 @@ export class Witness {
       ),
       ...[...this.#listed].filter(([name]) => /^n\d+$/.test(name)),
     ];
-    return Object.fromEntries(
-      peers.map((
+    return Object.fromEntries([
+      ...peers.map((
         [role, endpoints],
       ) => [role, endpoints.map((each) => this.host.request(this, each))]),
-    );
+      ...this.#values("login").map(([label, name]) => {
+        const [, login, endpoint = ""] = /\/\/(.*)@([^/]*)/.exec(this.launch.env[name]) ?? [];
+        return [label, [this.host.request(this, endpoint, login)]];
+      }),
+    ]);
   }
 
   /** Returns the label and the value of each argument `KIND:LABEL=VALUE`. */

@@ -1,35 +1,10 @@
-/** Cases as a fast-check arbitrary, which shrinks a case by removing its parts. */
-import fc from "fast-check";
+/** The smaller cases that shrinking tries for a case of one service. */
 import { changed, withChanges } from "./changes.ts";
 import type { Case, Nodes } from "./model.ts";
 import { isValid } from "./rules.ts";
 
-/** An arbitrary that generates only the given case. */
-export class Shrinking extends fc.Arbitrary<Case> {
-  /** The parts whose removal was tried. A part that the failure needs is not tried again after another removal. */
-  readonly #tried = new Set<string>();
-
-  constructor(readonly first: Case) {
-    super();
-  }
-
-  generate(): fc.Value<Case> {
-    return new fc.Value(this.first, undefined);
-  }
-
-  canShrinkWithoutContext(_value: unknown): _value is Case {
-    return false;
-  }
-
-  shrink(value: Case): fc.Stream<fc.Value<Case>> {
-    return new fc.Stream(smallerCases(value))
-      .filter(([part]) => !this.#tried.has(part) && Boolean(this.#tried.add(part)))
-      .map(([, smaller]) => new fc.Value(smaller, undefined));
-  }
-}
-
 /** Yields each removable part's name and the case without the part, larger parts first. */
-function* smallerCases(whole: Case): Generator<readonly [string, Case]> {
+export function* smallerCases(whole: Case): Generator<readonly [string, Case]> {
   const { steps, nodes, format, packaging } = whole;
   if (steps.length > 1) yield ["steps", { ...whole, steps: [] }];
   for (const step of steps.toReversed()) {
