@@ -173,3 +173,9 @@ Deno.test("apply accepts a folder that drops an account together with its client
     match((await cli.succeed("apply site --yes --prune")).stdout, /No changes/);
     equal((await eventMessages(cli, "impact")).length, 0);
   }));
+
+Deno.test("a client cannot be deployed under the name of its own server", () =>
+  withImpactHost(async (cli) => {
+    const command = `${clientDeploy(cli, "db")} --confirm`;
+    match(await refusalOf(cli, command, "AGENT_ACCOUNT"), /client of "db" under the name "db"/);
+  }));

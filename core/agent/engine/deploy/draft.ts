@@ -53,6 +53,7 @@ import {
 import { planLocalHost } from "./local_plan.ts";
 import { type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
+import { selfConnectionProblems } from "./self_connections.ts";
 import { type PlacedDraft, planUpdate } from "./start_first.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
 import { returningData } from "../../services/data/kept_data.ts";
@@ -310,7 +311,13 @@ export class Drafter {
     const secrets = parts.secrets?.changes ?? [];
     const draft = { ...graph, instances, secrets, isAsBefore, isRequested };
     const found = (await this.#context.deployHooks.run("validate", draft)).flat();
-    if (instances === undefined || isAsBefore) return found;
+    if (instances === undefined) {
+      return [
+        ...found,
+        ...isRequested && !isAsBefore ? selfConnectionProblems(graph.state.ref, graph.clout) : [],
+      ];
+    }
+    if (isAsBefore) return found;
     return [
       ...found,
       ...networkChangeProblems(graph.state, graph.clout, instances),
