@@ -97,7 +97,10 @@ Deno.test("a deploy replaces a secret that is not its own only after confirmatio
 
     await deploy(cluster, { ...requestOf("from-a-file"), confirm: true });
     await deploy(cluster, { template: requestOf("").template }, "reports");
-    await rejects(deploy(cluster, requestOf("another-one")), isRefused(/read by "reports"/));
+    await rejects(
+      deploy(cluster, requestOf("another-one")),
+      isRefused(/read by service "reports"/),
+    );
     await cluster.succeed("service delete shop --purge");
     equal(await storedValue(cluster), "from-a-file");
 
