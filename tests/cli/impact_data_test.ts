@@ -103,3 +103,46 @@ Deno.test("an automatic rollback is not blocked by a harm, and leaves an event",
       'Impact of generation 3: web-0 would start without the data in store-0 at "/dta"',
     ]);
   }));
+
+Deno.test("a rename keeps the named volume of a scaled-down container, and each lost path has an entry", () =>
+  withImpactHost(async (cli) => {
+    const deploy = (mounts) => {
+      const services = Object.fromEntries(
+        Object.entries(mounts).map((
+          [name, mount],
+        ) => [name, { image: "example.org/web:1", volumes: [mount] }]),
+      );
+      cli.files["compose.yaml"] = JSON.stringify({ services, ...volumes });
+      return "service deploy app compose.yaml";
+    };
+    await cli.succeed(deploy({ web: "store:/a" }));
+    await cli.succeed("service scale app web=0");
+    await cli.succeed(deploy({ api: "store:/a", worker: "store:/b" }));
+    const entries = await entriesOf(cli, deploy({ api: "other:/a", worker: "other:/b" }));
+    deepEqual(
+      entries.filter(({ kind }) => kind === "data").map(({ instances, path }) => [instances, path]),
+      [
+        [["api-0"], "/a"],
+        [["worker-0"], "/b"],
+      ],
+    );
+  }));
+
+Deno.test("a rollback that returns a renamed program to its earlier data needs confirmation", () =>
+  withImpactHost(async (cli) => {
+    const deploy = (name) => {
+      cli.files["app.yaml"] = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: org.khutulun:1.1 }]
+service_template:
+  node_templates:
+    files: { type: Directory }
+    ${name}:
+      type: Container
+      properties: { image: "example.org/web:1" }
+      requirements: [{ directory: files }]
+`;
+      return "service deploy app app.yaml --confirm";
+    };
+    for (const name of ["api", "worker"]) await cli.succeed(deploy(name));
+    match(await refusalOf(cli, "service rollback app", "PLAN_DATA_EMPTY"), /api-0 of "app"/);
+  }));

@@ -27,8 +27,8 @@ export function dataImpact(before: Facts, after: Facts, viewpoint: Viewpoint): C
   const comparison = new DataComparison(before, after);
   const abandoned: DirectoryFact[] = [];
   const found = before.directories.flatMap((old) => {
-    const loss = comparison.lossOf(old);
-    if (loss) return lossEntry(old, loss, after, viewpoint);
+    const losses = comparison.lossesOf(old);
+    if (losses.length > 0) return losses.map((each) => lossEntry(old, each, after, viewpoint));
     if (comparison.isAbandoned(old)) abandoned.push(old);
     return comparison.hiddenParts(old);
   });
@@ -51,13 +51,15 @@ class DataComparison {
     }
   }
 
-  lossOf(old: DirectoryFact): Loss | undefined {
-    if (this.#hasOnlyRemovedUsers(old)) return this.#lossByRename(old);
+  /** Returns one loss for each path at which programs have found the data. */
+  lossesOf(old: DirectoryFact): Loss[] {
+    if (this.#hasOnlyRemovedUsers(old)) return [this.#lossByRename(old) ?? []].flat();
     // A replica that a scale-down removes returns to its data later.
     const losses = old.users.filter(({ program }) => this.#after.programs.has(program))
       .flatMap((user) => this.#lossAt(old, user, user.program) ?? []);
-    const programs = [...new Set(losses.flatMap((each) => each.programs))];
-    return losses.length === 0 ? undefined : { ...losses[0], programs };
+    return [...Map.groupBy(losses, ({ path }) => path).values()].map((same) => (
+      { ...same[0], programs: [...new Set(same.flatMap(({ programs }) => programs))] }
+    ));
   }
 
   isAbandoned(old: DirectoryFact): boolean {
@@ -129,8 +131,10 @@ class DataComparison {
   #lossByRename(old: DirectoryFact): Loss | undefined {
     const holders = this.#holdersOf(old);
     if (holders.length > 0) return this.#lossOfHeirs(old, holders);
-    const next = this.#replacements.find(({ index }) => index === old.index) ??
-      this.#replacements[0];
+    const rankOf = ({ index, replacement, vertex }: DirectoryFact): number =>
+      [replacement === "empty", vertex === old.vertex, index === old.index]
+        .reduce((rank, isMatch) => rank * 2 + Number(isMatch), 0);
+    const [next] = this.#replacements.toSorted((a, b) => rankOf(b) - rankOf(a));
     if (next === undefined) return undefined;
     const { keep, why } = withoutDirectory(old, next);
     const removed = formatNames(old.users.map(({ program }) => program));
@@ -167,8 +171,10 @@ function hasDataOf(next: DirectoryFact, old: DirectoryFact): boolean {
 
 function withoutDirectory(old: DirectoryFact, next?: DirectoryFact): Pick<Loss, "why" | "keep"> {
   return {
-    why: next === undefined || next.replacement === "earlier"
+    why: next === undefined
       ? ", which would no longer be used"
+      : next.replacement === "earlier"
+      ? `, but ${next.id} would be used instead, with its earlier data`
       : next.replacement
       ? `, and ${next.id} would be a new, empty directory`
       : `, but ${next.id} would be mounted there`,

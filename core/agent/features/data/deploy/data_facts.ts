@@ -48,15 +48,12 @@ export async function dataFacts(
     ...heldData(state),
     ...after && !isSameGraph ? await returningData(context.store, state, after.clout) : [],
   ];
-  const added = planned.filter((each) => each.mayHoldData && !used.keysIn?.(each).length);
-  const empty = added.filter((each) => !earlier.some((data) => isDirectoryOf(data, each)));
-  // Only a rollback may return a renamed program to its earlier data without a warning.
-  const replacements = new Set(empty.length > 0 || !change.isRequested ? empty : added);
-  const directories = planned.map((each): DirectoryFact => ({
-    ...each,
-    data: kinds.flatMap(({ keysIn }) => keysIn?.(each) ?? []),
-    ...(replacements.has(each) && { replacement: empty.length > 0 ? "empty" : "earlier" }),
-  }));
+  const directories = planned.map((each): DirectoryFact => {
+    const data = kinds.flatMap(({ keysIn }) => keysIn?.(each) ?? []);
+    if (!each.mayHoldData || data.length > 0) return { ...each, data };
+    const hasEarlierData = earlier.some((it) => isDirectoryOf(it, each));
+    return { ...each, data, replacement: hasEarlierData ? "earlier" : "empty" };
+  });
   return [backups, ...kinds, shared, { after: { directories } }];
 }
 

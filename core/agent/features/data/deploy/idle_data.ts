@@ -92,10 +92,12 @@ export function idleDataFacts({ after, before, state }: AssessedChange): DataFac
       ]),
       programs: programsIn(after.clout, ids.filter(waiting)),
     },
-    keysIn: ({ users, vertex }) =>
+    keysIn: ({ host, id, users, vertex }) =>
       idle.filter((each) =>
+        // A renamed program gets the same instance of a directory with `single_copy`.
+        each.directory.id === id && each.host === host ||
         each.directory.vertex === vertex && users.some((it) => each.users.includes(it.program)) &&
-        !isSuperseded(each, after!.clout, after!.instances)
+          !isSuperseded(each, after!.clout, after!.instances)
       ).map(keyOf),
   };
 }
