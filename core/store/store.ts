@@ -237,7 +237,8 @@ export interface Claims {
     key: string,
     holder: ClaimOwner & { readonly attempt?: string },
   ): Promise<boolean>;
-  list(): Promise<{ kind: string; key: string; holder: ClaimHolder }[]>;
+  /** Returns the same array while the claims are known to be unchanged, so that callers can cache derived data by array. */
+  list(): Promise<readonly { kind: string; key: string; holder: ClaimHolder }[]>;
 }
 
 /** The event log. Each host appends to and rotates its own file. */

@@ -1,7 +1,8 @@
 import { describeOtherService, type ServiceRef } from "../../base/mod.ts";
 import { hashText } from "./hash.ts";
 import type { Claim, ClaimWanted } from "../instances/instance.ts";
-import type { HostInventory } from "./inventory.ts";
+import { hasClaimOf, indexClaims } from "./claim_index.ts";
+import type { HeldClaim, HostInventory } from "./inventory.ts";
 
 /** Other services count in steps, so that a reviewed plan rarely changes because of another deploy. */
 const servicesPerLevel = 4;
@@ -18,16 +19,15 @@ export interface Claimant {
 /**
  * Tracks the free resources and the claims of one host during placement.
  *
- * - `others`: claims of other services, which are never available.
+ * - `held`: the current claims. Claims of other services are never available. A fixed claim of this service can pass to another
+ *   instance, but a claim picked from a range cannot.
  * - `foreign`: listening sockets of unmanaged programs.
- * - `own`: the service's current claims. A fixed claim can pass to another instance, but a claim picked from a range
- *   cannot.
  * - `planned`: claims assigned by the current plan.
  */
 export class HostState {
-  readonly #others = new Map<string, string>();
+  readonly #ref: ServiceRef;
+  readonly #held: ReadonlyMap<string, HeldClaim>;
   readonly #foreign = new Map<string, HostInventory["listeners"][number]>();
-  readonly #own = new Map<string, string>();
   readonly #planned = new Map<string, string>();
   readonly #crowding: number;
   #cpus: number;
@@ -39,19 +39,14 @@ export class HostState {
     this.#cpus = host.used?.cpus ?? 0;
     this.#memoryBytes = host.used?.memoryBytes ?? 0;
     this.count = host.instances ?? 0;
-    const otherServices = new Set<string>();
-    for (const claim of host.claims) {
-      const key = `${claim.kind}/${claim.key}`;
-      const isOwn = claim.namespace === ref.namespace && claim.service === ref.service;
-      const holder = `instance "${claim.instance}" of service "${claim.service}"`;
-      if (isOwn) this.#own.set(key, claim.instance);
-      else this.#others.set(key, describeOtherService(claim, ref, holder));
-      if (!isOwn) otherServices.add(`${claim.namespace}/${claim.service}`);
-    }
-    this.#crowding = Math.floor(otherServices.size / servicesPerLevel);
+    const { byKey, services } = indexClaims(host.claims);
+    this.#ref = ref;
+    this.#held = byKey;
+    const otherServices = services.size - Number(hasClaimOf(host.claims, ref));
+    this.#crowding = Math.floor(otherServices / servicesPerLevel);
     for (const each of host.listeners) {
       const { key } = each;
-      if (!this.#own.has(key) && !this.#others.has(key)) this.#foreign.set(key, each);
+      if (!byKey.has(key)) this.#foreign.set(key, each);
     }
   }
 
@@ -84,7 +79,11 @@ export class HostState {
   holderOf(key: string, { id, replaces = false }: Claimant): string | undefined {
     const planned = this.#planned.get(key);
     if (planned !== undefined && planned !== id) return `instance "${planned}" of this service`;
-    return this.#others.get(key) ?? (replaces ? undefined : this.#foreign.get(key)?.holder);
+    const claim = this.#held.get(key);
+    if (claim === undefined) return replaces ? undefined : this.#foreign.get(key)?.holder;
+    if (this.#isOwn(claim)) return undefined;
+    const holder = `instance "${claim.instance}" of service "${claim.service}"`;
+    return describeOtherService(claim, this.#ref, holder);
   }
 
   /** Returns the systemd unit of the unmanaged program that holds a claim, if known. */
@@ -115,10 +114,11 @@ export class HostState {
     for (let offset = 0; offset < size; offset++) {
       const key = String(low + (start + offset) % size);
       const at = `${kind}/${key}`;
-      const isTaken = this.#others.has(at) || this.#foreign.has(at) || this.#planned.has(at);
-      if (isTaken || avoid.has(at)) continue;
-      const own = this.#own.get(at);
-      if (own === undefined || own === id) return { kind, key, name };
+      if (this.#foreign.has(at) || this.#planned.has(at) || avoid.has(at)) continue;
+      const claim = this.#held.get(at);
+      if (claim === undefined || this.#isOwn(claim) && claim.instance === id) {
+        return { kind, key, name };
+      }
     }
     return undefined;
   }
@@ -133,7 +133,11 @@ export class HostState {
 
   /** Returns the other instance of this service that currently holds a claim, if any. */
   ownHolder(claim: Claim, instance: string): string | undefined {
-    const own = this.#own.get(`${claim.kind}/${claim.key}`);
-    return own === instance ? undefined : own;
+    const held = this.#held.get(`${claim.kind}/${claim.key}`);
+    return held && this.#isOwn(held) && held.instance !== instance ? held.instance : undefined;
+  }
+
+  #isOwn({ namespace, service }: HeldClaim): boolean {
+    return namespace === this.#ref.namespace && service === this.#ref.service;
   }
 }

@@ -4,6 +4,7 @@ import type { Instance } from "../instances/instance.ts";
 import { slotsOn } from "../instances/slots.ts";
 import { type HostInventory, hostName } from "../placement/inventory.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
+import { hasClaimOf } from "../placement/claim_index.ts";
 
 /** The state of a service at planning time: its instances, their data and their hosts. */
 export class CurrentService {
@@ -82,7 +83,7 @@ function withClaimsById(
   ref: ServiceRef,
   slotted: readonly Instance[],
 ): HostInventory {
-  if (slotted.length === 0) return host;
+  if (slotted.length === 0 || !hasClaimOf(host.claims, ref)) return host;
   const slots = slotsOn(slotted, host.id);
   const claims = host.claims.map((each) =>
     each.namespace === ref.namespace && each.service === ref.service

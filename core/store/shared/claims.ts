@@ -23,7 +23,10 @@ interface ClaimFile {
   readonly holder: ClaimHolder;
 }
 
-/** Cached claim listings by directory. An entry is valid while the directory's change stamp is the same. */
+/**
+ * Cached claim listings, for the directory of each kind and for all kinds of a host. An entry is valid while the change stamps of its
+ * directories are the same.
+ */
 export type ClaimLists = LruCache<
   { readonly stamp: string; readonly claims: readonly ClaimFile[] }
 >;
@@ -76,28 +79,43 @@ export class LinkedClaims implements Claims {
     });
   }
 
-  list(): Promise<{ kind: string; key: string; holder: ClaimHolder }[]> {
+  list(): Promise<readonly ClaimFile[]> {
     return guarded(this.#context, `list "${this.#directory}"`, async () => {
-      const kinds = await listNames(this.#context, this.#directory);
-      const claims = await Promise.all(kinds.map((kind) => this.#listKind(kind)));
-      return claims.flat()
-        .sort((a, b) => compareStrings(a.kind, b.kind) || compareKeys(a.key, b.key));
+      const kinds = (await listNames(this.#context, this.#directory)).map((kind) =>
+        `${this.#directory}/${kind}`
+      );
+      const stamps = await stampsOf(this.#context, kinds.map((directory) => [directory]));
+      const stamp = stamps.includes(undefined) ? undefined : stamps.join();
+      return await this.#cached(this.#directory, stamp, async () => {
+        const claims = await Promise.all(
+          kinds.map((each, index) => this.#cached(each, stamps[index], () => this.#readKind(each))),
+        );
+        return claims.flat()
+          .sort((a, b) => compareStrings(a.kind, b.kind) || compareKeys(a.key, b.key));
+      });
     });
   }
 
-  async #listKind(kind: string): Promise<readonly ClaimFile[]> {
-    const directory = `${this.#directory}/${kind}`;
-    const [stamp] = await stampsOf(this.#context, [[directory]]);
+  async #cached(
+    directory: string,
+    stamp: string | undefined,
+    read: () => Promise<readonly ClaimFile[]>,
+  ): Promise<readonly ClaimFile[]> {
     const known = this.#lists.get(directory);
     if (known !== undefined && known.stamp === stamp) return known.claims;
+    const claims = await read();
+    if (stamp === undefined) this.#lists.delete(directory);
+    else this.#lists.set(directory, { stamp, claims });
+    return claims;
+  }
+
+  async #readKind(directory: string): Promise<readonly ClaimFile[]> {
     const claims: ClaimFile[] = [];
     for (const name of await listAndSweep(this.#context, directory)) {
       const path = `${directory}/${name}`;
       const text = await readIfThere(this.#context, path);
       if (text !== undefined) claims.push(parseClaim(text, path));
     }
-    if (stamp === undefined) this.#lists.delete(directory);
-    else this.#lists.set(directory, { stamp, claims });
     return claims;
   }
 

@@ -13,7 +13,7 @@ import type { Claims, HostStore } from "../store.ts";
 import type { SharedDocuments } from "./shared_documents.ts";
 
 /** The number of cached claim listings. */
-const claimListsMax = 4_096;
+const claimListsMax = 8_192;
 
 export function hostStore(documents: SharedDocuments): HostStore {
   const { context, layout } = documents;

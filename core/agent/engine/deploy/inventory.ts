@@ -12,7 +12,7 @@ import {
   type Resources,
   sumUsage,
 } from "../../../plan/mod.ts";
-import type { HostSpec } from "../../../store/mod.ts";
+import type { Claims, HostSpec } from "../../../store/mod.ts";
 import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { readShares } from "../../services/data/host_shares.ts";
@@ -29,6 +29,17 @@ export interface InventoryOptions {
 }
 
 const hostConcurrency = 16;
+
+type ClaimList = Awaited<ReturnType<Claims["list"]>>;
+
+interface ClaimView {
+  readonly held: readonly HeldClaim[];
+  /** Keys such as `tcp/80`. */
+  readonly claimed: ReadonlySet<string>;
+}
+
+/** A cache, so that a deploy does no work for each claim of an unchanged host. */
+const claimViews = new WeakMap<ClaimList, ClaimView>();
 
 /**
  * Returns the placement inventory of every host. Only the local host is inspected; other hosts are read from shared
@@ -66,15 +77,8 @@ async function readHost(
     isLocal || !hasListeners && !hasShares ? undefined : store.listeners(id).read(),
   ]);
   if (spec === undefined) return undefined;
-  const held = claims.map(({ kind, key, holder: { namespace, service, instance } }): HeldClaim => ({
-    kind,
-    key,
-    namespace,
-    service,
-    instance,
-  }));
+  const { held, claimed } = claimViews.getOrInsertComputed(claims, viewClaims);
   // A listener on a claimed port is assumed to be the claim's holder. The holder's plugin verifies this.
-  const claimed = new Set(claims.map(({ kind, key }) => `${kind}/${key}`));
   const listeners = isLocal && hasListeners
     ? await context.listeners.find(claimed)
     : (written?.listeners ?? []).filter(({ key }) => !claimed.has(key));
@@ -100,6 +104,15 @@ async function readHost(
     claims: held,
     listeners,
     ...(hasShares && { shares: isLocal ? await readShares(context.files) : written?.shares }),
+  };
+}
+
+function viewClaims(claims: ClaimList): ClaimView {
+  return {
+    held: claims.map(({ kind, key, holder: { namespace, service, instance } }) => (
+      { kind, key, namespace, service, instance }
+    )),
+    claimed: new Set(claims.map(({ kind, key }) => `${kind}/${key}`)),
   };
 }
 
