@@ -30,6 +30,7 @@ import {
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { isBeingDeleted } from "../state/being_deleted.ts";
 import { readServiceState, type ServiceState } from "../state/service_state.ts";
+import { holdersOverlapping, indexHolders, nameOf } from "./holder_index.ts";
 
 export const clusterSitesMax = 10_000;
 
@@ -64,7 +65,7 @@ export async function hasUnsettledSites(
   const needs = needsOf(clout);
   if (!needs.isFront && needs.sites.length === 0) return false;
   const holders = await readSiteHolders(store).catch(skipDamaged);
-  const own = holders?.find((each) => isSameService(each, ref));
+  const own = holders && indexHolders(holders).byService.get(formatServiceRef(ref));
   return !sameJson(own, entryOf(ref, own, needs));
 }
 
@@ -89,7 +90,8 @@ export async function siteConflicts(
   const { sites } = needsOf(clout);
   if (sites.length === 0) return [];
   const current = new Set(needsOf(await liveGraphOf(store, state)).sites);
-  const { conflicts } = await resolve(store, await readSiteHolders(store), state.ref, sites);
+  const holders = holdersOverlapping(await readSiteHolders(store), sites.map(nameOf));
+  const { conflicts } = await resolve(store, holders, state.ref, sites);
   return conflicts.map((each): Problem => ({
     ...conflictProblem(state.ref, clout, each),
     ...(current.has(each.site) && { severity: "warning" }),
@@ -228,10 +230,6 @@ async function validClaimsOf(store: Store, holder: SiteHolderSpec): Promise<read
   if (state === undefined || isPending(holder, state)) return sites;
   const needed = new Set(needsOf(await liveGraphOf(store, state)).sites);
   return sites.filter((site) => needed.has(site));
-}
-
-function nameOf(site: string): string {
-  return site.split("/", 1)[0];
 }
 
 function conflictProblem(
