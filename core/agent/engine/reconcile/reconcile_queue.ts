@@ -82,6 +82,8 @@ export class ReconcileQueue {
   readonly #deployer: ReconcilerDeployer;
 
   readonly #entries = new Map<string, Entry>();
+  /** The services that a unit change or a status of another service can affect: those with a running pass or with local work. */
+  readonly #local = new Set<Entry>();
   readonly #passes: WorkQueue<ServiceRef>;
   readonly #healthChecks: WorkQueue<ServiceRef>;
   readonly #resyncs: WorkQueue;
@@ -245,7 +247,7 @@ export class ReconcileQueue {
 
   /** Reconciles the services that connect to a service whose status has changed. */
   #enqueueConsumersOf(ref: ServiceRef): void {
-    for (const entry of this.#entries.values()) {
+    for (const entry of this.#local) {
       if (entry.ref.service === ref.service || !entry.reconciler.followsStatusOf(ref)) continue;
       this.#onStatusChanged(entry);
     }
@@ -253,7 +255,7 @@ export class ReconcileQueue {
 
   /** Queues the services whose draining replicas have waited only for this status. */
   #resumeDrains(ref: ServiceRef, host: string): void {
-    for (const entry of this.#entries.values()) {
+    for (const entry of this.#local) {
       if (entry.reconciler.recordStatus(ref, host)) this.#resume(entry);
     }
   }
@@ -338,11 +340,11 @@ export class ReconcileQueue {
 
   /** Whether a unit belongs to a service on this host, even if Khutulun did not create the unit. */
   isWatching(unit: string): boolean {
-    return this.#entries.values().some(({ reconciler }) => reconciler.isWatching(unit));
+    return this.#local.values().some(({ reconciler }) => reconciler.isWatching(unit));
   }
 
   #unitChanged(unit: string | undefined): void {
-    for (const entry of this.#entries.values()) {
+    for (const entry of unit === undefined ? this.#entries.values() : this.#local) {
       if (unit === undefined) !entry.isRemote && this.#enqueue(entry.ref);
       else if (entry.reconciler.recordUnitChange(unit) && !entry.running) this.#enqueue(entry.ref);
     }
@@ -355,6 +357,7 @@ export class ReconcileQueue {
     shutdown.addEventListener("abort", abort);
     entry.checks = undefined;
     this.#healthChecks.remove(ref);
+    this.#local.add(entry);
     try {
       const result = await reconciler.pass(running.signal);
       entry.generation = result.generation;
@@ -378,6 +381,8 @@ export class ReconcileQueue {
     } finally {
       shutdown.removeEventListener("abort", abort);
       entry.running = undefined;
+      const isGone = this.#entries.get(formatServiceRef(ref)) !== entry;
+      if (isGone || !reconciler.hasLocalWork) this.#local.delete(entry);
       const hasMissedStatus = entry.changedHosts.values().some((host) => reconciler.concerns(host));
       entry.changedHosts.clear();
       if (reconciler.hasMissedChange || hasMissedStatus) this.#resume(this.#entry(ref));

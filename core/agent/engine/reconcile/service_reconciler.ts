@@ -70,7 +70,7 @@ export class ServiceReconciler {
   /** The other services that this service's graph refers to. */
   #others: ReadonlySet<string> = new Set();
   #slots = new SlotMap();
-  /** The namespaces whose services may connect to this service. */
+  /** The namespaces whose services may connect to this service on this host. */
   #openTo: readonly string[] = [];
   #runsHere = false;
   readonly #parent: ParentWatch;
@@ -116,6 +116,12 @@ export class ServiceReconciler {
       checks: [],
       provenChecks: new ProvenChecks(),
     };
+  }
+
+  /** If false, `isWatching`, `recordStatus` and `followsStatusOf` return false until the next pass. */
+  get hasLocalWork(): boolean {
+    const { awaitedStatuses, unitNames } = this.#memory;
+    return this.#runsHere || unitNames.size > 0 || awaitedStatuses.size > 0;
   }
 
   /** Whether a unit belongs to this service. */
@@ -222,7 +228,8 @@ export class ServiceReconciler {
     const { generation, spec: { clout } } = state.graph;
     this.#others = new Set([...externalNodesIn(clout).values()].map((each) => each.service));
     this.#runsHere = state.instances.some((each) => each.host === host && each.want === "running");
-    this.#openTo = isOpenToOthers(clout) || isTrustedByOthers(clout)
+    const isPlacedHere = state.instances.some((each) => each.host === host);
+    this.#openTo = isPlacedHere && (isOpenToOthers(clout) || isTrustedByOthers(clout))
       ? [this.#ref.namespace, ...grantedNamespaces(clout)]
       : [];
     hooks.call("onService", state);
