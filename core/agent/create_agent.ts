@@ -13,6 +13,7 @@ import { hostsFeature } from "./features/hosts/mod.ts";
 import type { CreateSocketServer } from "./features/mesh/mesh_sockets.ts";
 import { meshFeature } from "./features/mesh/mod.ts";
 import { recoveryFeature } from "./features/recovery/mod.ts";
+import { referencesFeature } from "./features/references/mod.ts";
 import { securityFeature } from "./features/security/mod.ts";
 import type { HostTrust } from "./features/security/trust/host_trust.ts";
 import { shareFeature } from "./features/share/mod.ts";
@@ -110,6 +111,7 @@ async function assemble(
   const features = [
     // A refused site must end a deploy before the deploy has changed a secret.
     sites,
+    referencesFeature(kernel),
     ...reporting,
     stateMove,
     confinementFeature(kernel, security.status.doctor),

@@ -36,6 +36,7 @@ import { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { HostLoads } from "./runtime/members/host_loads.ts";
 import { StateLocation } from "./runtime/members/state_location.ts";
 import { Pauses } from "./runtime/context/pauses.ts";
+import { invalidateIndexIfOlder } from "./services/references/find_referrers.ts";
 
 /**
  * Startup: opens local and shared storage, claims the host for this machine, starts gossip, and writes the host document.
@@ -97,6 +98,7 @@ export async function enterCluster(
   }
   const hostDocument = store.host(self.host);
   const before = await hostDocument.read();
+  await invalidateIndexIfOlder(store, self.host);
   const heartbeatBefore = await store.heartbeat(self.host);
   const membership = await GossipMembership.start(ports, store, {
     host: self.host,

@@ -56,6 +56,7 @@ const published = {
   "namespace-alerts": { without: "sends the alerts of all namespaces to every receiver" },
   "pinned-images": { without: "starts a container with the image that has its tag on the host" },
   "quotas": { without: "ignores the quotas of namespaces" },
+  "reference-index": { without: "does not index the references of the services that it deploys" },
   "runs": { without: "cannot run operations or workflows", legacy: (host) => host.runs },
   "site-settings": { without: "ignores the settings and wildcard names of sites" },
   "slots": { without: "cannot keep the new replica of a start-first update" },

@@ -121,7 +121,7 @@ export type {
   Store,
 } from "./store.ts";
 export type { Generations, SingleWriterDocument } from "./documents/types.ts";
-export { isSettled } from "./files/change_stamps.ts";
+export { isSettled, staleMsMax } from "./files/change_stamps.ts";
 export type * from "./schemas/confinement.ts";
 export type * from "./schemas/images.ts";
 export type * from "./schemas/mirror.ts";

@@ -32,6 +32,7 @@ import type { PackageFile } from "./packages/package_digest.ts";
 import type { PersistedRunStateSpec, ResultsSpec, RunSpec } from "./schemas/runs.ts";
 import type { FilePart } from "./packages/uploaded_files.ts";
 import type { MaintenanceFiles } from "./shared/maintenance_files.ts";
+import type { ReferenceFiles } from "./shared/reference_files.ts";
 
 /** The shared storage of a cluster. Every operation may throw a `ProblemError` with a `STATE_…` code. */
 export interface Store extends ServiceStore, HostStore, TrustStore {
@@ -52,6 +53,7 @@ export interface Store extends ServiceStore, HostStore, TrustStore {
   readonly runs: RunStore;
   readonly maintenance: MaintenanceFiles;
   readonly mirror: MirrorFiles;
+  readonly references: ReferenceFiles;
 
   readonly audit: AuditLog;
 }

@@ -5,7 +5,7 @@ import { fileNowMs } from "./file_time.ts";
 const settlesMs = 10_000;
 
 /** For this long after a write, a cached directory listing may be stale although the directory's mtime is current. */
-const staleMsMax = 70_000;
+export const staleMsMax = 70_000;
 
 /** The suffix of a stamp that was taken while listings could still be stale. */
 const unsettledSuffix = " unsure";

@@ -12,6 +12,7 @@ import type { PackageRef } from "../schemas/packages.ts";
  *     trusted/<ns>/<service>/nodes.<generation>
  *     audit/<host>.jsonl, <host>+<log>.jsonl
  *     upkeep/<topic>/<name>.<generation>
+ *     upkeep/references/keys/<key>/<ns>~<service>~<generation>~<unique>
  *     sent/sha256-<digest>
  *     chunks/<ns>/<digest>
  *     rescued/<item>~<unique>/…
@@ -19,7 +20,8 @@ import type { PackageRef } from "../schemas/packages.ts";
  *     namespaces/<ns>/service/<name>/service.<generation>, clout.<generation>, observed/<host>.yaml,
  *         reported/<host>.yaml, jobs/<host>.yaml, job.<generation>, kept/<item>/…, runs/<id>.<generation>,
  *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>, relocation.<generation>,
- *         images/index.<generation>, images/image-<unique>/…, images/log-<node>
+ *         images/index.<generation>, images/image-<unique>/…, images/log-<node>,
+ *         references/<generation>~<unique>~<key>
  *     hosts/<host>/host.yaml, heartbeat, listeners.yaml, data.yaml, events.jsonl, wanted.<generation>,
  *         kept-data.yaml, data-counter.yaml, absence.<generation>, machine.<generation>, mirror/sequence.<generation>
  *     hosts/<host>/claims/<kind>/<key>
@@ -68,6 +70,11 @@ export class Layout {
   /** The directory of the maintenance documents for one topic. */
   upkeep(topic: string): string {
     return `${this.root}/upkeep/${topic}`;
+  }
+
+  /** The entries of the reference index, in one directory for each key. */
+  get references(): string {
+    return `${this.upkeep("references")}/keys`;
   }
 
   /** Uploaded large files, which are later linked into packages. */

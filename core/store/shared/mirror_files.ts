@@ -8,13 +8,14 @@ import {
   removeIfThere,
 } from "../files/directories.ts";
 import type { DocumentCache } from "../documents/document_cache.ts";
-import { plainCodec } from "../documents/serialization.ts";
+import { parseDocument, plainCodec } from "../documents/serialization.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { withChecksum } from "../documents/checksum.ts";
 import { replaceFile, temporaryPath } from "../files/temporary_files.ts";
 import type { Generations } from "../documents/types.ts";
 import type { StateDocument } from "../schemas/documents.ts";
 import type { GraphSpec } from "../schemas/services.ts";
+import { graphCodec } from "./graph_codec.ts";
 import { sha256 } from "../files/sha256.ts";
 import {
   LinkedGenerations,
@@ -123,6 +124,10 @@ export class MirrorFiles {
       // Other hosts' copies leave gaps. Only a document with a long history lacks its first generations.
       return found === undefined && generations[0] < generation ? "ahead" : "unrelated";
     });
+  }
+
+  parseGraph({ path, text }: GenerationCopy): GraphSpec {
+    return parseDocument(graphCodec, text, path).spec;
   }
 
   /** Returns the short digest of a generation of a service's graph. */

@@ -7,7 +7,8 @@ import type { Generations } from "../documents/types.ts";
 import type { StateDocument } from "../schemas/documents.ts";
 import type { GraphSpec } from "../schemas/services.ts";
 import type { SeenGenerations } from "../documents/generations.ts";
-import type { Layout } from "../files/layout.ts";
+import { decodeName, type Layout } from "../files/layout.ts";
+import { removeEntriesOf } from "./reference_files.ts";
 
 /** Marks a service directory that was renamed for removal and must be checked again before it is deleted. */
 const asidePrefix = ".removed-";
@@ -73,18 +74,19 @@ export class ServiceRemoval {
   }
 
   /** Completes all interrupted removals in a namespace's service directory. */
-  async sweepAll(above: string): Promise<void> {
+  async sweepAll(namespace: string): Promise<void> {
+    const above = this.#layout.services(namespace);
     for (const name of await this.#context.files.list(above).catch(() => [])) {
-      if (this.isLeftover(name)) await this.sweep(above, name);
+      if (this.isLeftover(name)) await this.sweep(namespace, name);
     }
   }
 
   /** Completes the removal of a directory that was already renamed. */
-  async sweep(above: string, name: string): Promise<void> {
-    const path = `${above}/${name}`;
+  async sweep(namespace: string, name: string): Promise<void> {
+    const path = `${this.#layout.services(namespace)}/${name}`;
     if (name.startsWith(gonePrefix)) return await removeTree(this.#context, path);
     const service = name.slice(asidePrefix.length, name.lastIndexOf("~"));
-    await this.#finish(above, service, path);
+    await this.#finish({ namespace, service: decodeName(service) }, path);
   }
 
   /**
@@ -101,7 +103,7 @@ export class ServiceRemoval {
         // Another host may have completed the removal, and the service may have been recreated since. Leave the new
         // service alone.
         if (removal !== undefined && !await this.#isRemoval(`${path}/clout.${removal}`)) {
-          return await this.sweepAll(above);
+          return await this.sweepAll(ref.namespace);
         }
         // Rename first, so that a partly deleted service is never listed.
         await this.#context.files.rename(path, aside);
@@ -109,7 +111,7 @@ export class ServiceRemoval {
       } catch (error) {
         if (!isFileError(error, "ENOENT")) throw error;
       }
-      await this.sweepAll(above);
+      await this.sweepAll(ref.namespace);
     });
   }
 
@@ -117,15 +119,17 @@ export class ServiceRemoval {
    * Deletes a renamed directory. If the directory turns out to belong to a service that was recreated in the meantime,
    * renames the directory back.
    */
-  async #finish(above: string, service: string, aside: string): Promise<void> {
+  async #finish(ref: ServiceRef, aside: string): Promise<void> {
     const { files } = this.#context;
+    const above = this.#layout.services(ref.namespace);
     try {
       if (await this.#isGone(aside)) {
         await rescueKept(this.#context, this.#layout, `${aside}/kept`);
+        await removeEntriesOf(this.#context, this.#layout, ref, aside);
         const gone = `${above}/${gonePrefix}${uniqueName(this.#context)}`;
         await files.rename(aside, gone);
         await removeTree(this.#context, gone);
-      } else await files.rename(aside, `${above}/${service}`);
+      } else await files.rename(aside, this.#layout.service(ref));
     } catch (error) {
       if (!isFileError(error, "ENOENT")) throw error; // Another host completed the removal.
     }

@@ -54,7 +54,7 @@ export function serviceStore(documents: SharedDocuments, removal: ServiceRemoval
         for (const name of await documents.fileNames(above, { withHidden: true })) {
           // Any reader completes an interrupted removal.
           if (removal.isLeftover(name)) {
-            await removal.sweep(above, name).catch(() => {});
+            await removal.sweep(each, name).catch(() => {});
           } else if (!name.startsWith(".")) {
             found.push({ namespace: each, service: decodeName(name) });
           }

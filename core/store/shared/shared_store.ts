@@ -14,6 +14,7 @@ import { type HandEdit, handEditsIn } from "../documents/hand_edits.ts";
 import { MirrorFiles } from "./mirror_files.ts";
 import { Chunks } from "../packages/chunks.ts";
 import { DirectoryPackages } from "../packages/packages.ts";
+import { ReferenceFiles } from "./reference_files.ts";
 import { RunFiles } from "./run_files.ts";
 import type { Store } from "../store.ts";
 import { MaintenanceFiles } from "./maintenance_files.ts";
@@ -48,6 +49,7 @@ export function sharedStore(context: StoreContext): SharedStore {
     runs: new RunFiles(context, layout, { seen, cache }),
     maintenance: new MaintenanceFiles(context, layout, { seen, cache }),
     mirror: new MirrorFiles(context, layout, { seen, cache }),
+    references: new ReferenceFiles(documents),
     cluster: () => readCluster(context),
 
     async removeService(
@@ -86,7 +88,7 @@ export function sharedStore(context: StoreContext): SharedStore {
         await finishRemovals(context, layout.trustedOf(namespace));
       }
       for (const namespace of await this.namespaces()) {
-        await removal.sweepAll(layout.services(namespace));
+        await removal.sweepAll(namespace);
       }
     },
   };

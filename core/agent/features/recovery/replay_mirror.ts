@@ -12,6 +12,7 @@ import {
   type StateDocument,
 } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
+import { keysOf } from "../../services/references/index_graph.ts";
 import { instancesOf } from "../../services/state/service_state.ts";
 import { lacksFolders, missingFoldersFix } from "./missing_folders.ts";
 
@@ -99,7 +100,10 @@ async function replayEntry(
   await store.mirror.copyInStatus(entry.status);
   // The graph comes last, as in a deploy.
   if (isNewer) {
-    await store.mirror.copyIn(entry.graph, isNumberTaken ? current!.generation + 1 : undefined);
+    const generation = isNumberTaken ? current!.generation + 1 : entry.graph.generation;
+    const { clout } = store.mirror.parseGraph(entry.graph);
+    await store.references.add(ref, keysOf(ref, clout), generation);
+    await store.mirror.copyIn(entry.graph, generation);
   }
   return isNewer;
 }

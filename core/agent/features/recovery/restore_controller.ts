@@ -25,6 +25,7 @@ import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { notifyMaintenanceChange } from "../../runtime/members/peer_requests.ts";
+import { invalidateIndex } from "../../services/references/find_referrers.ts";
 import { trySettleSites } from "../../services/sites/site_claims.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { damagedMirrorFiles } from "./examine_mirror.ts";
@@ -112,6 +113,8 @@ export class RestoreController {
     const damaged = this.skipped = await damagedMirrorFiles(this.context);
     // A host that joins later has no part in the restore.
     if (restore.graphs === undefined || mirror.index.sequence > 0 || damaged.length > 0) {
+      // A backup is not an atomic copy, so its index may not match its graphs.
+      await invalidateIndex(store);
       await publishHost();
       const sequence = await mirror.publishedSequence() ?? 0;
       const services = await replayMirror(this.context, mirror.index, restore, sequence);

@@ -98,6 +98,17 @@ export function writtenNodes(clout: Clout | undefined): ReadonlySet<string> {
   );
 }
 
+/** Returns the explicit host paths of the data directories to which a graph writes, by node. */
+export function writtenDataPaths(clout: Clout): ReadonlyMap<string, string> {
+  const written = writtenNodes(clout);
+  const paths = new Map<string, string>();
+  for (const [id, vertex] of clout.vertexes) {
+    const path = written.has(id) && mayHoldData(vertex) ? vertex.properties.get("path") : undefined;
+    if (typeof path === "string") paths.set(id, path.replace(/(.)\/$/, "$1"));
+  }
+  return paths;
+}
+
 /** Whether one of two paths equals or contains the other. */
 export function overlaps(a: string, b: string): boolean {
   return `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);

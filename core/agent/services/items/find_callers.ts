@@ -9,6 +9,7 @@ import {
   relativeName,
 } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
+import { possibleReferrers, serviceKey } from "../references/find_referrers.ts";
 import { type ExternalCaller, isOpenToConnections } from "../state/open_ports.ts";
 import {
   isAsWanted,
@@ -26,24 +27,15 @@ interface Sources {
   readonly onError?: (error: unknown) => undefined;
 }
 
-/** Lists the other services of this service's namespace, and of the namespaces that have a grant. */
-export async function possibleConsumers(
-  ref: ServiceRef,
-  clout: Clout,
-  store: Pick<Store, "services">,
-): Promise<ServiceRef[]> {
-  const namespaces = [...new Set([ref.namespace, ...grantedNamespaces(clout)])];
-  const services = await mapConcurrently(namespaces, readsMax, (each) => store.services(each));
-  return services.flat().filter((each) => relativeName(each, ref) !== ref.service);
-}
-
-/** Reads the other services that refer to a node of this service. This reads the graph of every possible consumer. */
+/** Reads the other services that refer to a node of this service, in its namespace and in the namespaces that have a grant. */
 export async function readConsumerServices(
   ref: ServiceRef,
   clout: Clout,
   { store, presence, onError }: Sources,
 ): Promise<ServiceState[]> {
-  const others = await possibleConsumers(ref, clout, store);
+  const namespaces = [...new Set([ref.namespace, ...grantedNamespaces(clout)])];
+  const others = (await possibleReferrers(store, [serviceKey(ref)], namespaces))
+    .filter((each) => relativeName(each, ref) !== ref.service);
   const read = async (other: ServiceRef): Promise<ServiceState | undefined> => {
     const graph = await store.graph(other).listed();
     const named = graph ? [...externalNodesIn(graph.spec.clout).values()] : [];

@@ -3,6 +3,7 @@ import type { Clout } from "../../../clout/mod.ts";
 import { isCertificate, isWorkload, readBackups, sitesIn } from "../../../plan/mod.ts";
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
+import { possibleReferrers, secretKey } from "../references/find_referrers.ts";
 import { runAsOf } from "../users/run_as.ts";
 import { inheritableVariable, textAround } from "./secret_values.ts";
 
@@ -126,12 +127,10 @@ function secretCommandOf(clout: Clout, id: string, secret: string): string | und
 }
 
 /** Returns the services that read a secret. */
-export async function usersOfSecret(
-  { namespace, name }: SecretRef,
-  store: Pick<Store, "services" | "graph">,
-): Promise<ServiceRef[]> {
+export async function usersOfSecret(secret: SecretRef, store: Store): Promise<ServiceRef[]> {
+  const { namespace, name } = secret;
   const users: ServiceRef[] = [];
-  for (const ref of await store.services(namespace)) {
+  for (const ref of await possibleReferrers(store, [secretKey(secret)], [namespace])) {
     const graph = await store.graph(ref).listed();
     if (graph && secretsNamedIn(graph.spec.clout).has(name)) users.push(ref);
   }

@@ -1,5 +1,5 @@
 import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
-import { certificatesIn, offeredAccounts, usageByHost } from "../../../plan/mod.ts";
+import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { activeUsesOf } from "../items/broken_connections.ts";
@@ -139,7 +139,6 @@ function summaryOf(state: ServiceState): ServiceSummary {
   const metrics = metricsPorts(state);
   const certificates = certificatesIn(graph?.spec.clout);
   const uses = activeUsesOf(state);
-  const passwords = offeredAccounts(graph?.spec.clout).flatMap(({ secret }) => secret ?? []);
   return {
     view: viewService(state),
     hosts,
@@ -147,7 +146,6 @@ function summaryOf(state: ServiceState): ServiceSummary {
     ...(metrics.length > 0 && { metrics }),
     ...(certificates.length > 0 && { certificates }),
     ...(uses.length > 0 && { uses }),
-    ...(passwords.length > 0 && { passwords }),
   };
 }
 

@@ -75,6 +75,4 @@ export interface ServiceSummary {
   readonly certificates?: readonly NamedCertificate[];
   /** The nodes and accounts of other services that running instances use. */
   readonly uses?: readonly ExternalUse[];
-  /** The names of the secrets that are passwords of offered accounts. */
-  readonly passwords?: readonly string[];
 }

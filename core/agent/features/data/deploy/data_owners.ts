@@ -8,10 +8,14 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
-import { type Instance, mayHoldData } from "../../../../plan/mod.ts";
+import type { Instance } from "../../../../plan/mod.ts";
 import { skipDamaged, type Store } from "../../../../store/mod.ts";
 import type { PlannedGeneration } from "../../../engine/deploy_hooks.ts";
-import { listKept, overlaps, writtenNodes } from "../../../services/data/kept_data.ts";
+import { listKept, overlaps, writtenDataPaths } from "../../../services/data/kept_data.ts";
+import {
+  overlappingPathKeys,
+  possibleReferrers,
+} from "../../../services/references/find_referrers.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 
 const readsMax = 16;
@@ -29,7 +33,9 @@ export async function sharedPathWarnings(
 ): Promise<Problem[]> {
   const own = writtenPaths(ref, clout, instances);
   if (own.length === 0) return [];
-  const deployed = await mapConcurrently(await store.services(), readsMax, async (other) => {
+  const keys = new Set(own.flatMap(({ path }) => overlappingPathKeys(path)));
+  const candidates = await possibleReferrers(store, [...keys]);
+  const deployed = await mapConcurrently(candidates, readsMax, async (other) => {
     // A damaged service must not block the deploys of other services.
     const graph = await store.graph(other).listed().catch(skipDamaged);
     return graph ? writtenPaths(other, graph.spec.clout, instancesOf(graph)) : [];
@@ -61,16 +67,9 @@ function writtenPaths(
   clout: Clout,
   instances: readonly Instance[],
 ): (WrittenPath & { readonly subject: string })[] {
-  const written = writtenNodes(clout);
+  const paths = writtenDataPaths(clout);
   return instances.flatMap((each) => {
-    const isWritten = each.want !== "absent" && written.has(each.vertex) &&
-      mayHoldData(clout.vertexes.get(each.vertex)!);
-    const path = isWritten ? pathOf(clout, each) : undefined;
+    const path = each.want === "absent" ? undefined : paths.get(each.vertex);
     return path === undefined ? [] : { ref, host: each.host, path, subject: each.vertex };
   });
-}
-
-function pathOf({ vertexes }: Clout, { vertex }: Instance): string | undefined {
-  const path = vertexes.get(vertex)?.properties.get("path");
-  return typeof path === "string" ? path.replace(/(.)\/$/, "$1") : undefined;
 }

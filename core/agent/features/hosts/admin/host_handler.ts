@@ -37,6 +37,7 @@ import { findHost, listHosts } from "./list_hosts.ts";
 import { heartbeatChanges } from "../enrollment/host_identity.ts";
 import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
 import type { HostAnswer, HostChange, HostDetail, HostView } from "./views.ts";
+import { invalidateIndexIfOlder } from "../../../services/references/find_referrers.ts";
 
 /** A host counts as dead if its heartbeat, which is written every two seconds, does not change for this long. */
 const heartbeatTimeoutMs = 7_000;
@@ -173,6 +174,7 @@ export class HostHandler {
     if (states.length > 0) refuseUsed(host, states, await this.#findStuckService(id, states));
     await this.#checkHostIsDead(id, hostName, `remove host "${hostName}"`);
     const unfinished = await this.parts.evict(id);
+    await invalidateIndexIfOlder(this.kernel.store, id);
     await this.kernel.store.removeHost(id);
     const why = unfinished && `${unfinished.what}. ${unfinished.fix}`;
     await this.kernel.recorder.record({ type: "host-removed", by, data: { host: hostName, why } });

@@ -48,6 +48,8 @@ export async function seedCluster(
   }
   const { name } = seed;
   const store = interrupted ?? await createCluster(storeOptions, { name, mode: options.mode, id });
+  // A new cluster has no graphs to index.
+  if (!interrupted) await store.references.status().write({ isComplete: true }, 0);
   await registerBuiltIn(store, embedded);
   return { cluster: await store.cluster(), host };
 }

@@ -5,6 +5,7 @@ import { sitesIn } from "../../../../plan/mod.ts";
 import { type SecretRef, skipDamaged, type Store } from "../../../../store/mod.ts";
 import type { ValidatedDraft } from "../../../engine/deploy_hooks.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
+import { possibleReferrers, secretKey } from "../../../services/references/find_referrers.ts";
 import { type SiteSecretUse, siteSecretUses } from "../../../services/sites/site_secret_uses.ts";
 import { type OpenSecret, parseSiteSecret, unusableSecret } from "./secret_value.ts";
 
@@ -38,7 +39,7 @@ export async function siteUsesOf(
   { namespace, name }: SecretRef,
 ): Promise<SiteSecretUse[]> {
   const uses: SiteSecretUse[] = [];
-  for (const ref of await store.services(namespace)) {
+  for (const ref of await possibleReferrers(store, [secretKey({ namespace, name })], [namespace])) {
     const graph = await store.graph(ref).listed().catch(skipDamaged);
     uses.push(...usesIn(graph?.spec.clout).filter(({ secret }) => secret === name));
   }

@@ -5,15 +5,17 @@ import {
   type Grant,
   ProblemError,
 } from "../../../../base/mod.ts";
+import { offeredAccounts } from "../../../../plan/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
 import { comparePasswords } from "../../../engine/deploy/accounts.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { StatusNotes } from "../../../engine/feature.ts";
 import { readConsumerServices } from "../../../services/items/find_callers.ts";
+import { possibleReferrers, secretKey } from "../../../services/references/find_referrers.ts";
 import { allAlive, type ServiceState } from "../../../services/state/service_state.ts";
 import type { SecretView } from "./views.ts";
 
-type Context = Pick<EngineContext, "hooks" | "logger" | "store" | "summaries">;
+type Context = Pick<EngineContext, "hooks" | "logger" | "store">;
 type Client = NonNullable<SecretView["clients"]>[number];
 
 /** Adds the clients to the views of secrets. Unreadable state only omits the clients, because a secret must remain settable. */
@@ -46,11 +48,13 @@ async function findClients(
   namespace: string,
   names: ReadonlySet<string>,
 ): Promise<Map<string, Client[]>> {
-  const { store, summaries } = context;
+  const { store } = context;
   const clients = new Map<string, ServiceState>();
-  for (const { view: { ref }, passwords } of await summaries.all(namespace)) {
-    const graph = passwords?.some((name) => names.has(name)) && await store.graph(ref).listed();
-    if (!graph) continue;
+  const keys = [...names].map((name) => secretKey({ namespace, name }));
+  for (const ref of await possibleReferrers(store, keys, [namespace])) {
+    const graph = await store.graph(ref).listed();
+    const accounts = offeredAccounts(graph?.spec.clout);
+    if (!graph || !accounts.some(({ secret }) => secret && names.has(secret))) continue;
     const sources = { store, presence: allAlive, onError: skipDamaged };
     for (const state of await readConsumerServices(ref, graph.spec.clout, sources)) {
       clients.set(formatServiceRef(state.ref), state);
