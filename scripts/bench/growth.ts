@@ -101,7 +101,7 @@ async function startPair(isShort: boolean): Promise<Pair> {
   const agents: BenchAgent[] = [];
   try {
     for (const count of [few, isShort ? manyShort : many]) {
-      const agent = await BenchAgent.start({ madeFilesOnly: true });
+      const agent = await BenchAgent.start({ onlyRunning: [] });
       agents.push(agent);
       await fill(agent, count);
     }
@@ -118,7 +118,8 @@ async function fill(agent: BenchAgent, count: number): Promise<void> {
   const path = { namespace: "default", name: "s0" };
   const { generation } = await agent.client.call("stop", { path, body: {} });
   await agent.settled("s0", generation);
-  const copies = Array.from({ length: count - 1 }, (_, index) => `s${index + 1}`);
-  await agent.restart(() => copyService(agent.directory, "s0", copies));
+  const copies = Array.from({ length: count - 1 }, (_, index) => ({ s0: `s${index + 1}` }));
+  const folders = [`${agent.directory}/state`, `${agent.directory}/var`];
+  await agent.restart(() => copyService(folders, ["s0"], copies));
   await untilQuiet(agent.pid); // Waits until the agent has reconciled all services.
 }

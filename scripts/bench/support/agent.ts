@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { BenchClient } from "./client.ts";
 import { registerCleanup } from "../runner/cleanup.ts";
 import { must } from "../../../tests/lab/command.ts";
@@ -52,10 +53,10 @@ export const markAndSleep = ': > "$MARK/$$"; exec sleep 100000';
 
 export interface BenchAgentOptions {
   /**
-   * Set if the services only create files in the agent's directory. Cleanup then removes the directory without deleting
-   * each service.
+   * The only services that may have processes, in the order of their deletion. Cleanup then deletes only these services, and removes
+   * the files of the other services with the agent's directory.
    */
-  readonly madeFilesOnly?: boolean;
+  readonly onlyRunning?: readonly string[];
   /** The command that starts Khutulun. Defaults to the bundle, which is the program inside the executable. */
   readonly program?: readonly string[];
   /** The token of the cluster to join. By default, the agent creates a cluster. */
@@ -140,7 +141,13 @@ export class BenchAgent extends BenchClient {
   async #end(): Promise<void> {
     this.#isClosing = true;
     try {
-      if (!this.#options.madeFilesOnly) await this.removeAll();
+      const { onlyRunning } = this.#options;
+      if (onlyRunning === undefined) await this.removeAll();
+      for (const service of onlyRunning ?? []) {
+        if (existsSync(`${this.directory}/state/namespaces/default/service/${service}`)) {
+          await this.remove(service);
+        }
+      }
     } finally {
       this.client.close();
       try {

@@ -1,20 +1,29 @@
 /**
- * Clones a settled service under new names by copying its files in shared storage and on the host. Deploying each copy
- * would take minutes. The agent must be stopped.
+ * Clones a settled service under new names by copying its files. Deploying each copy would take minutes. The agent must be stopped.
  *
- * @param directory The agent's `--root` directory.
+ * @param folders The folders to search: shared storage, and for copies on the same host, the agent's own folder.
+ * @param names The words, such as the service's name, that identify the paths of the service's files.
+ * @param copies For each copy, maps the words in the paths and texts to their replacements.
  */
-export function copyService(directory: string, service: string, copies: readonly string[]): void {
-  const word = new RegExp(`(?<![a-z0-9-])${service}(?![a-z0-9-])`, "g");
-  const files = [...filesBelow(`${directory}/state`), ...filesBelow(`${directory}/var`)]
-    .filter((path) => path.slice(directory.length).search(word) >= 0 && !path.endsWith(".lock"))
-    .map((path) => ({ path, text: Deno.readTextFileSync(path) }));
+export function copyService(
+  folders: readonly string[],
+  names: readonly string[],
+  copies: readonly Readonly<Record<string, string>>[],
+): void {
+  const [identifying, replaced] = [names, Object.keys(copies[0])].map((words) =>
+    new RegExp(`(?<![a-z0-9-])(${words.map(RegExp.escape).join("|")})(?![a-z0-9-])`, "g")
+  );
+  const files = folders.flatMap((folder) =>
+    filesBelow(folder).map((path) => ({ folder, path: path.slice(folder.length) }))
+  ).filter(({ path }) => path.search(identifying) >= 0 && !path.endsWith(".lock"))
+    .map((file) => ({ ...file, text: Deno.readTextFileSync(file.folder + file.path) }));
   for (const copy of copies) {
-    for (const { path, text } of files) {
-      const to = directory + path.slice(directory.length).replace(word, copy);
+    const renamed = (text: string): string => text.replace(replaced, (word) => copy[word]);
+    for (const { folder, path, text } of files) {
+      const to = folder + renamed(path);
       Deno.mkdirSync(to.slice(0, to.lastIndexOf("/")), { recursive: true });
       // Remove the digest, because the original's digest would mark the copy as manually edited.
-      Deno.writeTextFileSync(to, text.replace(word, copy).replace(/^digest: .*\n/m, ""));
+      Deno.writeTextFileSync(to, renamed(text).replace(/^digest: .*\n/m, ""));
     }
   }
 }
