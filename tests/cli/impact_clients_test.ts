@@ -179,3 +179,20 @@ Deno.test("a client cannot be deployed under the name of its own server", () =>
     const command = `${clientDeploy(cli, "db")} --confirm`;
     match(await refusalOf(cli, command, "AGENT_ACCOUNT"), /client of "db" under the name "db"/);
   }));
+
+Deno.test("a list of subnets in open_to locks out the containers of the server's own host", () =>
+  withImpactHost(async (cli) => {
+    const update = (openTo) => {
+      cli.files["db.yaml"] = accountServer.replace(
+        "{ port: { $get_input: port }",
+        `$&, open_to: [${openTo}]`,
+      );
+      return "service deploy db db.yaml --no-wait";
+    };
+    await cli.succeed(clientDeploy(cli, "shop"));
+    match(
+      await refusalOf(cli, update("10.0.5.0/24"), used),
+      /no longer admits containers on host "alpha"/,
+    );
+    await cli.succeed(update("connections, 10.0.5.0/24"));
+  }));

@@ -14,6 +14,9 @@ import { isAdmitted } from "./subnet_lists.ts";
 type Provisions = ReadonlyMap<string, Provision>;
 type Effect = Pick<Consequence, "level" | "message"> & Partial<Pick<Consequence, "kind">>;
 
+/** An address in each of podman's default ranges. */
+const containerAddresses = ["10.88.0.2", "10.89.0.2"];
+
 const confirmFix = "To make the change anyway, repeat the command with --confirm";
 
 export function dependencyImpact(
@@ -62,7 +65,9 @@ function effectOn(
     pairs.some(({ old, next }) => admits(old, source) && !admits(next!, source))
   );
   if (blocked) {
-    const why = `whose port no longer admits host "${blocked.host}"`;
+    const why = `whose port no longer admits ${
+      blocked.isContainer ? "containers on " : ""
+    }host "${blocked.host}"`;
     return { level: "harm", message: `${client} loses ${object}, ${why}` };
   }
   const pause = pairs.find(({ old, next }) => !old.pause && next!.pause)?.next?.pause;
@@ -85,11 +90,14 @@ function effectOn(
 /** A client with an unknown address counts as admitted. */
 function admits(
   { firewall }: Provision,
-  { address, host }: Required<Need>["sources"][number],
+  { address, host, isContainer }: Required<Need>["sources"][number],
 ): boolean {
-  if (firewall === undefined || address === undefined || firewall.hosts.includes(host)) return true;
-  return firewall.openTo.some((each) => ["all", "cluster", "connections"].includes(each)) ||
-    isAdmitted(address, firewall.openTo);
+  if (firewall === undefined || address === undefined) return true;
+  const { hosts, openTo } = firewall;
+  if (openTo.some((each) => ["all", "cluster", "connections"].includes(each))) return true;
+  if (!hosts.includes(host)) return isAdmitted(address, openTo);
+  // A container on the port's own host connects from its own address.
+  return !isContainer || containerAddresses.some((each) => isAdmitted(each, openTo));
 }
 
 function describeNeed(need: Need, viewpoint: Viewpoint): string {

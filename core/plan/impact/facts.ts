@@ -105,7 +105,11 @@ export interface Need {
   readonly why?: string;
   readonly sites?: readonly string[];
   /** The hosts from which the client connects. */
-  readonly sources?: readonly { readonly host: string; readonly address?: string }[];
+  readonly sources?: readonly {
+    readonly host: string;
+    readonly address?: string;
+    readonly isContainer?: boolean;
+  }[];
   /** The client has the server's address in its settings, so the client restarts if the address changes. */
   readonly readsAddress?: boolean;
   /** The replicas whose restart interrupts the client, because the client cannot switch to another replica. */

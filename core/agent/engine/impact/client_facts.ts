@@ -8,10 +8,12 @@ import {
   type FactsChange,
   isOpenToServices,
   type Need,
+  outermost,
   type Provision,
   relativeName,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
 import { isDamaged } from "../../../store/mod.ts";
 import { readConsumerServices } from "../../services/items/find_callers.ts";
 import { readsRelationship, whyNotDrained } from "../../services/items/replica_clients.ts";
@@ -133,6 +135,7 @@ function needsOf(state: ServiceState, server: ServiceRef, version: PlacedGraph):
     const keys = [serviceKey, serverKey(node)];
     const connections = connectionsTo(clout, id).map(([source, edge]): Need => {
       const port = edge.properties.get("port_name");
+      const isContainer = hasOwnNetwork(outermost(clout, source));
       const target = version.clout.vertexes.values().find((each) => each.name === node);
       const isBound = target && whyNotDrained(source, edge, { ...target, name: "" }) === "address";
       return {
@@ -140,7 +143,7 @@ function needsOf(state: ServiceState, server: ServiceRef, version: PlacedGraph):
         kind: "server",
         keys: [...keys, portKey(node, String(port ?? ""), targetsAllReplicas(edge))],
         sources: state.instances.filter((it) => it.vertex === source.id && it.want !== "absent")
-          .map(({ host }) => ({ host, address: state.addressOf?.(host) })),
+          .map(({ host }) => ({ host, address: state.addressOf?.(host), isContainer })),
         readsAddress: readsRelationship(source.properties, edge),
         boundTo: isBound ? targetedReplicas(version, node, edge).map((each) => each.id) : [],
       };
@@ -152,6 +155,12 @@ function needsOf(state: ServiceState, server: ServiceRef, version: PlacedGraph):
       ...connections.length > 0 ? connections : [{ ...common, kind: "server", keys } as const],
     ];
   });
+}
+
+function hasOwnNetwork(vertex: Vertex): boolean {
+  const given = vertex.properties.get("podman_arguments");
+  const usesHost = Array.isArray(given) && /--net(work)?[= ]host\b/.test(given.join(" "));
+  return hasTrait(vertex, "isolated") && !usesHost;
 }
 
 function connectionsTo({ vertexes }: Clout, target: string): (readonly [Vertex, Edge])[] {
