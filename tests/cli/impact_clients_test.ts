@@ -196,3 +196,13 @@ Deno.test("a list of subnets in open_to locks out the containers of the server's
     );
     await cli.succeed(update("connections, 10.0.5.0/24"));
   }));
+
+Deno.test("another URL of an account in use is a warning", () =>
+  withClient(async (cli) => {
+    const command = "service update db -i url=sql://{password}@{endpoint}/two";
+    match(
+      (await cli.succeed(command)).stderr,
+      /^Warning: Service "shop" keeps the old URL of the account "shop"/m,
+    );
+    deepEqual(await impactOf(cli, "service rollback db"), []);
+  }));

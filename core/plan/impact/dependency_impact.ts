@@ -73,6 +73,11 @@ function effectOn(
   const pause = pairs.find(({ old, next }) => !old.pause && next!.pause)?.next?.pause;
   if (pause) return { level: "warning", message: `${client} depends on ${object}, which ${pause}` };
   if (pairs.every(({ old, next }) => old.value === next!.value)) return undefined;
+  if (need.copiesUrl) {
+    const message =
+      `${client} keeps the old URL of ${object} until its next deploy, and may fail with it`;
+    return { level: "warning", message };
+  }
   if (need.kind === "account") {
     return { level: "harm", message: `${client} loses ${object}, whose password changes` };
   }

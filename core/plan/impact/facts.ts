@@ -104,6 +104,8 @@ export interface Need {
   /** The origin of a secret, for a need without a client. */
   readonly why?: string;
   readonly sites?: readonly string[];
+  /** The keys are those of the account's URL, of which the client has a copy. */
+  readonly copiesUrl?: boolean;
   /** The hosts from which the client connects. */
   readonly sources?: readonly {
     readonly host: string;

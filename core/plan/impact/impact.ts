@@ -60,7 +60,9 @@ export function computeImpact({ facts, rollout, ...viewpoint }: ImpactInput): Im
 /** A client that loses its account need not be listed again for the account's server. */
 function withoutLostServersOfAccounts(all: readonly Consequence[]): Consequence[] {
   const keyOf = ({ account, client, node }: Consequence): string => `${client} ${node} ${account}`;
-  const lost = new Set(all.filter(({ kind }) => kind === "account").map(keyOf));
+  const lost = new Set(
+    all.filter(({ kind, level }) => kind === "account" && level === "harm").map(keyOf),
+  );
   return all.filter((each) => each.kind !== "server" || !lost.has(keyOf(each)));
 }
 

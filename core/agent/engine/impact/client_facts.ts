@@ -8,6 +8,7 @@ import {
   type FactsChange,
   isOpenToServices,
   type Need,
+  offeredAccounts,
   outermost,
   type Provision,
   relativeName,
@@ -30,6 +31,7 @@ import {
   provisionsOf,
   serverKey,
   serviceKey,
+  urlKey,
 } from "./server_provisions.ts";
 
 export async function clientFacts(
@@ -76,7 +78,7 @@ async function passwordNeedsOf(
     .filter((each) => !each.isOutdated && sameJson(each.server, server))
     .map(({ account }) => account);
   return needs.filter((it) =>
-    it.kind === "account" && it.client === client && current.includes(it.account!)
+    it.kind === "account" && !it.copiesUrl && it.client === client && current.includes(it.account!)
   ).map((each) => ({ ...each, keys: [...each.keys, passwordKey(each.account!)] }));
 }
 
@@ -151,10 +153,27 @@ function needsOf(state: ServiceState, server: ServiceRef, version: PlacedGraph):
     return [
       ...account === undefined
         ? []
-        : [{ ...common, kind: "account", keys: [accountKey(account, client.namespace)] } as const],
+        : accountNeeds(common, account, clout.vertexes.get(id)!, version),
       ...connections.length > 0 ? connections : [{ ...common, kind: "server", keys } as const],
     ];
   });
+}
+
+function accountNeeds(
+  common: Pick<Need, "account" | "node"> & Required<Pick<Need, "client">>,
+  account: string,
+  { properties }: Vertex,
+  { clout }: PlacedGraph,
+): Need[] {
+  const need: Need = {
+    ...common,
+    kind: "account",
+    keys: [accountKey(account, common.client.namespace)],
+  };
+  const isCurrent = offeredAccounts(clout).some((it) =>
+    it.name === account && it.url === properties.get("url")
+  );
+  return isCurrent ? [need, { ...need, keys: [urlKey(account)], copiesUrl: true }] : [need];
 }
 
 function hasOwnNetwork(vertex: Vertex): boolean {

@@ -22,9 +22,10 @@ export function provisionsOf({ namespace }: ServiceRef, version: PlacedGraph): P
   return [
     { key: serviceKey },
     ...[...new Set(open.map(({ name }) => name))].flatMap((it) => serverProvisions(version, it)),
-    ...offeredAccounts(version.clout).flatMap(({ grants, name, secret }) => [
+    ...offeredAccounts(version.clout).flatMap(({ grants, name, secret, url }) => [
       ...[namespace, ...grants].map((each) => ({ key: accountKey(name, each) })),
       { key: passwordKey(name), value: secret },
+      { key: urlKey(name), value: url },
     ]),
   ];
 }
@@ -87,4 +88,8 @@ export function passwordKey(account: string): string {
 
 export function isPasswordKey(key: string): boolean {
   return key.startsWith("password ");
+}
+
+export function urlKey(account: string): string {
+  return `url ${account}`;
 }
