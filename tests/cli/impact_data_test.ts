@@ -146,3 +146,37 @@ service_template:
     for (const name of ["api", "worker"]) await cli.succeed(deploy(name));
     match(await refusalOf(cli, "service rollback app", "PLAN_DATA_EMPTY"), /api-0 of "app"/);
   }));
+
+Deno.test("the impact of a deletion says whether the data is deleted", () =>
+  withImpactHost(async (cli) => {
+    await cli.succeed(mounting(cli, ["store:/data"]));
+    const fateOf = async (options) => (await impactOf(cli, `service delete app${options}`)).join();
+    // A named volume survives --purge.
+    for (const options of ["", " --purge"]) {
+      match(await fateOf(options), /no program uses the data in store-0/);
+    }
+    match(
+      await fateOf(" --volumes"),
+      /^warning: web-0 is removed, and the data in store-0 .* is deleted$/,
+    );
+  }));
+
+Deno.test("data that becomes scratch is a warning, once", () =>
+  withImpactHost(async (cli) => {
+    const deploy = (content, image) => {
+      cli.files["app.yaml"] = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: org.khutulun:1.1 }]
+service_template:
+  node_templates:
+    files: { type: Directory, properties: { content: ${content} } }
+    web: { type: Container, properties: { image: "example.org/${image}" }, requirements: [{ directory: files }] }
+`;
+      return cli.succeed("service deploy app app.yaml");
+    };
+    await deploy("data", "web:1");
+    match(
+      (await deploy("scratch", "web:1")).stderr,
+      /^Warning: The data of "files" becomes scratch/m,
+    );
+    doesNotMatch((await deploy("scratch", "web:2")).stderr, /becomes scratch/);
+  }));

@@ -44,6 +44,8 @@ export interface AssessedChange extends Pick<ValidatedDraft, "state" | "secrets"
   readonly after?: PlacedGraph;
   /** See `ValidatedDraft`. */
   readonly isRequested?: boolean;
+  /** The directory instances whose data a deletion purges. */
+  readonly purged?: ReadonlySet<string>;
   /** The programs keep running without Khutulun. */
   readonly isEject?: boolean;
   /** The services that are deleted together with this service, whose sites and needs therefore end too. */

@@ -30,7 +30,7 @@ export function dataImpact(before: Facts, after: Facts, viewpoint: Viewpoint): C
     const losses = comparison.lossesOf(old);
     if (losses.length > 0) return losses.map((each) => lossEntry(old, each, after, viewpoint));
     if (comparison.isAbandoned(old)) abandoned.push(old);
-    return comparison.hiddenParts(old);
+    return [...comparison.hiddenParts(old), ...comparison.endOfProtection(old)];
   });
   return [...found, ...Map.groupBy(abandoned, ({ vertex }) => vertex).values().map(abandonedEntry)];
 }
@@ -82,6 +82,13 @@ class DataComparison {
           path: each.path,
         }));
     });
+  }
+
+  endOfProtection(old: DirectoryFact): Consequence[] {
+    if (old.isScratch || !this.#holdersOf(old).some(({ isScratch }) => isScratch)) return [];
+    const message =
+      `The data of "${old.vertex}" becomes scratch, so a move or a removal deletes it`;
+    return [{ level: "warning", kind: "data", message }];
   }
 
   #holdersOf({ data }: DirectoryFact): readonly DirectoryFact[] {
@@ -220,6 +227,8 @@ function abandonedEntry(directories: readonly DirectoryFact[]): Consequence {
     ? describeData(directories[0])
     : formatNames(directories.map(({ id }) => id));
   const removed = `${formatNames([...users])} ${users.size === 1 ? "is" : "are"} removed`;
-  const message = `${removed}, and no program uses the data in ${data} any more`;
+  const message = directories.some(({ isPurged }) => isPurged)
+    ? `${removed}, and the data in ${data} is deleted`
+    : `${removed}, and no program uses the data in ${data} any more`;
   return { level: "warning", kind: "data", message };
 }

@@ -44,6 +44,10 @@ export interface DirectoryFact {
   readonly users: readonly DirectoryUser[];
   /** Identifies the data in the directory. After a change, the list is empty if the directory has none of the earlier data. */
   readonly data: readonly string[];
+  /** Its files are deleted when its instance moves or is removed. */
+  readonly isScratch?: boolean;
+  /** Before a change: the change deletes the data, and does not set it aside. */
+  readonly isPurged?: boolean;
   /** Before a change: the path of the data on its host, if known. */
   readonly location?: string;
   /** Before a change: the parts of the problem that reports the loss of this data, if they differ from the default. */

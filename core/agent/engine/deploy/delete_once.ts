@@ -7,7 +7,7 @@ import {
   requireCapability,
   sameJson,
 } from "../../../base/mod.ts";
-import { planService } from "../../../plan/mod.ts";
+import { type HostPlan, planService, removedDirectories } from "../../../plan/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
@@ -53,18 +53,6 @@ export async function deleteOnce(
     await store.removeService(ref, state.graph);
     return { generation, changed: true, problems: [] };
   }
-  const redactor = await inputRedactor(store, state);
-  const [assessment, ...ofChildren] = await assessDeletion(context, state, deletion);
-  const harms = redactor.view([assessment, ...ofChildren].flatMap((each) => each.problems));
-  if (hasErrors(harms)) {
-    // `apply` passes on no confirmation to the deletion of a server.
-    const command = `khutulun ${ejects ? "eject" : "service delete"} ${
-      formatServiceRef(ref)
-    } --confirm`;
-    const fix = `Change or delete those services first, or confirm: ${command}`;
-    const problems = harms.map((it) => it.code === "AGENT_SERVICE_USED" ? { ...it, fix } : it);
-    return { generation, changed: false, problems };
-  }
   for (const host of deletion.volumes ? new Set(heldData(state).map(({ host }) => host)) : []) {
     const spec = await store.host(host).read();
     if (spec) {
@@ -97,6 +85,18 @@ export async function deleteOnce(
     return unchangedAnswer(state, deletion);
   }
   const hosts = isEjected ? [] : await drafter.removalPlans(state, instances);
+  const redactor = await inputRedactor(store, state);
+  const [assessment, ...ofChildren] = await assessDeletion(context, state, deletion, hosts);
+  const harms = redactor.view([assessment, ...ofChildren].flatMap((each) => each.problems));
+  if (hasErrors(harms)) {
+    // `apply` passes on no confirmation to the deletion of a server.
+    const command = `khutulun ${ejects ? "eject" : "service delete"} ${
+      formatServiceRef(ref)
+    } --confirm`;
+    const fix = `Change or delete those services first, or confirm: ${command}`;
+    const problems = harms.map((it) => it.code === "AGENT_SERVICE_USED" ? { ...it, fix } : it);
+    return { generation, changed: false, problems };
+  }
   // An error would mean a refusal. A host that cannot plan its removal must not block the deletion, and retries.
   const problems = [...harms, ...service.problems, ...hosts.flatMap((each) => each.problems)]
     .map((each): Problem => ({ ...each, severity: "warning" }));
@@ -144,15 +144,27 @@ async function assessDeletion(
   context: EngineContext,
   state: ServiceState,
   { confirm, dryRun, ejects: isEject, isProposed, viewer }: Deletion,
+  hosts: readonly HostPlan[],
 ): Promise<Assessment[]> {
   const family = [state, ...await descendantsOf(context, state)];
   const leaving = family.map(({ ref }) => ref);
+  const purged = new Set(
+    hosts.flatMap(({ steps }) => steps).filter((step) =>
+      removedDirectories(step).length > 0 && !("remove" in step.do && step.do.remove.aside)
+    ).map(({ item }) => item),
+  );
   const assess = (harms: HarmPolicy): Promise<Assessment[]> =>
     mapConcurrently(
       family,
       readsMax,
       (each) =>
-        Assessment.of(context, { state: each, secrets: [], isEject, leaving }, { harms, viewer }),
+        Assessment.of(context, {
+          state: each,
+          secrets: [],
+          isEject,
+          leaving,
+          ...(each === state && { purged }),
+        }, { harms, viewer }),
     );
   if (!confirm && (!dryRun || isProposed)) return await assess("refuse");
   const allowed = await assess("allow");

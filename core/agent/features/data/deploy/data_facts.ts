@@ -14,7 +14,6 @@ import type { AssessedChange } from "../../../engine/deploy_hooks.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { heldData } from "../../../services/data/held_data.ts";
 import { returningData } from "../../../services/data/kept_data.ts";
-import type { ServiceState } from "../../../services/state/service_state.ts";
 import { instanceKey } from "../../../services/state/wiring.ts";
 import { type DataFacts, placedDirectories, type PlacedDirectory } from "./directory_facts.ts";
 import { idleDataFacts } from "./idle_data.ts";
@@ -37,7 +36,7 @@ export async function dataFacts(
     ? { moved: new Set<string>() }
     : await sharedDataFacts(context, change);
   const used = before && !isSameGraph
-    ? usedDataFacts(state, placedDirectories(before), planned, shared.moved)
+    ? usedDataFacts(change, placedDirectories(before), planned, shared.moved)
     : {};
   const kinds: DataFacts[] = [
     used,
@@ -66,7 +65,7 @@ function isDirectoryOf(
 
 /** Describes the data that the current instances use, except that of the nodes in `excluded`. */
 function usedDataFacts(
-  state: ServiceState,
+  { purged, state }: AssessedChange,
   current: readonly PlacedDirectory[],
   planned: readonly PlacedDirectory[],
   excluded: ReadonlySet<string>,
@@ -97,6 +96,7 @@ function usedDataFacts(
   const directories = before.map((each): DirectoryFact => ({
     ...each,
     data: [instanceKey(each)],
+    isPurged: purged?.has(each.id),
     location: state.observed.get(each.host)?.holds?.find((it) => it.directory.id === each.id)?.path,
   }));
   const keys = new Map<PlacedDirectory, string[]>();

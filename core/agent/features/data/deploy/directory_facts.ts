@@ -1,6 +1,7 @@
 /** Describes the directories of a graph, with the path at which each program finds them. */
 import { Call, type Clout, type Edge, hasType, type Value } from "../../../../clout/mod.ts";
 import {
+  contentKind,
   type DirectoryFact,
   type DirectoryUser,
   type FactsChange,
@@ -41,7 +42,8 @@ export function placedDirectories({ clout, instances }: PlacedGraph): PlacedDire
       .map(({ edge, source }) => directoryUser(clout, source.id, source.vertex, edge));
     if (users.length === 0) return [];
     const place = node.properties.get(mountedType(node) === undefined ? "path" : "source");
-    return [{ id, vertex, index, host, users, mayHoldData: mayHoldData(node), place }];
+    const isScratch = contentKind(node.properties.get("content")) === "scratch";
+    return [{ id, vertex, index, host, users, isScratch, mayHoldData: mayHoldData(node), place }];
   });
 }
 
