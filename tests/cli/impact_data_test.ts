@@ -91,6 +91,14 @@ Deno.test("the end of scheduled backups is a warning", () =>
     deepEqual(await dataImpactOf(cli, mounting(cli, ["store:/data"])), [
       'warning: The scheduled backups of "store" end',
     ]);
+    deepEqual(await impactOf(cli, "service scale app web=0"), [
+      "warning: web has no replica any more",
+      'warning: The scheduled backups of "store" end',
+    ]);
+    backup["x-khutulun"].backup.to = "/var/backups";
+    deepEqual(await dataImpactOf(cli, mounting(cli, ["store:/data"], backup)), [
+      'warning: The scheduled backups of "store" no longer go to the same destination',
+    ]);
   }));
 
 Deno.test("an automatic rollback is not blocked by a harm, and leaves an event", () =>

@@ -34,11 +34,10 @@ export function downtimeImpact(
   viewpoint: Viewpoint,
 ): Consequence[] {
   const down = Map.groupBy(changes.filter(({ away }) => away), ({ id }) => nodeOf(id));
-  const outages = [...down].map(([node, replicas]) => {
-    const affected = affectedBy(node, after, needs, viewpoint);
-    const message = describeOutage(node, replicas) + (affected && `. This interrupts ${affected}`);
-    return downtime(message, replicas.map(({ id }) => id));
-  });
+  const outages = outagesOf(down, (node) => affectedBy(node, after, needs, viewpoint));
+  const ended = [...Map.groupBy(changes, ({ id }) => nodeOf(id))].filter(([node, all]) =>
+    all.every(({ change }) => change === "remove") && after.programs.some(({ id }) => id === node)
+  ).map(([node, all]) => downtime(`${node} has no replica any more`, all.map(({ id }) => id)));
   const remote = needs.flatMap(({ boundTo = [], client }) => {
     const ids = boundTo.filter((id) => restarting.has(id) && !down.has(nodeOf(id)));
     if (ids.length === 0 || client === undefined) return [];
@@ -49,7 +48,27 @@ export function downtimeImpact(
     const kind = warningKinds[code];
     return kind ? [{ level: "warning", kind, code, message }] : [];
   });
-  return [...outages, ...interruptionsIn(changes), ...remote, ...warnings];
+  return [...outages, ...ended, ...interruptionsIn(changes), ...remote, ...warnings];
+}
+
+/** The single instances that no site and no other service uses share one line. */
+function outagesOf(
+  down: ReadonlyMap<string, readonly InstanceChange[]>,
+  affectedBy: (node: string) => string,
+): Consequence[] {
+  const isMinor = ([node, [{ away, change }]]: [string, readonly InstanceChange[]]): boolean =>
+    away === "only" && change !== "move" && affectedBy(node) === "";
+  const minor = [...down].filter(isMinor).map(([, [{ id }]]) => id);
+  const single = [...down].filter((each) => minor.length === 1 || !isMinor(each));
+  const message = `${formatNames(minor)} are single instances: they are down while they restart`;
+  return [
+    ...single.map(([node, replicas]) => {
+      const affected = affectedBy(node);
+      const text = describeOutage(node, replicas) + (affected && `. This interrupts ${affected}`);
+      return downtime(text, replicas.map(({ id }) => id));
+    }),
+    ...minor.length > 1 ? [downtime(message, minor)] : [],
+  ];
 }
 
 function describeOutage(node: string, replicas: readonly InstanceChange[]): string {
@@ -75,10 +94,12 @@ function affectedBy(
   ]);
 }
 
-/** Reports the clients in the same service that cannot be drained. */
+/** Reports the clients in the same service that cannot be drained. Replicas of one node expect each other to restart. */
 function interruptionsIn(changes: readonly InstanceChange[]): Consequence[] {
   const all = changes.flatMap(({ away, id, interrupts = [] }) =>
-    away ? [] : interrupts.map((each) => ({ ...each, id }))
+    away
+      ? []
+      : interrupts.filter(({ client }) => client !== nodeOf(id)).map((each) => ({ ...each, id }))
   );
   return [...Map.groupBy(all, ({ cause, client }) => `${client} ${cause}`).values()].map((same) => {
     const ids = awaitedNames(same.map(({ id }) => id));

@@ -9,8 +9,8 @@ export interface Facts {
   readonly routes: readonly RouteFact[];
   readonly ports: readonly PortFact[];
   readonly provisions: readonly Provision[];
-  /** The directory nodes that have scheduled backups. */
-  readonly backups: readonly string[];
+  /** The scheduled backups of the directory nodes that have instances. */
+  readonly backups: readonly { readonly node: string; readonly to: string }[];
 }
 
 /** One feature's contribution to the input. */

@@ -67,9 +67,14 @@ function withoutLostServersOfAccounts(all: readonly Consequence[]): Consequence[
 }
 
 function backupImpact(before: Facts, after: Facts): Consequence[] {
-  return before.backups.filter((node) => !after.backups.includes(node)).map((node) => (
-    { level: "warning", kind: "backup", node, message: `The scheduled backups of "${node}" end` }
-  ));
+  return before.backups.flatMap(({ node, to }): Consequence[] => {
+    const next = after.backups.filter((each) => each.node === node);
+    if (next.some((each) => each.to === to)) return [];
+    // The address of a repository may contain a password.
+    const event = next.length > 0 ? "no longer go to the same destination" : "end";
+    const message = `The scheduled backups of "${node}" ${event}`;
+    return [{ level: "warning", kind: "backup", node, message }];
+  });
 }
 
 /** Removes duplicates, sorts by level and kind, and summarises long lists. */

@@ -116,3 +116,18 @@ Deno.test("computeImpact() reports a client that a narrower open_to or a move of
   deepEqual(linesOf({ before: side(["cluster"]), after: side(["10.0.0.0/24"]), needs }), []);
   deepEqual(linesOf({ before: side(["10.1.0.0/16"]), after: side([]), needs }), []);
 });
+
+Deno.test("computeImpact() reports the downtime of helper programs in one line, and omits peers", () => {
+  const update = (id, more) => ({ id, change: "update", host: "h1", reasons: [], ...more });
+  const changes = [
+    ...["logins-0", "settings-0"].map((id) => update(id, { away: "only" })),
+    update("etcd-0", { interrupts: [{ client: "etcd", cause: "address" }] }),
+  ];
+  const rollout = { changes, restarting: new Set<string>(), problems: [] };
+  deepEqual(
+    computeImpact({ ref, sees: () => true, facts: [], rollout }).entries.map((it) => it.message),
+    [
+      "logins-0, settings-0 are single instances: they are down while they restart",
+    ],
+  );
+});

@@ -3,14 +3,14 @@
  * directory lists the keys of the data that it would contain.
  */
 import { sameJson } from "../../../../base/mod.ts";
-import type { Clout } from "../../../../clout/mod.ts";
 import {
   type DirectoryFact,
+  type Facts,
   type FactsChange,
   type HeldData,
   readBackups,
 } from "../../../../plan/mod.ts";
-import type { AssessedChange } from "../../../engine/deploy_hooks.ts";
+import type { AssessedChange, PlacedGraph } from "../../../engine/deploy_hooks.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { heldData } from "../../../services/data/held_data.ts";
 import { returningData } from "../../../services/data/kept_data.ts";
@@ -26,8 +26,8 @@ export async function dataFacts(
 ): Promise<FactsChange[]> {
   const { after, before, state } = change;
   const backups = {
-    before: { backups: scheduledBackups(before?.clout) },
-    after: { backups: scheduledBackups(after?.clout) },
+    before: { backups: scheduledBackups(before) },
+    after: { backups: scheduledBackups(after) },
   };
   if (change.isEject) return [backups];
   const planned = after ? placedDirectories(after) : [];
@@ -114,7 +114,11 @@ function isSamePlace(a: unknown, b: unknown): boolean {
   return a === undefined || b === undefined ? a === b : sameJson(a, b);
 }
 
-function scheduledBackups(clout: Clout | undefined): string[] {
-  const rules = clout ? readBackups(clout).filter(({ schedule }) => schedule !== "by-hand") : [];
-  return [...new Set(rules.flatMap(({ templates }) => templates))];
+function scheduledBackups(version: PlacedGraph | undefined): Facts["backups"] {
+  if (version === undefined) return [];
+  const { clout, instances } = version;
+  const isPlaced = (node: string): boolean =>
+    instances.some((it) => it.want !== "absent" && clout.vertexes.get(it.vertex)?.name === node);
+  return readBackups(clout).filter(({ schedule }) => schedule !== "by-hand")
+    .flatMap(({ templates, to }) => templates.filter(isPlaced).map((node) => ({ node, to })));
 }
