@@ -75,3 +75,11 @@ Deno.test("a removed site and a port that opens further are warnings", () =>
     );
     deepEqual(await impactOf(cli, sitesDeploy(cli, "new", "new.example.org")), []);
   }));
+
+Deno.test("a front that trusts every proxy is a warning", () =>
+  withFront(async (cli) => {
+    const trusting = (subnet) =>
+      impactOf(cli, `service update front -i trusted_proxies=[${subnet}]`);
+    deepEqual(await trusting("10.0.0.0/8"), []);
+    match((await trusting("0.0.0.0/0")).join(), /^warning: .* anyone can pass the allow list/);
+  }));

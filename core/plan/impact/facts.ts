@@ -9,6 +9,8 @@ export interface Facts {
   readonly routes: readonly RouteFact[];
   readonly ports: readonly PortFact[];
   readonly provisions: readonly Provision[];
+  /** The addresses from which the changed service's front accepts a client's address in a header. */
+  readonly trustedProxies: readonly string[];
   /** The scheduled backups of the directory nodes that have instances. */
   readonly backups: readonly { readonly node: string; readonly to: string }[];
 }
@@ -132,6 +134,7 @@ export function mergeFacts(parts: readonly (Partial<Facts> | undefined)[]): Fact
     routes: all("routes"),
     ports: all("ports"),
     provisions: all("provisions"),
+    trustedProxies: all("trustedProxies"),
     backups: all("backups"),
   };
 }

@@ -15,7 +15,7 @@ import {
 } from "./entries.ts";
 import { type Facts, type FactsChange, mergeFacts } from "./facts.ts";
 import { portImpact } from "./port_impact.ts";
-import { siteImpact } from "./site_impact.ts";
+import { proxyImpact, siteImpact } from "./site_impact.ts";
 
 export interface ImpactInput extends Viewpoint {
   /** The contributions of the features. */
@@ -42,6 +42,7 @@ export function computeImpact({ facts, rollout, ...viewpoint }: ImpactInput): Im
   const found = [
     ...dataImpact(before, after, viewpoint),
     ...siteImpact(before, after, viewpoint),
+    ...proxyImpact(before, after),
     ...portImpact(before, after),
     ...withoutLostServersOfAccounts(dependencyImpact(before, after, needs, viewpoint)),
     ...rollout ? downtimeImpact(after, needs, rollout, viewpoint) : [],

@@ -47,6 +47,13 @@ export function siteImpact(before: Facts, after: Facts, viewpoint: Viewpoint): C
   });
 }
 
+export function proxyImpact(before: Facts, after: Facts): Consequence[] {
+  if (admitsEveryone(before.trustedProxies) || !admitsEveryone(after.trustedProxies)) return [];
+  const message =
+    "The front trusts every client as a proxy, so anyone can pass the allow list of any site";
+  return [{ level: "warning", kind: "access", message }];
+}
+
 function compareRoutes(
   request: Site,
   old: RouteFact,
@@ -62,8 +69,11 @@ function compareRoutes(
     const isOwn = isChangedService(next.owner, viewpoint);
     const client = isOwn ? undefined : visibleName(next.owner, viewpoint);
     const isSame = formatSite(next) === formatSite(old);
+    const route = formatSite(next) === site
+      ? `as a site of ${describeService(next.owner, viewpoint)}`
+      : `through ${target}`;
     return {
-      ...warning("public", isSame ? "becomes public" : `becomes public, through ${target}`),
+      ...warning("public", isSame ? "becomes public" : `becomes public, ${route}`),
       ...{ level: "harm", code: "PLAN_SITE_PUBLIC", ...(client && { client }) },
       problem: {
         what: `The site "${site}" becomes public`,

@@ -9,6 +9,7 @@ imports: [{ profile: org.khutulun:1.1 }]
 service_template:
   inputs:
     address: { type: string, default: "" }
+    trusted_proxies: { type: list, entry_schema: string, default: [] }
   node_templates:
     proxy:
       type: Container

@@ -19,7 +19,15 @@ import { allAlive, readServiceState } from "../../services/state/service_state.t
 
 const frontKey = "front";
 
-export async function siteFacts(store: Store, change: AssessedChange): Promise<FactsChange> {
+export async function siteFacts(store: Store, change: AssessedChange): Promise<FactsChange[]> {
+  const [before, after] = [change.before, change.after].map((version) => {
+    const value = hasFronts(version?.clout) && version!.clout.service.inputs.get("trusted_proxies");
+    return { trustedProxies: Array.isArray(value) ? value.map(String) : [] };
+  });
+  return [{ before, after }, await routeAndFrontFacts(store, change)];
+}
+
+async function routeAndFrontFacts(store: Store, change: AssessedChange): Promise<FactsChange> {
   const { after, before, state: { ref } } = change;
   const [oldRoutes, newRoutes] = [before, after].map((each) => each ? routesOf(ref, each) : []);
   const oldFronts = before ? frontsOf(before) : [];
