@@ -103,7 +103,7 @@ Deno.test("a stop, a restart and a new address of a server only warn, and name t
     );
     match(
       (await cli.succeed("service stop db")).stderr,
-      /^Warning: Service "shop" depends on the server "main", which is stopped$/m,
+      /^Warning: Service "shop" depends on the server "main", which stops$/m,
     );
     deepEqual(await impactOf(cli, "service start db"), []);
     await cli.succeed("service delete shop");

@@ -53,7 +53,7 @@ Deno.test("the last front needs confirmation, and its floating address a warning
       'warning: Service "www" loses the floating address 192.0.2.10 for a.example.org';
     deepEqual((await impactOf(cli, "service deploy front front.yaml"))[0], address);
     deepEqual(await impactOf(cli, "service stop front"), [
-      'warning: Service "www" depends on the last front for a.example.org, which is stopped',
+      'warning: Service "www" depends on the last front for a.example.org, which stops',
     ]);
     await cli.succeed("service deploy edge front.yaml");
     deepEqual(await impactOf(cli, "service delete front"), [address]);

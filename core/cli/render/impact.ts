@@ -10,13 +10,14 @@ export function formatImpact(plan: PlanView, paint: Paint): string[] {
   const down = service.changes.filter(({ away }) => away).map(({ id }) => id).join(", ");
   const lines = impact === undefined
     ? [`Impact: unknown to this older agent${down && `, except for the downtime of ${down}`}`]
-    : impact.length === 0
-    ? ["Impact: none"]
-    : [
-      impact.some(({ level }) => level === "harm") ? "Impact, which needs --confirm:" : "Impact:",
-      ...formatEntries(impact, paint),
-    ];
+    : formatHeadedEntries(impact, paint);
   return [...lines, ...formatDefaultedInputs(plan)];
+}
+
+export function formatHeadedEntries(entries: Entries, paint: Paint): string[] {
+  if (entries.length === 0) return ["Impact: none"];
+  const hasHarm = entries.some(({ level }) => level === "harm");
+  return [hasHarm ? "Impact, which needs --confirm:" : "Impact:", ...formatEntries(entries, paint)];
 }
 
 export function formatEntries(entries: Entries, paint: Paint): string[] {

@@ -90,7 +90,7 @@ export interface Provision {
   readonly key: string;
   /** An address, or the identity of a password. Clients keep an earlier value until they restart or are deployed. */
   readonly value?: string;
-  /** Set if the provision exists but does not work, as in "is stopped". */
+  /** Set if the provision exists but does not work, as in "stops". */
   readonly pause?: string;
   /** For a port with `open_to`: its entries, and the hosts of the port, which are always allowed. */
   readonly firewall?: { readonly openTo: readonly string[]; readonly hosts: readonly string[] };

@@ -47,7 +47,7 @@ function serverProvisions({ clout, instances }: PlacedGraph, node: string): Prov
   };
   const named = ports[0].map(({ vertex }, at) => [clout.vertexes.get(vertex)!.name, at] as const);
   return [
-    { key: serverKey(node), ...(isStopped && { pause: "is stopped" }) },
+    { key: serverKey(node), ...(isStopped && { pause: "stops" }) },
     ...[...named, ...named.length > 0 ? [["", 0] as const] : []].flatMap(([port, at]) => [
       { key: portKey(node, port, false), value: addressesAt(at)[0], ...firewallAt(at) },
       { key: portKey(node, port, true), value: addressesAt(at).join(), ...firewallAt(at) },

@@ -124,7 +124,7 @@ function frontsOf({ clout, instances }: PlacedGraph): Provision[] {
   const isStopped = fronts.every(({ want }) => want === "stopped");
   const address = floatingAddressOf(clout);
   return [
-    { key: frontKey, ...(isStopped && { pause: "is stopped" }) },
+    { key: frontKey, ...(isStopped && { pause: "stops" }) },
     ...address ? [{ key: addressKey(address) }] : [],
   ];
 }

@@ -7,7 +7,7 @@ const manyMin = 3;
 
 const namedMax = 5;
 
-const uncertainFix = "The folder's other changes are applied first. " +
+const uncertainFix = "The folder's other changes would be applied first. " +
   "If the harm remains after them, this change is refused unless you pass --confirm";
 
 /**

@@ -2,7 +2,7 @@ import type { EjectAnswer } from "../../../api/mod.ts";
 import { formatServiceRef } from "../../../base/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
-import { formatEntries } from "../../render/impact.ts";
+import { formatHeadedEntries } from "../../render/impact.ts";
 import { printData } from "../../render/output.ts";
 import { painter } from "../../render/terminal/style.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
@@ -31,8 +31,8 @@ export async function eject(env: CliEnvironment, flags: EjectFlags, name: string
     if (flags.output === "json" || flags.output === "yaml") {
       await printData(env, flags.output, answer);
     } else {
-      const impact = formatEntries(answer.impact ?? [], painter(env, env.stdout));
-      if (impact.length > 0) env.stdout.write(`Impact:\n${impact.join("\n")}\n\n`);
+      const impact = answer.impact && formatHeadedEntries(answer.impact, painter(env, env.stdout));
+      if (impact) env.stdout.write(`${impact.join("\n")}\n\n`);
       env.stdout.write(formatLeftovers(answer, "would keep"));
     }
     return exitCodes.ok;
