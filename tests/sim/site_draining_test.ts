@@ -1,5 +1,5 @@
 /** A replica with sites stops only after every front, in any namespace, has dropped it. */
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
 import type { Step } from "../../core/plan/mod.ts";
 import type { PluginModel } from "../../core/sim/mod.ts";
 import { models } from "../support/plugins/model_plugins.ts";
@@ -104,6 +104,27 @@ Deno.test("the only replica stays listed until its successor is ready, also if a
   deepEqual([web.hostsOfServers(), routedHosts(web)[site], lost()], [["charlie"], ["charlie"], []]);
   await web.cluster.close();
 });
+
+for (const operation of ["drain", "move"]) {
+  Deno.test(`a ${operation} of the only replica loses no request if the new host gives it another port number`, async () => {
+    const web = await started(siteTemplate([site], { hosts: ["bravo"] }));
+    await deploySites(web, "neighbour", siteTemplate([], { hosts: ["charlie"] }));
+    await deploySites(web, "shop", siteTemplate([site], { hosts: ["bravo", "charlie"] }));
+    const portNumber = () => routesOn(web)![site][0].split(":")[1];
+    const before = portNumber();
+    web.startMs = 5_000;
+    const lost = watch(web, ["alpha"]);
+    await web.run<unknown>(
+      operation === "drain"
+        ? web.handlers.hosts.change("bravo", { drained: true })
+        : web.handlers.services.move(parseRef("shop"), { instance: "web-0" }),
+    );
+    await web.cluster.clock.advance(40_000);
+    notEqual(portNumber(), before);
+    deepEqual([routedHosts(web)[site], lost()], [["charlie"], []]);
+    await web.cluster.close();
+  });
+}
 
 Deno.test("a start-first update of the only replica loses no request", async () => {
   const web = await started(siteTemplate([site]));

@@ -131,10 +131,12 @@ function atPort(
   const isClosed = frontHost !== undefined && isOpenToConnections(vertex) &&
     replica.host !== frontHost &&
     Array.isArray(callers) && !callers.includes(frontHost);
+  // During a move, the port has a claim on each of the two hosts, and the numbers may differ.
+  const claims =
+    state.instances.find(({ host, id }) => id === reserved.id && host === replica.host)?.claims ??
+      reserved.claims;
   // Until its host reports a new number, the old number may lead to another site's content.
-  const isRenumbered = reserved.claims.some(({ key, kind }) =>
-    kind === "tcp" && Number(key) !== port
-  );
+  const isRenumbered = claims.some(({ key, kind }) => kind === "tcp" && Number(key) !== port);
   if (port === undefined || replica.address === "" || isClosed || isRenumbered) return undefined;
   // A front may belong to another namespace, and needs no attributes.
   return { ...replica, service: state.ref.service, port, attributes: {} };
