@@ -3,6 +3,7 @@ import { mayHoldData } from "../instances/held_data.ts";
 import type { Instance } from "../instances/instance.ts";
 import { portsClaimedBy, portsHeldBy } from "../instances/ports.ts";
 import { isSuperseded } from "../instances/superseded_data.ts";
+import { repurposedPorts } from "./repurposed_ports.ts";
 import type { InstanceChange, ServicePlanInput } from "./service_plan.ts";
 
 /**
@@ -29,6 +30,8 @@ class RemovalPlanner {
   readonly #wanted: ReadonlyMap<string, Instance>;
   readonly #wantedPlaces: ReadonlySet<string>;
   readonly #wantedPorts: ReadonlySet<string>;
+  /** The port numbers at which the old version would answer a site with another site's content. */
+  readonly #repurposedPorts: ReadonlySet<string>;
 
   constructor(wanted: readonly Instance[], input: ServicePlanInput, current: CurrentService) {
     this.#input = input;
@@ -36,6 +39,10 @@ class RemovalPlanner {
     this.#wanted = new Map(wanted.map((each) => [each.id, each]));
     this.#wantedPlaces = new Set(wanted.map(placeOf));
     this.#wantedPorts = new Set(wanted.flatMap(portsClaimedBy));
+    const repurposed = repurposedPorts(input);
+    this.#repurposedPorts = new Set(
+      input.before?.instances.filter(({ id }) => repurposed.has(id)).flatMap(portsClaimedBy),
+    );
   }
 
   /** Creates tombstones for the instances that are no longer desired on their current host. */
@@ -70,7 +77,10 @@ class RemovalPlanner {
   keepTombstones(): void {
     for (const tombstone of this.#current.tombstones.map((each) => this.#withoutRetention(each))) {
       if (this.#wantedPlaces.has(placeOf(tombstone))) continue;
-      this.instances.push(tombstone);
+      const { handsOver, ...stopping } = tombstone;
+      const mustStop = handsOver && !tombstone.handover &&
+        this.#holdsAny(tombstone, this.#repurposedPorts);
+      this.instances.push(mustStop ? stopping : tombstone);
       if (this.#wanted.has(tombstone.id)) continue;
       const host = this.#current.nameOf(tombstone.host);
       this.#change(tombstone, "unchanged", `host "${host}" has not removed it yet`);
@@ -123,11 +133,12 @@ class RemovalPlanner {
 
   /**
    * Whether a moving instance may keep serving until its replacement is ready. Its host must be up, the instance
-   * must not be exclusive, and no other instance may need its port.
+   * must not be exclusive, and its ports must be neither needed by another instance nor repurposed.
    */
   #mayServe(instance: Instance): boolean {
     const { id, vertex, host, want } = instance;
-    if (want === "stopped" || this.#losesPort(instance)) return false;
+    if (want === "stopped" || this.#holdsAny(instance, this.#wantedPorts)) return false;
+    if (this.#holdsAny(instance, this.#repurposedPorts)) return false;
     // Any further writes by the old instance would be missing from the restored data.
     const { restores = [] } = this.#input;
     if (restores.some(({ item, users }) => item === id || users.includes(id))) return false;
@@ -137,9 +148,10 @@ class RemovalPlanner {
       properties?.get("exclusive") !== true;
   }
 
-  #losesPort(instance: Instance): boolean {
-    return [...portsClaimedBy(instance), ...portsHeldBy(this.#input.before!, instance)]
-      .some((port) => this.#wantedPorts.has(port));
+  #holdsAny(instance: Instance, ports: ReadonlySet<string>): boolean {
+    return ports.size > 0 &&
+      [...portsClaimedBy(instance), ...portsHeldBy(this.#input.before!, instance)]
+        .some((port) => ports.has(port));
   }
 
   #change(
