@@ -1,5 +1,5 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
-import type { HeldData } from "../instances/held_data.ts";
+import { contentKind, type HeldData } from "../instances/held_data.ts";
 import { type HostInventory, hostName, isDownOrLeft } from "../placement/inventory.ts";
 import { type Copies, describeCopies, replacementCommands } from "../policies/replication.ts";
 
@@ -63,8 +63,27 @@ function describeHost({ isDraining, liveness }: HostInventory): string {
   return liveness === "alive" ? "no longer meets the instance's requirements" : "does not respond";
 }
 
-/** Returns the warning that a moved instance starts without its data. */
-export function startsEmpty(ref: ServiceRef, id: string, from: string, to: string): Problem {
+/** Returns the warning that a moved directory starts without its data. The node may have got another `content` since it held data. */
+export function startsEmpty(
+  ref: ServiceRef,
+  id: string,
+  content: unknown,
+  from: string,
+  to: string,
+): Problem {
+  const kind = contentKind(content);
+  if (kind !== "data") {
+    return problem("PLAN_DATA_LEFT", {
+      severity: "warning",
+      what: `${id} starts on host "${to}" without its files`,
+      where: { subject: id },
+      why: `Its content is "${kind}", so the directory on host "${from}" ${
+        kind === "scratch" ? "is deleted" : "stays in place"
+      }`,
+      fix:
+        `If the files must move with the instance, set property "content" to "data" before a move`,
+    });
+  }
   return problem("PLAN_DATA_LEFT", {
     severity: "warning",
     what: `${id} starts empty on host "${to}"`,

@@ -54,7 +54,8 @@ export class InstancePlanner {
     const { movedFrom, restored } = causes;
     if (movedFrom && !restored && this.#current.hasData(movedFrom)) {
       const [from, to] = [movedFrom.host, host].map((each) => this.#current.nameOf(each));
-      this.problems.push(startsEmpty(this.#input.ref, id, from, to));
+      const content = placed.vertex.properties.get("content");
+      this.problems.push(startsEmpty(this.#input.ref, id, content, from, to));
     }
     this.changes.push({ id, host, ...this.#changeOf(placed, instance, causes) });
   }

@@ -65,7 +65,7 @@ PLAN_SECRET_KEPT:
 PLAN_DATA_LEFT:
   cause: >-
     The plan takes an instance off its host without copying its data. This is a warning: a moved
-    instance starts empty, and the old data stays on the old host. Instances of an `each_host` node
+    instance starts empty, and the old data stays on the old host, unless the directory's `content` has become `scratch`. Instances of an `each_host` node
     never take over each other's data. The files of a shared volume stay after a deletion. The data
     of a replica that was scaled down stays on a drained host.
   fix: >-
