@@ -2,6 +2,7 @@
 import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
 import { Service } from "../laws/checks/service.ts";
 import { Session } from "../laws/checks/session.ts";
+import { backupFolder } from "../laws/cases/values.ts";
 import { node, tosca } from "../laws/directed/notation.ts";
 import { SimWorld } from "../laws/sim/sim_world.ts";
 
@@ -94,4 +95,34 @@ Deno.test("a replica that cannot return to its data needs a confirmation, and it
       new RegExp(`data1-1 .*${from} .*set aside`),
     );
     await move(from);
+  }));
+
+Deno.test("a backup of a directory without replicas names the scale-down, and not a missing policy", () =>
+  SimWorld.with(async (world) => {
+    const backedUp = {
+      n0: node("Process", { links: { n1: "Uses" } }),
+      n1: node("Directory", { policies: { Backup: { to: backupFolder } } }),
+      n2: node("Process", { links: { n3: "Uses" } }),
+      n3: node("Directory", { policies: { Backup: { to: backupFolder } } }),
+    };
+    const service = new Service(new Session(world, undefined), tosca(backedUp));
+    const { session } = service;
+    const scale = async (...counts: string[]) => {
+      await session.succeed(service.command("service", "scale", ...counts));
+      await world.sleep(5_000);
+    };
+    const backup = (...rest: string[]) => service.command("data", "backup", ...rest);
+    const expectUnused = async (command: string[]) => {
+      const { errors, stderr } = await session.run(command);
+      deepEqual(errors, ["AGENT_BACKUP_UNKNOWN"]);
+      match(stderr, /No replica of "shop" uses "data1"[^]*service scale shop web0=1/);
+    };
+    await session.succeed(await service.write(backedUp));
+    await scale("web0=0");
+    await expectUnused(backup("data1-0"));
+    match((await session.run(backup("other-0"))).stderr, /has no backups of "other-0"/);
+    await scale("web2=0");
+    await expectUnused(backup());
+    await scale("web0=1");
+    await session.succeed(backup());
   }));

@@ -62,7 +62,8 @@ export async function listBackups(
   const since = (at: string | undefined) => at ? `${ago(at, env.nowMs())} ago` : "never";
   await showRows(env, flags, (client) => client.call("backups", { query }), {
     plural: "backups",
-    emptyHint: `To create backups, add a policy to a template: ${env.program} type show Backup`,
+    emptyHint:
+      `A directory is listed if a replica uses it and it has a policy: ${env.program} type show Backup`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.directory}`,
     key: (row) => `${formatServiceRef(row.ref)} ${row.directory} ${row.policy}`,
     columns: [

@@ -599,7 +599,7 @@ AGENT_DATA_BACKUP:
 
 AGENT_BACKUP_UNKNOWN:
   cause: >-
-    The service has no matching Backup policy, or the repository has no backup with this name. The
+    The service has no matching Backup policy, no replica uses the policy's directory, or the repository has no backup with this name. The
     name `latest` is also refused if several clusters with the same name wrote backups to the
     repository.
   fix: >-

@@ -1,10 +1,4 @@
-import {
-  didYouMean,
-  fail,
-  formatServiceRef,
-  hasErrors,
-  type ServiceRef,
-} from "../../../../base/mod.ts";
+import { hasErrors, type ServiceRef } from "../../../../base/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { RequestedBy } from "../../../runtime/context/progress.ts";
@@ -19,7 +13,8 @@ import { RestoreCancellations } from "../directories/restore_cancellations.ts";
 import { restoreChangeOf } from "../moves/restored_data.ts";
 import type { BackupController } from "./backup_controller.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
-import { type Series, seriesOf } from "./series.ts";
+import { selectSeries } from "./select_series.ts";
+import type { Series } from "./series.ts";
 import type { BackupOptions, BackupOutcome, RestoreBackupOptions } from "./views.ts";
 
 const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;
@@ -135,25 +130,8 @@ export class BackupHandler {
     { directory, policy, to }: BackupOptions,
   ): Promise<PlacedSeries[]> {
     const { membership, store } = this.#context;
-    const all = seriesOf(await requireService(store, ref, membership, "newest"));
-    const ofPolicy = all.filter(({ rule }) => (policy ?? rule.policy) === rule.policy);
-    const chosen = ofPolicy.filter(({ directory: { id } }) => (directory ?? id) === id);
-    const service = `Service "${formatServiceRef(ref)}"`;
-    if (all.length === 0) {
-      fail("AGENT_BACKUP_UNKNOWN", {
-        what: `${service} has no policy for backups`,
-        fix: "Add one to its template: khutulun type show Backup",
-      });
-    }
-    if (chosen.length === 0) {
-      const [kind, wanted, names] = ofPolicy.length === 0
-        ? ["policy", policy!, all.map(({ rule }) => rule.policy)]
-        : ["backups of", directory!, ofPolicy.map((each) => each.directory.id)];
-      fail("AGENT_BACKUP_UNKNOWN", {
-        what: `${service} has no ${kind} "${wanted}"`,
-        fix: didYouMean(wanted, names) ?? `It has: ${[...new Set(names)].join(", ")}`,
-      });
-    }
+    const state = await requireService(store, ref, membership, "newest");
+    const chosen = selectSeries(state, { directory, policy });
     const host = to === undefined ? undefined : await findHost(store, to);
     return chosen.map((each) => ({ ...each, host: host ?? each.directory.host }));
   }
