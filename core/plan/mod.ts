@@ -210,3 +210,4 @@ export type {
 } from "./impact/facts.ts";
 export { pathWordsIn } from "./impact/path_words.ts";
 export { coversPath } from "./impact/site_impact.ts";
+export { isSingleCopy } from "./instances/single_copy.ts";

@@ -11,6 +11,7 @@ import {
   type DirectoryFact,
   type HeldData,
   instanceId,
+  isSingleCopy,
   isSuperseded,
   mayHoldData,
   newestByUser,
@@ -95,7 +96,8 @@ export function idleDataFacts({ after, before, state }: AssessedChange): DataFac
     keysIn: ({ host, id, users, vertex }) =>
       idle.filter((each) =>
         // A renamed program gets the same instance of a directory with `single_copy`.
-        each.directory.id === id && each.host === host ||
+        each.directory.id === id && each.host === host &&
+          isSingleCopy(after!.clout.vertexes.get(vertex)!) ||
         each.directory.vertex === vertex && users.some((it) => each.users.includes(it.program)) &&
           !isSuperseded(each, after!.clout, after!.instances)
       ).map(keyOf),
