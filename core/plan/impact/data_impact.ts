@@ -87,7 +87,7 @@ class DataComparison {
   endOfProtection(old: DirectoryFact): Consequence[] {
     if (old.isScratch || !this.#holdersOf(old).some(({ isScratch }) => isScratch)) return [];
     const message =
-      `The data of "${old.vertex}" becomes scratch, so a move or a removal deletes it`;
+      `The data of "${old.vertex}" becomes scratch, so it is deleted if its replica moves, is scaled down or is removed`;
     return [{ level: "warning", kind: "data", message }];
   }
 

@@ -8,6 +8,7 @@ import {
 } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import {
+  contentKind,
   type DirectoryFact,
   type HeldData,
   instanceId,
@@ -72,7 +73,9 @@ export function idleDataFacts({ after, before, state }: AssessedChange): DataFac
     const replicasOf = (node: string) =>
       data.users.filter((it) => isUser(it) && nodeOf(it) === node);
     const users = usersOfNode(clout, vertex, replicasOf);
-    return { id, index, vertex, host, users, data: [keyOf(data)] };
+    const isScratch =
+      contentKind(clout.vertexes.get(vertex)?.properties.get("content")) === "scratch";
+    return { id, index, vertex, host, users, isScratch, data: [keyOf(data)] };
   };
   const ids = [...new Set(idle.flatMap(({ users }) => users))];
   const programsIn = (clout: Clout, all: readonly string[]): ProgramFact[] => {
