@@ -108,7 +108,11 @@ export function idleDataFacts({ after, before, state }: AssessedChange): DataFac
 }
 
 /** Returns the directories that a renamed program would get at a scale-up. Even with the same path, they are not the idle directory. */
-function replacementsOf({ directory }: HeldData, before: Clout, after: Clout): DirectoryFact[] {
+function replacementsOf(
+  { directory, users: [user] }: HeldData,
+  before: Clout,
+  after: Clout,
+): DirectoryFact[] {
   const { index, vertex } = directory;
   const path = before.vertexes.get(vertex)!.properties.get("path");
   const isNew = (node: string): boolean => !before.vertexes.values().some((it) => it.name === node);
@@ -116,7 +120,11 @@ function replacementsOf({ directory }: HeldData, before: Clout, after: Clout): D
     each.id === vertex ||
     mayHoldData(each) && path !== undefined && sameJson(each.properties.get("path"), path)
   ).flatMap(({ id, name }): DirectoryFact[] => {
-    const users = usersOfNode(after, id, (node) => isNew(node) ? [instanceId(node, index)] : []);
+    const users = usersOfNode(
+      after,
+      id,
+      (node) => isNew(node) ? [instanceId(node, partsOfInstanceId(user).index)] : [],
+    );
     const common = { id: instanceId(name, index), index, vertex: id, data: [] };
     return users.length > 0 ? [{ ...common, users, replacement: "empty" }] : [];
   });
