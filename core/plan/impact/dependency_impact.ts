@@ -97,10 +97,10 @@ function admits(
   { firewall }: Provision,
   { address, host, isContainer }: Required<Need>["sources"][number],
 ): boolean {
-  if (firewall === undefined || address === undefined) return true;
+  if (firewall === undefined) return true;
   const { hosts, openTo } = firewall;
   if (openTo.some((each) => ["all", "cluster", "connections"].includes(each))) return true;
-  if (!hosts.includes(host)) return isAdmitted(address, openTo);
+  if (!hosts.includes(host)) return address === undefined || isAdmitted(address, openTo);
   // A container on the port's own host connects from its own address.
   return !isContainer || containerAddresses.some((each) => isAdmitted(each, openTo));
 }
