@@ -95,9 +95,11 @@ function composeOf(project: Project, service: string): JsonObject {
 
 function templateOf(project: Project, service: string): JsonObject {
   const programs = Object.entries(project.programs);
+  // A process and a container have different users, and both may mount a single copy.
+  const singleCopy = { single_copy: true, mode: "0777" };
   const directories = mountedVolumes(project).map(({ name, isSingle }) => [
     name,
-    withoutEmpty({ type: "Directory", properties: withoutEmpty({ single_copy: isSingle }) }),
+    withoutEmpty({ type: "Directory", properties: isSingle ? singleCopy : {} }),
   ]);
   const hasAccounts = programs.some(([, each]) => each.hasAccounts);
   const accounts = { type: "map", entry_schema: "string", default: project.accounts };
