@@ -188,3 +188,31 @@ service_template:
     );
     doesNotMatch((await deploy("scratch", "web:2")).stderr, /becomes scratch/);
   }));
+
+Deno.test("a container without replicas keeps its path to a volume that another container uses", () =>
+  withImpactHost(async (cli) => {
+    const deploy = (mounts) => {
+      const services = Object.fromEntries(
+        Object.entries(mounts).map((
+          [name, mount],
+        ) => [name, { image: `example.org/${name}:1`, volumes: mount }]),
+      );
+      cli.files["compose.yaml"] = JSON.stringify({ services, ...volumes });
+      return "service deploy app compose.yaml";
+    };
+    const harmsOf = async (mounts) =>
+      (await entriesOf(cli, deploy(mounts))).filter(({ level }) => level === "harm")
+        .map(({ message }) => message);
+    const [api, web] = [["store:/a"], ["store:/b"]];
+    await cli.succeed(deploy({ api, web }));
+    const lost = ['web would start without the data in store-0 at "/b"'];
+    for (const node of ["web", "api"]) {
+      await cli.succeed(`service scale app ${node}=0`);
+      for (const mounts of [[], ["store:/c"], ["other:/b"]]) {
+        deepEqual(await harmsOf({ api, web: mounts }), lost);
+      }
+      deepEqual(await harmsOf({ api, web: [...web, "other:/c"] }), []);
+      deepEqual(await harmsOf({ api }), []);
+      deepEqual(await harmsOf({ web }), []);
+    }
+  }));

@@ -15,6 +15,7 @@ import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { heldData } from "../../../services/data/held_data.ts";
 import { returningData } from "../../../services/data/kept_data.ts";
 import { instanceKey } from "../../../services/state/wiring.ts";
+import { absentUserFacts } from "./absent_users.ts";
 import { type DataFacts, placedDirectories, type PlacedDirectory } from "./directory_facts.ts";
 import { idleDataFacts } from "./idle_data.ts";
 import { keptDataFacts } from "./kept_data_facts.ts";
@@ -41,6 +42,7 @@ export async function dataFacts(
   const kinds: DataFacts[] = [
     used,
     idleDataFacts(change),
+    absentUserFacts(change),
     await keptDataFacts(context.store, change, planned),
   ];
   const earlier = [
