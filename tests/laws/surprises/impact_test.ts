@@ -79,3 +79,13 @@ Deno.test("a plan may announce a further loss for a failing connection, but only
   assert.deepEqual(unannounced(losses, []), []);
   assert.deepEqual(falseAlarms(losses, [account, server], [account]), [account]);
 });
+
+Deno.test("a new container that finds the data of a removed one at another path may be a rename", () => {
+  const before = running(web({ "/data/a": "t1" }));
+  const heir = (data) => running(web(data, { node: "app", role: "other" }));
+  const entry = (path) => harm("data", { instances: ["app-0"], path });
+  const moved = heir({ "/data/b": "t1" });
+  assert.deepEqual([judge(before, moved, []), judge(before, moved, [entry("/data/a")])], [[], []]);
+  assert.deepEqual(judge(before, moved, [entry("/data/b")]), ["false data"]);
+  assert.deepEqual(judge(before, heir({ "/data/a": "t1" }), [entry("/data/a")]), ["false data"]);
+});

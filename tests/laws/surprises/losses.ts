@@ -38,7 +38,10 @@ export interface Comparison {
 }
 
 export function lossesOf(comparison: Comparison): Loss[] {
-  return [lostData, abandonedData, openedAddresses, endedSites, lostConnections, lostFronts]
+  return [
+    ...[lostData, abandonedData, inheritedData],
+    ...[openedAddresses, endedSites, lostConnections, lostFronts],
+  ]
     .flatMap((find) => find(comparison));
 }
 
@@ -102,6 +105,27 @@ function abandonedData({ service, before, after, earlier }: Comparison): Loss[] 
       isOptional: true,
       text: `${node} has a new directory, and ${unused[0]} is unused`,
     }));
+}
+
+/**
+ * Finds the new containers that have the data of a removed container at another path. All witnesses have the same image,
+ * so only their roles distinguish that from a rename.
+ */
+function inheritedData({ service, before, after }: Comparison): Loss[] {
+  const [old, now] = [replicasIn(before, service), replicasIn(after, service)];
+  const missingFrom = (others: readonly Replica[]) => (each: Replica): boolean =>
+    isContainer(each) && !others.some(({ node }) => node === each.node);
+  const left = old.filter(missingFrom(now)).flatMap(({ data }) => Object.entries(data));
+  return now.filter(missingFrom(old)).flatMap((heir) =>
+    left.filter(([path, token]) => tokensOf(heir).includes(token) && heir.data[path] !== token)
+      .map(([path, token]): Loss => ({
+        kind: "data",
+        node: heir.node,
+        path,
+        isOptional: true,
+        text: `${heir.node} has ${token}, but not at ${path}`,
+      }))
+  );
 }
 
 const isRestricted = ({ status }: SiteAnswer): boolean => status === 401 || status === 403;
