@@ -7,7 +7,15 @@ import type { Cluster } from "./cluster.ts";
 import { hasMissingServer, runChange } from "./command.ts";
 import { type Entry, falseAlarms, isHarm, unannounced } from "./impact.ts";
 import { connectionsIn, type Loss, lossesOf } from "./losses.ts";
-import { type Action, frontName, isFront, type Pause, serversOf, type Step } from "./model.ts";
+import {
+  type Action,
+  frontName,
+  isFront,
+  type Pause,
+  secondFrontName,
+  serversOf,
+  type Step,
+} from "./model.ts";
 import { replicasIn, type Snapshot } from "./snapshot.ts";
 
 /** The minimum uptime would only add a wait to each command. */
@@ -148,13 +156,27 @@ class StepPlayer {
       refused.push(...own.map((each) => ({ ...each, text, isOptional: true })));
       refused.push({ kind: "connection", client, text, isOptional, isAny: true });
     }
-    await this.#compare(this.harms, [...this.#entries, ...this.#suspended], refused);
+    const losesFront = this.harms.some(({ kind }) => kind === "front");
+    const unserved = this.harms.filter(({ kind }) => losesFront && kind === "public");
+    const observable = this.harms.filter((each) => !unserved.includes(each));
+    await this.#compare(observable, [...this.#entries, ...this.#suspended], refused);
+    if (unserved.length > 0) await this.#compareThroughNewFront(unserved);
     for (const client of cluster.cutOff.difference(cutOff)) {
       const isDeployed = replicasIn(cluster.seen, client).length > 0;
       if (isDeployed && await this.#isCutOff(client)) cutOff.add(client);
     }
     cluster.cutOff = cutOff;
     cluster.announced.push(...this.harms);
+  }
+
+  /** After the last front has gone, only another front can show that a site has become public. */
+  async #compareThroughNewFront(promised: readonly Entry[]): Promise<void> {
+    const { cluster } = this;
+    cluster.markForRemoval(secondFrontName);
+    await cluster.session.succeed(cluster.frontCommand(secondFrontName));
+    await this.#compare(promised, [...this.#entries, ...this.#suspended], []);
+    await cluster.session.succeed(["service", "delete", secondFrontName, "--confirm"]);
+    await this.#compare([], [...this.#entries, ...this.#suspended], []);
   }
 
   async #isCutOff(client: string): Promise<boolean> {
