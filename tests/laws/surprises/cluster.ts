@@ -115,12 +115,16 @@ export class Cluster {
     const { session } = this;
     const { front, prepared } = session.world;
     const passwords = Object.fromEntries(passwordSecrets.map((name) => [name, `first-${name}`]));
-    await session.writeFolder("common", { ...passwords, [loginSecret]: logins });
+    await session.writeFolder("common", { ...passwords, other: "other", [loginSecret]: logins });
     await session.writeFolder("front", front.files);
     const commands = [
       ...Object.values(frontHosts).map((host) => ["host", "label", host, `front=${host}`]),
-      ...[...passwordSecrets, loginSecret].map(secretCommand),
+      ...[...passwordSecrets, loginSecret].map((name) => secretCommand(name)),
       [...secretCommand(loginSecret), "--namespace", otherNamespace],
+      // A server's files may be deployed there. A different value shows if a client gets the wrong secret.
+      ...passwordSecrets.map((
+        name,
+      ) => [...secretCommand(name, "other"), "--namespace", otherNamespace]),
       this.frontCommand(frontName),
     ];
     for (const args of commands) {
@@ -164,8 +168,8 @@ export class Cluster {
   }
 }
 
-function secretCommand(name: string): string[] {
-  return ["secret", "set", name, "--file", `common/${name}`];
+function secretCommand(name: string, file = name): string[] {
+  return ["secret", "set", name, "--file", `common/${file}`];
 }
 
 function leftPrograms({ replicas }: Snapshot): Difference[] {
