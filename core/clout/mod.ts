@@ -61,4 +61,12 @@ export {
   readGraphCall,
 } from "./path.ts";
 export { secretInputNames, secretInputsKey, secretInputValues } from "./secret_inputs.ts";
-export { Call, isDeferred, Scalar, type Value, type ValueList, type ValueMap } from "./value.ts";
+export {
+  Call,
+  isDeferred,
+  Scalar,
+  someCall,
+  type Value,
+  type ValueList,
+  type ValueMap,
+} from "./value.ts";

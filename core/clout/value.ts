@@ -43,3 +43,14 @@ export function isDeferred(value: Value): boolean {
   if (value instanceof Map) return [...value.values()].some(isDeferred);
   return false;
 }
+
+/** Whether a value contains a matching function call, at any depth. */
+export function someCall(value: Value, matches: (call: Call) => boolean): boolean {
+  if (value instanceof Call && matches(value)) return true;
+  const parts = value instanceof Call
+    ? value.args
+    : value instanceof Map
+    ? [...value.values()]
+    : value;
+  return Array.isArray(parts) && parts.some((each) => someCall(each, matches));
+}

@@ -1,9 +1,9 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import {
-  Call,
   type Clout,
   type Edge,
   readGraphCall,
+  someCall,
   type Value,
   type Vertex,
 } from "../../../clout/mod.ts";
@@ -69,15 +69,10 @@ export function whyNotDrained(
 
 /** Whether a value reads an attribute of one of its node's relationships, such as `endpoints`. */
 export function readsRelationship(value: Value, edge: Edge): boolean {
-  const isAttribute = value instanceof Call && value.name === "get_attribute";
-  const read = isAttribute ? readGraphCall(value)?.path.edge : undefined;
-  if (read) return read.name === edge.name && read.index === edge.index;
-  const parts = value instanceof Call
-    ? value.args
-    : value instanceof Map
-    ? [...value.values()]
-    : value;
-  return Array.isArray(parts) && parts.some((each) => readsRelationship(each, edge));
+  return someCall(value, (call) => {
+    const read = call.name === "get_attribute" ? readGraphCall(call)?.path.edge : undefined;
+    return read ? read.name === edge.name && read.index === edge.index : false;
+  });
 }
 
 function sendsToAllReplicas(edge: Edge): boolean {

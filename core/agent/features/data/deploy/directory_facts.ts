@@ -1,5 +1,5 @@
 /** Describes the directories of a graph, with the path at which each program finds them. */
-import { Call, type Clout, type Edge, hasType, type Value } from "../../../../clout/mod.ts";
+import { type Clout, type Edge, hasType, someCall, type Value } from "../../../../clout/mod.ts";
 import {
   contentKind,
   type DirectoryFact,
@@ -79,12 +79,8 @@ export function usersOfNode(
 
 /** Whether a value reads an attribute of a node. */
 function readsNode(value: Value, vertex: string): boolean {
-  const isAttribute = value instanceof Call && value.name === "get_attribute";
-  if (isAttribute && [value.args[0]].flat()[0] === vertex) return true;
-  const parts = value instanceof Call
-    ? value.args
-    : value instanceof Map
-    ? [...value.values()]
-    : value;
-  return Array.isArray(parts) && parts.some((each) => readsNode(each, vertex));
+  return someCall(
+    value,
+    ({ args, name }) => name === "get_attribute" && [args[0]].flat()[0] === vertex,
+  );
 }
