@@ -7,17 +7,23 @@ import { summarizePlans } from "./plan_summary.ts";
 
 const reasonsMax = 4;
 
-/** Summarises a plan in one or two sentences. */
+/** Shows a plan's impact, and summarises the plan in one or two sentences. */
 export function PlanSummaryText({ plans }: { plans: readonly PlanView[] }) {
   const { changed, instances, retried, reasons, steps } = summarizePlans(plans);
   const problems = plans.flatMap((plan) => plan.problems);
-  // An entry with a code is one of the problems.
-  const impact = plans.flatMap((plan) => plan.impact ?? []).filter(({ code }) => !code);
+  const impact = plans.flatMap((plan) => plan.impact ?? []);
+  // An entry with a code is shown as its problem, which also has the fix.
+  const codes = new Set(impact.map(({ code }) => code));
+  const { harms = [], others = [] } = Object.groupBy(
+    problems,
+    ({ code }) => codes.has(code) ? "harms" : "others",
+  );
   const stays = plans.flatMap(({ hosts }) => hosts.flatMap((host) => host.stays ?? []));
   const isEmpty = changed.length === 0 && retried.length === 0;
   return (
     <>
-      {impact.map(({ message }) => (
+      {harms.length > 0 && <Problems problems={harms} />}
+      {impact.filter(({ code }) => !code).map(({ message }) => (
         <p key={message} class="sum" dir="auto">
           <b>{sentence(message)}</b>
         </p>
@@ -52,7 +58,7 @@ export function PlanSummaryText({ plans }: { plans: readonly PlanView[] }) {
           <code>{path}</code> is kept: {sentence(why)}
         </p>
       ))}
-      {problems.length > 0 && <Problems problems={problems} />}
+      {others.length > 0 && <Problems problems={others} />}
     </>
   );
 }

@@ -41,6 +41,35 @@ testInBrowser("the change panel plans a change, applies the plan and shows progr
     deepEqual(open.console, []);
   },
 
+  async "a plan starts with its harms, followed by its warnings"(browser) {
+    const harm = problem("AGENT_SERVICE_USED", {
+      what: "The service crm would lose its account",
+      fix: "Change crm first\nOr repeat the command with --confirm",
+      severity: "warning",
+    });
+    const plan = {
+      ...planChange(office, office.services[0], "deploy"),
+      impact: [
+        { level: "harm", kind: "account", code: harm.code, message: "crm loses its account" },
+        { level: "warning", kind: "site", message: "The site shop.example.org ends" },
+      ],
+      problems: [problem("AGENT_NO_FRONT", { what: "No front runs", severity: "warning" }), harm],
+    };
+    await using served = await serveScene(office, {
+      answers: { services: { plan: () => Promise.resolve(plan) } },
+    });
+    await using open = await openPage(browser, `${served.address}${shop}?do=change`);
+    const { page } = open;
+    await page.getByLabel("greeting").selectOption("Hello");
+    await page.getByText(harm.what).waitFor();
+    deepEqual(await page.locator(".panel p > b").allInnerTexts(), [
+      "The service crm would lose its account.",
+      "The site shop.example.org ends.",
+      "3 of 18 instances",
+      "No front runs.",
+    ]);
+  },
+
   async "a stale plan is replaced by a new plan, and a rejection is shown in the panel"(browser) {
     const refusals = [
       problem("AGENT_STALE_PLAN", { what: "The state has changed since the plan was saved" }),
