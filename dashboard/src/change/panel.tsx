@@ -48,7 +48,7 @@ export function Panel(
   const close = () => setParams({ do: undefined, cause: undefined, one: undefined });
   const isOutdated = operation !== undefined && state.key !== operation.key;
   const isReady = canAct && !isOutdated && !isSending && plans !== undefined &&
-    !plans.some(({ problems }) => hasErrors(problems));
+    !plans.some(isRefused);
   return (
     <aside class="panel" aria-label={title} aria-busy={isOutdated}>
       <h2 ref={heading} tabIndex={-1}>
@@ -81,4 +81,9 @@ export function Panel(
       </footer>
     </aside>
   );
+}
+
+/** The dashboard confirms no harm, so the agent would refuse a plan that has one. */
+function isRefused({ problems, impact = [] }: PlanView): boolean {
+  return hasErrors(problems) || impact.some(({ level }) => level === "harm");
 }

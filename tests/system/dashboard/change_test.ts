@@ -41,7 +41,7 @@ testInBrowser("the change panel plans a change, applies the plan and shows progr
     deepEqual(open.console, []);
   },
 
-  async "a plan starts with its harms, followed by its warnings"(browser) {
+  async "a plan with a harm starts with that harm, and cannot be applied"(browser) {
     const harm = problem("AGENT_SERVICE_USED", {
       what: "The service crm would lose its account",
       fix: "Change crm first\nOr repeat the command with --confirm",
@@ -68,6 +68,8 @@ testInBrowser("the change panel plans a change, applies the plan and shows progr
       "3 of 18 instances",
       "No front runs.",
     ]);
+    equal(await page.getByRole("button", { name: "Apply 7 steps" }).isDisabled(), true);
+    equal(await page.locator(".problems span").innerText(), `${harm.fix}.`);
   },
 
   async "a stale plan is replaced by a new plan, and a rejection is shown in the panel"(browser) {
