@@ -32,11 +32,14 @@ export const rows: readonly Benchmark[] = [
     await untilQuiet(agent.pid);
     return cpuMsOf(agent.pid) - before;
   }),
-  neighboursRow("the first deploy of a service with a site", async (agent) => {
-    const ms = await timeMs(() => deployServer(agent, "one-more"));
-    await agent.remove("one-more");
-    return ms;
-  }),
+  {
+    ...neighboursRow("the first deploy of a service with a site", async (agent) => {
+      const ms = await timeMs(() => deployServer(agent, "one-more"));
+      await agent.remove("one-more");
+      return ms;
+    }),
+    target: { ratioAtMost: 1.2 },
+  },
 ];
 
 const agents: BenchAgent[] = [];
