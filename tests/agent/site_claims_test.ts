@@ -29,7 +29,9 @@ async function started(hosts = 1) {
     web,
     deploy: async (name: string, ...sites: string[]) =>
       errorsOf(await deploySites(web, name, siteTemplate(sites))),
-    claims: async () => (await web.run(document.newest()))?.spec.services ?? [],
+    claims: async () =>
+      (await web.run(document.newest()))?.spec.services.map(({ base: _, ...each }) => each) ?? [],
+    writes: async () => (await web.run(document.newest()))?.generation,
     async writeClaims(services: readonly SiteHolderSpec[]) {
       const before = await web.run(document.newest());
       await web.run(document.write({ services }, before?.generation ?? 0));
@@ -72,6 +74,16 @@ Deno.test("a site is released by a change and by a deletion, and a rollback clai
   await it.web.run(services.delete(parseRef("team/wiki"), {}));
   deepEqual(await rollBack(), []);
   deepEqual(await it.claims(), [{ ...parseRef("shop"), sites: ["a.example.org"] }]);
+});
+
+Deno.test("a deploy that only adds sites writes the claims once, and a restart does not write them", async () => {
+  await using it = await started();
+  await it.deploy("shop", "a.example.org");
+  equal(await it.writes(), 1);
+  await it.deploy("shop", "a.example.org", "b.example.org");
+  await it.web.run(it.web.handlers.services.restart(parseRef("shop"), []));
+  await it.web.cluster.clock.advance(60_000);
+  equal(await it.writes(), 2);
 });
 
 Deno.test("exactly one of three concurrent deploys gets a name", async () => {

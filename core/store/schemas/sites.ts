@@ -14,6 +14,6 @@ export interface SiteHolderSpec {
    */
   readonly sites?: readonly string[];
   readonly isFront?: true;
-  /** Set during a deploy: the generation of the graph that the deploy replaces. `sites` then has the sites of both graphs. */
+  /** The generation of the graph that a deploy replaces. While that graph is the newest, `sites` has the sites of both graphs. */
   readonly base?: number;
 }

@@ -66,7 +66,7 @@ export async function hasUnsettledSites(
   if (!needs.isFront && needs.sites.length === 0) return false;
   const holders = await readSiteHolders(store).catch(skipDamaged);
   const own = holders && indexHolders(holders).byService.get(formatServiceRef(ref));
-  return !sameJson(own, entryOf(ref, own, needs));
+  return !hasSameClaims(own, entryOf(ref, own, needs));
 }
 
 /** Whether a planned graph needs other claims than the current graph. If not, as in a failover, the claims are not even read. */
@@ -139,7 +139,7 @@ export async function settleSites(
       ? { ...own, ...entryOf(ref, own, { sites: [...own.sites ?? [], ...free], isFront }) }
       : clout && entryOf(ref, own, { sites: free, isFront });
     const entry = settled?.sites || settled?.isFront ? settled : undefined;
-    hasChanged = !sameJson(own, entry);
+    hasChanged = !hasSameClaims(own, entry);
     return hasChanged ? { services: entry ? [...others, entry] : others } : undefined;
   });
   return hasChanged;
@@ -179,6 +179,11 @@ function entryOf(
     ...((sites.length > 0 || before?.sites) && { sites: [...new Set(sites)].sort() }),
     ...(isFront && { isFront }),
   };
+}
+
+/** Ignores `base`, which has no effect on settled claims, because each write repeats the claims of all services. */
+function hasSameClaims(a: SiteHolderSpec | undefined, b: SiteHolderSpec | undefined): boolean {
+  return a?.isFront === b?.isFront && sameJson(a?.sites, b?.sites);
 }
 
 /** Whether the deploy that wrote an entry can still write its graph. A deploy writes its request before its claims. */
