@@ -43,7 +43,7 @@ export class Cluster {
   /** The earlier settled snapshots. */
   readonly history: Snapshot[] = [];
   /** The harms in the plans of the earlier steps. */
-  readonly announced: Entry[] = [];
+  announced: readonly Entry[] = [];
   /** The services whose deploy reports that they have no access to a server or an account. */
   cutOff = new Set<string>();
 

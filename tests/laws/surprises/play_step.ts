@@ -165,8 +165,13 @@ class StepPlayer {
       const isDeployed = replicasIn(cluster.seen, client).length > 0;
       if (isDeployed && await this.#isCutOff(client)) cutOff.add(client);
     }
+    // A client whose account has returned can lose it again, even while it still has an old password.
+    const restored = cluster.cutOff.difference(cutOff);
+    cluster.announced = [
+      ...cluster.announced.filter(({ client = "" }) => !restored.has(client)),
+      ...this.harms,
+    ];
     cluster.cutOff = cutOff;
-    cluster.announced.push(...this.harms);
   }
 
   /** After the last front has gone, only another front can show that a site has become public. */
