@@ -12,6 +12,7 @@ import {
   fail,
   formatServiceRef,
   formatSite,
+  isWildcard,
   type Problem,
   problem,
   ProblemError,
@@ -30,7 +31,6 @@ import {
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { isBeingDeleted } from "../state/being_deleted.ts";
 import { readServiceState, type ServiceState } from "../state/service_state.ts";
-import { holdersOverlapping, indexHolders, nameOf } from "./holder_index.ts";
 
 export const clusterSitesMax = 10_000;
 
@@ -65,7 +65,7 @@ export async function hasUnsettledSites(
   const needs = needsOf(clout);
   if (!needs.isFront && needs.sites.length === 0) return false;
   const holders = await readSiteHolders(store).catch(skipDamaged);
-  const own = holders && indexHolders(holders).byService.get(formatServiceRef(ref));
+  const own = holders?.find((each) => isSameService(each, ref));
   return !hasSameClaims(own, entryOf(ref, own, needs));
 }
 
@@ -90,8 +90,7 @@ export async function siteConflicts(
   const { sites } = needsOf(clout);
   if (sites.length === 0) return [];
   const current = new Set(needsOf(await liveGraphOf(store, state)).sites);
-  const holders = holdersOverlapping(await readSiteHolders(store), sites.map(nameOf));
-  const { conflicts } = await resolve(store, holders, state.ref, sites);
+  const { conflicts } = await resolve(store, await readSiteHolders(store), state.ref, sites);
   return conflicts.map((each): Problem => ({
     ...conflictProblem(state.ref, clout, each),
     ...(current.has(each.site) && { severity: "warning" }),
@@ -165,6 +164,11 @@ export async function liveGraphOf(store: Store, state: ServiceState): Promise<Cl
   return await isBeingDeleted(store, state) ? undefined : state.graph?.spec.clout;
 }
 
+function nameOf(site: string): string {
+  const slash = site.indexOf("/");
+  return slash < 0 ? site : site.slice(0, slash);
+}
+
 function needsOf(clout: Clout | undefined): Needs {
   return { sites: sitesIn(clout).map(formatSite), isFront: hasFronts(clout) };
 }
@@ -204,6 +208,12 @@ async function resolve(
     [byName.get(name), byName.get(wildcardOf(name)), byWildcard.get(name)].flatMap((it) =>
       it ?? []
     );
+  // This test runs for each site of the cluster, so it allocates as little as it can.
+  const hasWildcard = sites.some(isWildcard);
+  const mayOverlap = (held: string): boolean => {
+    const name = nameOf(held);
+    return byName.has(name) || byWildcard.has(name) || hasWildcard && byName.has(wildcardOf(name));
+  };
   const conflicts = new Map<string, Conflict>();
   const others: SiteHolderSpec[] = [];
   for (const holder of holders.filter((each) => !isSameService(each, ref))) {
@@ -211,7 +221,7 @@ async function resolve(
       overlapping(nameOf(held)).filter((site) =>
         site === held || holder.namespace !== ref.namespace
       );
-    if (!holder.sites?.some((held) => blockedBy(held).length > 0)) {
+    if (!holder.sites?.some((held) => mayOverlap(held) && blockedBy(held).length > 0)) {
       others.push(holder);
       continue;
     }
