@@ -55,6 +55,8 @@ export interface LinkedGenerationsOptions<Spec = never> {
   readonly seen?: SeenGenerations;
   /** Shared by all documents of a store. Callers must not modify the returned documents. */
   readonly cache?: DocumentCache;
+  /** Adds each written document to the cache. Its spec must be what decoding would return, and must not be modified later. */
+  readonly cachesWrites?: boolean;
   /** The minimum time to keep each generation. Defaults to one hour. */
   readonly historyMs?: number;
   /** Selects old generations to protect from pruning. Only the newest ten matches are protected. */
@@ -76,6 +78,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   readonly #codec: SpecCodec<Spec>;
   readonly #seen: SeenGenerations;
   readonly #cache: DocumentCache | undefined;
+  readonly #cachesWrites: boolean;
   readonly #historyMs: number;
   readonly #isKept: ((spec: Spec) => boolean) | undefined;
   #givenListing: number | undefined;
@@ -93,6 +96,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     this.#codec = codec;
     this.#seen = options.seen ?? new LruCache({ entriesMax: 1 });
     this.#cache = options.cache;
+    this.#cachesWrites = options.cachesWrites ?? false;
     this.#historyMs = options.historyMs ?? historyMsDefault;
     this.#isKept = options.isKept;
     this.#givenListing = options.listed;
@@ -161,9 +165,10 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
       const document = { format: stateFormat, kind, generation, epoch, writer, spec };
       const text = formatDocument(this.#codec, document);
       if (base === 0 && !options.isPart) await makeDurableDirectory(this.#context, this.#directory);
+      digests.set(document, digestOf(text));
       const lock = `${this.#directory}/.${this.#name}.lock`;
       try {
-        await underLock(this.#context, lock, () => this.#create(text, base, options.read));
+        await underLock(this.#context, lock, () => this.#create(document, text, options.read));
       } catch (error) {
         // The directory of the base generation was removed in the meantime.
         if ((base > 0 || options.isPart) && isFileError(error, "ENOENT")) this.#conflict(base);
@@ -172,22 +177,28 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
         throw error;
       }
       this.#seen.set(this.#base, { generation, epoch });
-      digests.set(document, digestOf(text));
       return document;
     });
   }
 
-  async #create(text: string, base: number, read?: StateDocument<unknown>): Promise<void> {
+  async #create(
+    document: StateDocument<Spec>,
+    text: string,
+    read?: StateDocument<unknown>,
+  ): Promise<void> {
     const { files } = this.#context;
+    const base = document.generation - 1;
     const path = this.#path(base + 1);
     // Fast path: if the generation already exists, skip writing the temporary file.
     if (await files.stat(path)) this.#conflict(base);
     const temporary = temporaryPath(this.#context, path);
     try {
       await files.writeNew(temporary, text);
+      const info = this.#cachesWrites && await files.stat(temporary);
       await this.#checkBase(base, read);
       // The commit point.
       if (!await linkExclusively(files, temporary, path)) this.#conflict(base);
+      if (info) this.#cache?.put(path, info, document);
     } finally {
       // The linked file is unaffected if this fails, and an abandoned temporary file is cleaned up later.
       await removeIfThere(this.#context, temporary).catch(() => {});

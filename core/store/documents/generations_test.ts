@@ -7,6 +7,7 @@ import {
 } from "../../../tests/support/simulation/memory_store.ts";
 import type { ProblemError } from "../../base/mod.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
+import { DocumentCache } from "./document_cache.ts";
 import { plainCodec } from "./serialization.ts";
 import { LinkedGenerations } from "./generations.ts";
 
@@ -44,6 +45,22 @@ Deno.test("write() creates consecutive generations, and listed() reads the newes
     assert.deepEqual(await documents.history(), [1, 2]);
   })());
   assert.deepEqual(state.temporaryFiles(), []);
+});
+
+Deno.test("with cachesWrites, a written document is not parsed again, and a rejected document is not cached", async () => {
+  const state = await withOne();
+  const { options } = state.life();
+  const cached = new LinkedGenerations(contextOf(options), directory, "sum", plainCodec("sum"), {
+    cache: new DocumentCache(),
+    cachesWrites: true,
+  });
+  await state.clock.run((async () => {
+    const written = await cached.write({ sum: 2 }, 1);
+    assert.equal(await cached.newest(), written);
+    await sums(options).write({ sum: 3 }, 2);
+    await assert.rejects(cached.write({ sum: 4 }, 2));
+    assert.deepEqual((await cached.newest())?.spec, { sum: 3 });
+  })());
 });
 
 Deno.test("write() stores readable YAML, and a copy that is labelled as a copy", async () => {

@@ -69,7 +69,12 @@ export class MaintenanceFiles {
   }
 
   sites(): Generations<SiteClaimsSpec> {
-    return this.#generations(this.#layout.upkeep("sites"), "claims", "site-claims");
+    const codec = plainCodec<SiteClaimsSpec>("site-claims");
+    // The document has the sites of all services, and the deploy that writes it reads it again.
+    return new LinkedGenerations(this.#context, this.#layout.upkeep("sites"), "claims", codec, {
+      ...this.#known,
+      cachesWrites: true,
+    });
   }
 
   receivers(): Generations<ReceiversSpec> {
