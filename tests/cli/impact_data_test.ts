@@ -216,3 +216,26 @@ Deno.test("a container without replicas keeps its path to a volume that another 
       deepEqual(await harmsOf({ web }), []);
     }
   }));
+
+Deno.test("a change that removes the last replica of a container must keep the path to its data", () =>
+  withImpactHost(async (cli) => {
+    const deploy = (mount) => {
+      const web = { image: "example.org/web:1", volumes: [mount] };
+      cli.files["compose.yaml"] = JSON.stringify({ services: { web }, ...volumes });
+      return cli.succeed("service deploy app compose.yaml --confirm");
+    };
+    const harmsOf = async (command) =>
+      (await entriesOf(cli, command)).filter(({ level }) => level === "harm")
+        .map(({ message }) => message);
+    await deploy("store:/a");
+    await cli.succeed("service scale app web=0");
+    await cli.succeed("service scale app web=1");
+    const rollback = "service rollback app --to 2";
+    deepEqual(await harmsOf(rollback), []);
+    for (const [volume, path] of [["store", "/b"], ["other", "/a"]]) {
+      await deploy(`${volume}:${path}`);
+      deepEqual(await harmsOf(rollback), [
+        `web would start without the data in ${volume}-0 at "${path}"`,
+      ]);
+    }
+  }));

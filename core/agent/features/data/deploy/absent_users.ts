@@ -1,4 +1,7 @@
-/** The programs that have no replica, and share a directory with `single_copy` that another program has used since. */
+/**
+ * The programs without a replica whose data is not idle: the change removes their last replica, or they share a directory with
+ * `single_copy` that another program has used since.
+ */
 import { sameJson } from "../../../../base/mod.ts";
 import {
   type DirectoryFact,
@@ -17,11 +20,18 @@ export function absentUserFacts({ after, before, state }: AssessedChange): Facts
   if (!before || !after || before.clout === after.clout) return {};
   const remaining = new Set(programsOf(after).map(({ node }) => node));
   const absent = nodesWithoutReplicas(before).intersection(remaining);
+  const leaving = nodesWithoutReplicas(after).difference(absent);
+  const placed = new Set(before.instances.flatMap(({ id, want }) => want === "absent" ? [] : id));
   const facts = heldData(state).flatMap(({ directory: { id, index, vertex }, host, users }) => {
     const node = before.clout.vertexes.get(vertex);
-    if (!node || !isSingleCopy(node) || !mayHoldData(node)) return [];
-    // The facts about idle data describe the last users.
-    const names = absent.difference(new Set(users.map((each) => partsOfInstanceId(each).node)));
+    if (!node || !mayHoldData(node)) return [];
+    const lastUsers = new Set(users.map((each) => partsOfInstanceId(each).node));
+    // The facts about idle data describe its last users.
+    const names = new Set([
+      ...isSingleCopy(node) ? absent.difference(lastUsers) : [],
+      ...placed.has(id) ? leaving.intersection(lastUsers) : [],
+    ]);
+    if (names.size === 0) return [];
     const factsOf = ({ clout }: PlacedGraph, vertex: string): DirectoryFact[] => {
       const users = usersOfNode(clout, vertex, (name) => names.has(name) ? [name] : []);
       return users.length > 0 ? [{ id, index, vertex, host, users, data: [`absent ${id}`] }] : [];
