@@ -1,4 +1,5 @@
 /** Plays one step, and checks its plans against its effects in both directions. */
+import type { ServiceOptions } from "../../../core/api/mod.ts";
 import { withChanges } from "../cases/changes.ts";
 import { hosts } from "../cases/queries.ts";
 import { isRefusal } from "../checks/service.ts";
@@ -16,7 +17,7 @@ import {
   serversOf,
   type Step,
 } from "./model.ts";
-import { replicasIn, type Snapshot } from "./snapshot.ts";
+import { parseInstance, replicasIn, type Snapshot } from "./snapshot.ts";
 
 /** The minimum uptime would only add a wait to each command. */
 const quickly = ["--min-uptime", "0s"];
@@ -52,6 +53,7 @@ class StepPlayer {
   #hasChanged = false;
   /** A deploy from files and a rollback restore the count of a scaled node, and may remove the node. */
   #hasResumed = false;
+  #hasRolledBack = false;
 
   constructor(readonly cluster: Cluster, readonly service: string) {
     this.#before = cluster.seen;
@@ -129,7 +131,8 @@ class StepPlayer {
         return args !== undefined && await this.change(args);
       }
       case "rollback":
-        return this.#hasResumed = await this.change(["service", "rollback", service]);
+        this.#hasRolledBack = await this.change(["service", "rollback", service]);
+        return this.#hasResumed = this.#hasRolledBack;
       case "delete":
         return await this.change(["service", "delete", service]);
       case "drain":
@@ -158,9 +161,15 @@ class StepPlayer {
     }
     const losesFront = this.harms.some(({ kind }) => kind === "front");
     const unserved = this.harms.filter(({ kind }) => losesFront && kind === "public");
-    const observable = this.harms.filter((each) => !unserved.includes(each));
+    const dormant = await this.#dormantNodes();
+    const deferred = this.harms.filter(({ kind, instances }) =>
+      kind === "data" && dormant.size > 0 &&
+      instances?.every((id) => dormant.has(parseInstance(id).node))
+    );
+    const observable = this.harms.filter((each) => ![...unserved, ...deferred].includes(each));
     await this.#compare(observable, [...this.#entries, ...this.#suspended], refused);
     if (unserved.length > 0) await this.#compareThroughNewFront(unserved);
+    if (dormant.size > 0) await this.#compareAfterScaleUp(dormant, deferred);
     for (const client of cluster.cutOff.difference(cutOff)) {
       const isDeployed = replicasIn(cluster.seen, client).length > 0;
       if (isDeployed && await this.#isCutOff(client)) cutOff.add(client);
@@ -181,6 +190,35 @@ class StepPlayer {
     await cluster.session.succeed(cluster.frontCommand(secondFrontName));
     await this.#compare(promised, [...this.#entries, ...this.#suspended], []);
     await cluster.session.succeed(["service", "delete", secondFrontName, "--confirm"]);
+    await this.#compare([], [...this.#entries, ...this.#suspended], []);
+  }
+
+  /** Returns the nodes that a rollback has scaled to zero, each with its previous count. */
+  async #dormantNodes(): Promise<Map<string, number>> {
+    const { cluster: { session }, service } = this;
+    if (!this.#hasRolledBack) return new Map();
+    const { stdout } = await session.succeed(["service", "inputs", service, "--output", "json"]);
+    const { scalable }: ServiceOptions = JSON.parse(stdout);
+    const previous = Map.groupBy(replicasIn(this.#before, service), ({ node }) => node);
+    return new Map(
+      scalable.filter(({ count, node }) => count === 0 && previous.has(node))
+        .map(({ node }) => [node, previous.get(node)!.length]),
+    );
+  }
+
+  /** Only a scale-up can show where the replicas of such nodes find their data. */
+  async #compareAfterScaleUp(
+    counts: ReadonlyMap<string, number>,
+    promised: readonly Entry[],
+  ): Promise<void> {
+    const scale = (countOf: (count: number) => number): Promise<unknown> =>
+      runChange(this.cluster, [
+        ...["service", "scale", this.service],
+        ...[...counts].map(([node, count]) => `${node}=${countOf(count)}`),
+      ]);
+    await scale((count) => count);
+    await this.#compare(promised, [...this.#entries, ...this.#suspended], []);
+    await scale(() => 0);
     await this.#compare([], [...this.#entries, ...this.#suspended], []);
   }
 
