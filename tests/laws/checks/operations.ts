@@ -122,9 +122,11 @@ async function stopAndStart(service: Service): Promise<boolean> {
 async function restart(service: Service, { node }: Operation): Promise<boolean> {
   const { current, seen: before, session } = service;
   const isRun = isProgram(current[node]) && isJob(current[node]);
+  // A job inside a replicated program has one instance in each replica.
+  const suffix = replicasOf(current, node) > 1 ? "-0" : "";
   await session.succeed(
     isRun
-      ? service.command("job", "run", service.name(node), "--wait")
+      ? service.command("job", "run", `${service.name(node)}${suffix}`, "--wait")
       : service.command("service", "restart"),
   );
   await service.until("operations", ({ programs, jobs }) => {
