@@ -133,3 +133,19 @@ service_template:
     notEqual((await cli.run("service deploy app app.yaml")).code, 0);
     doesNotMatch((await cli.succeed("service list")).stdout, /app/);
   }));
+
+Deno.test("a client waits for a server without replicas, and its plan names that cause", () =>
+  withAccountServer(async (cli) => {
+    await cli.succeed(clientDeploy(cli, "shop"));
+    await cli.succeed("service scale db main=0 --confirm");
+    const { stderr } = await cli.succeed("service deploy shop --dry-run");
+    match(stderr, /AGENT_ELSEWHERE[^]*no replica[^]*khutulun service scale db main=COUNT/);
+    doesNotMatch(stderr, /AGENT_VALUE_WRONG/);
+    await cli.succeed(`${clientDeploy(cli, "late")} --no-wait`);
+    notEqual((await phasesOf(cli, "default", "late"))[0], "ready");
+
+    await cli.succeed("service scale db main=1");
+    for (const client of ["shop", "late"]) {
+      deepEqual(await phasesOf(cli, "default", client), ["ready"]);
+    }
+  }));

@@ -84,11 +84,12 @@ export async function findExternalNodes(
     const server = state.graph?.spec.clout;
     for (const use of nodes) {
       const { vertex, node } = use;
-      const why = whyUnusable(ref, use, server);
+      const unserved = whyUnserved(use, state);
+      const why = whyUnusable(ref, use, server) ?? unserved;
       if (why) problems.push(cannotConnect(other, use, why));
       // Within a namespace, a client keeps the address of a withdrawn account, so its configuration stays unchanged.
       const isAllowed = !isForeign || isGranted(server, clout.vertexes.get(vertex)!, ref.namespace);
-      if (!isAllowed || whyNotConnectable(server, node)) continue;
+      if (!isAllowed || unserved || whyNotConnectable(server, node)) continue;
       usable.set(vertex, node);
       for (const [edge, ports] of portsOpened(state, node, edgesTo(clout, vertex))) {
         openedBy.set(edge, ports.map((port) => `${service}/${port}`));
@@ -203,6 +204,20 @@ export function whyUnusable(
       why: `That service no longer offers the account "${account}"`,
       fix: "Add the account to that service again, or deploy the client with another account",
     };
+}
+
+/** The URL of an account needs the endpoint of one replica. */
+function whyUnserved(
+  { account, node }: ExternalUse,
+  { graph, instances, ref }: ServiceState,
+): Reason | undefined {
+  const isReplica = ({ vertex, want }: Instance): boolean =>
+    want !== "absent" && graph?.spec.clout.vertexes.get(vertex)?.name === node;
+  if (account === undefined || instances.some(isReplica)) return undefined;
+  return {
+    why: "That node has no replica",
+    fix: `Scale it up: khutulun service scale ${formatServiceRef(ref)} ${node}=COUNT`,
+  };
 }
 
 function whyNotConnectable(server: Clout | undefined, name: string): Reason | undefined {
