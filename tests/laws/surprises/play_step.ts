@@ -36,6 +36,7 @@ export async function playStep(cluster: Cluster, step: Step): Promise<string[] |
   if (replacesFront) cluster.markForRemoval(service);
   if (!(hasRun && action.verb === "delete")) await resume?.();
   await player.check();
+  await player.reconnectClients();
   if (replacesFront) {
     const restorer = new StepPlayer(cluster, service);
     await restorer.change(cluster.frontCommand(service));
@@ -181,6 +182,19 @@ class StepPlayer {
       ...this.harms,
     ];
     cluster.cutOff = cutOff;
+  }
+
+  /** A client whose account has moved to another node cannot start until it is deployed again, as its status advises. */
+  async reconnectClients(): Promise<void> {
+    const { cluster } = this;
+    const clients = this.harms.flatMap(({ kind, account, client }) =>
+      kind === "server" && account !== undefined && client !== undefined ? [client] : []
+    );
+    for (const client of new Set(clients).difference(cluster.cutOff)) {
+      const player = new StepPlayer(cluster, client);
+      await player.change(["service", "deploy", client, ...quickly]);
+      await player.check();
+    }
   }
 
   /** After the last front has gone, only another front can show that a site has become public. */
