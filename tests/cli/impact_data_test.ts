@@ -239,3 +239,30 @@ Deno.test("a change that removes the last replica of a container must keep the p
       ]);
     }
   }));
+
+Deno.test("a rename of several containers names the heir of each directory", () =>
+  withImpactHost(async (cli) => {
+    const container = (name, image) => `
+    ${name}-files: { type: Directory }
+    ${name}:
+      type: Container
+      properties: { image: "example.org/${image}:1" }
+      requirements: [{ directory: { node: ${name}-files, relationship: { properties: { inside: /data } } } }]`;
+    const deploy = (first, second, secondImage) => {
+      cli.files["app.yaml"] = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: org.khutulun:1.1 }]
+service_template:
+  node_templates:${container(first, "web")}${container(second, secondImage)}
+  policies:
+    - two: { type: Redundancy, targets: [${second}], properties: { min: 2 } }
+`;
+      return "service deploy app app.yaml";
+    };
+    const heirsOf = async (command) =>
+      (await entriesOf(cli, command)).filter(({ level }) => level === "harm")
+        .map(({ instances }) => instances.join(" "));
+    await cli.succeed(deploy("a", "b", "db"));
+    deepEqual(await heirsOf(deploy("c", "d", "db")), ["c-0", "d-0", "d-1"]);
+    await cli.succeed(deploy("a", "b", "web"));
+    deepEqual(await heirsOf(deploy("c", "d", "web")), ["c-0 d-0", "c-0 d-0", "d-1"]);
+  }));

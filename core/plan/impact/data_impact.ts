@@ -138,15 +138,33 @@ class DataComparison {
   #lossByRename(old: DirectoryFact): Loss | undefined {
     const holders = this.#holdersOf(old);
     if (holders.length > 0) return this.#lossOfHeirs(old, holders);
-    const rankOf = ({ index, replacement, vertex }: DirectoryFact): number =>
-      [replacement === "empty", vertex === old.vertex, index === old.index]
-        .reduce((rank, isMatch) => rank * 2 + Number(isMatch), 0);
-    const [next] = this.#replacements.toSorted((a, b) => rankOf(b) - rankOf(a));
+    const candidates = this.#likeliestReplacements(old);
+    const next = candidates.find(({ index }) => index === old.index) ?? candidates.at(0);
     if (next === undefined) return undefined;
     const { keep, why } = withoutDirectory(old, next);
     const removed = formatNames(old.users.map(({ program }) => program));
-    const programs = next.users.map(({ program }) => program);
-    return { programs, why: `${why}. ${removed} is removed or renamed`, keep };
+    const programs = new Set(
+      candidates.flatMap(({ users }) => users.map(({ program }) => program)),
+    );
+    return { programs: [...programs], why: `${why}. ${removed} is removed or renamed`, keep };
+  }
+
+  /** Returns the new directories that resemble `old` the most. There are several if several programs may be its renamed user. */
+  #likeliestReplacements(old: DirectoryFact): readonly DirectoryFact[] {
+    const programsOf = ({ users }: DirectoryFact, { programs }: Side): ProgramFact[] =>
+      users.flatMap(({ program }) => programs.get(program) ?? []);
+    const removed = programsOf(old, this.#before);
+    const byRank = Map.groupBy(this.#replacements, (next) => {
+      const shares = (traitOf: (program: ProgramFact) => string | undefined): boolean =>
+        programsOf(next, this.#after).some((a) => removed.some((b) => traitOf(a) === traitOf(b)));
+      return [
+        next.replacement === "empty",
+        next.vertex === old.vertex,
+        shares(({ image }) => image),
+        shares(({ id, node }) => id.slice(node.length)),
+      ].reduce((rank, isMatch) => rank * 2 + Number(isMatch), 0);
+    });
+    return byRank.get(Math.max(...byRank.keys())) ?? [];
   }
 
   /** Checks the new containers that get the data of a removed container with the same image. */
