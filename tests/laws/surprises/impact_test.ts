@@ -89,3 +89,13 @@ Deno.test("a new container that finds the data of a removed one at another path 
   assert.deepEqual(judge(before, moved, [entry("/data/b")]), ["false data"]);
   assert.deepEqual(judge(before, heir({ "/data/a": "t1" }), [entry("/data/a")]), ["false data"]);
 });
+
+Deno.test("a service may lose its front while its site has no replica, but not after the site has ended", () => {
+  const serving = (status, body = "") => ({ replicas: [], sites: { "a.test": { status, body } } });
+  const history = [{ ...serving(200, "blog-role 0"), replicas: [replica("blog", "web")] }];
+  const entries = [harm("front", { client: "blog" })];
+  const lossesAfter = (before) =>
+    lossesOf({ service: "front", before, after: running(), earlier: [], history });
+  assert.deepEqual(falseAlarms(lossesAfter(serving(503)), entries), []);
+  assert.deepEqual(falseAlarms(lossesAfter(serving(404)), entries), entries);
+});

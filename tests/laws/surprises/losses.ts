@@ -35,6 +35,8 @@ export interface Comparison {
   readonly after: Snapshot;
   /** The service's replicas in all earlier snapshots. */
   readonly earlier: readonly Replica[];
+  /** All earlier snapshots. */
+  readonly history?: readonly Snapshot[];
 }
 
 export function lossesOf(comparison: Comparison): Loss[] {
@@ -208,9 +210,21 @@ function lostConnections({ service, before, after }: Comparison): Loss[] {
   });
 }
 
-function lostFronts({ service, before, after }: Comparison): Loss[] {
+/** A site without a replica has no witness, so only an earlier snapshot shows whose site it may be. */
+function lostFronts({ service, before, after, history = [] }: Comparison): Loss[] {
   if (after.sites) return [];
-  const clients = Object.values(before.sites ?? {}).flatMap((each) => ownersOf(before, each));
-  return [...new Set(clients)].filter((client) => client !== service)
-    .map((client) => ({ kind: "front", client, text: `no front serves the sites of ${client}` }));
+  const answersOf = ({ sites = {} }: Snapshot): SiteAnswer[] => Object.values(sites);
+  const clientsOf = (seen: Snapshot): string[] =>
+    answersOf(seen).flatMap((each) => ownersOf(seen, each));
+  const served = new Set(clientsOf(before));
+  const hasUnservedSite = answersOf(before)
+    .some((each) => each.status !== 404 && ownersOf(before, each).length === 0);
+  const former = new Set(hasUnservedSite ? history.flatMap(clientsOf) : []);
+  return [...served.union(former)].filter((client) => client !== service)
+    .map((client) => ({
+      kind: "front",
+      client,
+      isOptional: !served.has(client),
+      text: `no front serves the sites of ${client}`,
+    }));
 }

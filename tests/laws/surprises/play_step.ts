@@ -253,7 +253,14 @@ class StepPlayer {
     // A release without `impact` has no warnings.
     const hasWarnings = !cluster.session.world.isReleased;
     await cluster.settle((after) => {
-      const losses = [...lossesOf({ service, before: this.#before, after, earlier }), ...known]
+      const comparison = {
+        service,
+        before: this.#before,
+        after,
+        earlier,
+        history: cluster.history,
+      };
+      const losses = [...lossesOf(comparison), ...known]
         .filter(({ kind }) => hasWarnings || !isStop && kind !== "site")
         // A client that is cut off has nothing left that a plan must announce.
         .map((loss) =>
