@@ -38,12 +38,14 @@ export function dataImpact(before: Facts, after: Facts, viewpoint: Viewpoint): C
 class DataComparison {
   readonly #before: Side;
   readonly #after: Side;
+  readonly #oldNodes: ReadonlySet<string | undefined>;
   readonly #remainingNodes: ReadonlySet<string>;
   readonly #holders = new Map<string, DirectoryFact[]>();
   readonly #replacements: readonly DirectoryFact[];
 
   constructor(before: Facts, after: Facts) {
     [this.#before, this.#after] = [before, after].map(indexSide);
+    this.#oldNodes = new Set(before.programs.map(({ node }) => node));
     this.#remainingNodes = new Set(after.programs.map(({ node }) => node));
     this.#replacements = after.directories.filter(({ replacement }) => replacement);
     for (const each of after.directories) {
@@ -57,6 +59,7 @@ class DataComparison {
     // A replica that a scale-down removes returns to its data later.
     const losses = old.users.filter(({ program }) => this.#after.programs.has(program))
       .flatMap((user) => this.#lossAt(old, user, user.program) ?? []);
+    losses.push(...[this.#lossBesideOtherUsers(old) ?? []].flat());
     return [...Map.groupBy(losses, ({ path }) => path).values()].map((same) => (
       { ...same[0], programs: [...new Set(same.flatMap(({ programs }) => programs))] }
     ));
@@ -96,10 +99,12 @@ class DataComparison {
   }
 
   #hasOnlyRemovedUsers({ users }: DirectoryFact): boolean {
-    return users.every(({ program }) =>
-      !this.#after.programs.has(program) &&
-      !this.#remainingNodes.has(this.#before.programs.get(program)?.node ?? "")
-    );
+    return users.every((each) => this.#isRemoved(each));
+  }
+
+  #isRemoved({ program }: DirectoryUser): boolean {
+    return !this.#after.programs.has(program) &&
+      !this.#remainingNodes.has(this.#before.programs.get(program)?.node ?? "");
   }
 
   /** Checks whether `program` finds the data where `user` has found it. */
@@ -138,7 +143,23 @@ class DataComparison {
   #lossByRename(old: DirectoryFact): Loss | undefined {
     const holders = this.#holdersOf(old);
     if (holders.length > 0) return this.#lossOfHeirs(old, holders);
-    const candidates = this.#likeliestReplacements(old);
+    return this.#lossByReplacement(old, this.#replacements);
+  }
+
+  /** The data is still in use, so only a new program with the same directory node counts as a renamed user. */
+  #lossBesideOtherUsers(shared: DirectoryFact): Loss | undefined {
+    const old = { ...shared, users: shared.users.filter((each) => this.#isRemoved(each)) };
+    if (old.users.length === 0) return undefined;
+    const hasNewUser = ({ users }: DirectoryFact): boolean =>
+      users.some(({ program }) => !this.#oldNodes.has(this.#after.programs.get(program)?.node));
+    const holders = this.#holdersOf(old).filter(hasNewUser);
+    if (holders.length > 0) return this.#lossOfHeirs(old, holders);
+    const others = this.#replacements.filter((it) => it.vertex === old.vertex && hasNewUser(it));
+    return this.#lossByReplacement(old, others);
+  }
+
+  #lossByReplacement(old: DirectoryFact, replacements: readonly DirectoryFact[]): Loss | undefined {
+    const candidates = this.#likeliest(old, replacements);
     const next = candidates.find(({ index }) => index === old.index) ?? candidates.at(0);
     if (next === undefined) return undefined;
     const { keep, why } = withoutDirectory(old, next);
@@ -150,11 +171,11 @@ class DataComparison {
   }
 
   /** Returns the new directories that resemble `old` the most. There are several if several programs may be its renamed user. */
-  #likeliestReplacements(old: DirectoryFact): readonly DirectoryFact[] {
+  #likeliest(old: DirectoryFact, replacements: readonly DirectoryFact[]): readonly DirectoryFact[] {
     const programsOf = ({ users }: DirectoryFact, { programs }: Side): ProgramFact[] =>
       users.flatMap(({ program }) => programs.get(program) ?? []);
     const removed = programsOf(old, this.#before);
-    const byRank = Map.groupBy(this.#replacements, (next) => {
+    const byRank = Map.groupBy(replacements, (next) => {
       const shares = (traitOf: (program: ProgramFact) => string | undefined): boolean =>
         programsOf(next, this.#after).some((a) => removed.some((b) => traitOf(a) === traitOf(b)));
       return [

@@ -131,3 +131,28 @@ Deno.test("computeImpact() reports the downtime of helper programs in one line, 
     ],
   );
 });
+
+Deno.test("computeImpact() checks a renamed program that shares its directory with a remaining one", () => {
+  const mount = (node, path = "/data") => ({ program: `${node}-0`, path, isMounted: true });
+  const side = (...directories) => ({
+    directories,
+    programs: directories.flatMap(({ users }) => users).map(({ program: id }) => (
+      { id, node: id.slice(0, -2), outermost: id.slice(0, -2), image: "app", pathWords: [] }
+    )),
+  });
+  const shared = (...users) => ({ id: "store-0", vertex: "store", index: 0, data: ["k"], users });
+  const empty = (vertex, ...users) => (
+    { id: `${vertex}-1`, vertex, index: 1, data: [], replacement: "empty", users }
+  );
+  const linesAfter = (...directories) =>
+    linesOf({ before: side(shared(mount("api"), mount("web"))), after: side(...directories) });
+  deepEqual(linesAfter(shared(mount("api"))), []);
+  deepEqual(linesAfter(shared(mount("api"), mount("app"))), []);
+  deepEqual(linesAfter(shared(mount("api")), empty("cache", mount("app"))), []);
+  deepEqual(linesAfter(shared(mount("api"), mount("app", "/srv"))), [
+    'harm: app-0 would start without the data in store-0 at "/data"',
+  ]);
+  deepEqual(linesAfter(shared(mount("api")), empty("store", mount("app"))), [
+    "harm: app-0 would start without the data in store-0",
+  ]);
+});
