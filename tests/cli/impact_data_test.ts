@@ -266,3 +266,14 @@ service_template:
     await cli.succeed(deploy("a", "b", "web"));
     deepEqual(await heirsOf(deploy("c", "d", "web")), ["c-0 d-0", "c-0 d-0", "d-1"]);
   }));
+
+Deno.test("a scale-up from zero returns to the current volume, despite the kept data of an earlier one", () =>
+  withImpactHost(async (cli) => {
+    for (const volume of ["store", "other"]) {
+      await cli.succeed(`${mounting(cli, [`${volume}:/data`])} --confirm`);
+      const rows = new TextEncoder().encode("rows");
+      cli.host.machine.disk.writeNew(`/own/data/khutulun.app.${volume}-0/rows`, rows, 0o644);
+    }
+    await cli.succeed("service scale app web=0");
+    deepEqual(await entriesOf(cli, "service scale app web=1"), []);
+  }));

@@ -3,6 +3,7 @@ import { formatServiceRef } from "../../../../base/mod.ts";
 import type { DirectoryFact } from "../../../../plan/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
 import type { AssessedChange } from "../../../engine/deploy_hooks.ts";
+import { heldData } from "../../../services/data/held_data.ts";
 import { type KeptDirectory, listKept, returningData } from "../../../services/data/kept_data.ts";
 import type { DataFacts, PlacedDirectory } from "./directory_facts.ts";
 
@@ -20,6 +21,7 @@ export async function keptDataFacts(
   const orphans = existing.size === 0
     ? (await listKept(store, state.ref)).filter(({ directory }) => !vertexes.has(directory.vertex))
     : [];
+  const idle = new Set(heldData(state).map(({ directory }) => directory.id));
   const contains = (next: PlacedDirectory, { directory, host, path }: KeptDirectory): boolean => {
     const declared = vertexes.get(next.vertex)!.properties.get("path");
     return next.host === host &&
@@ -35,7 +37,8 @@ export async function keptDataFacts(
         each.directory.vertex === next.vertex && !planned.some((it) => contains(it, each))
       ) ??
       orphans.find((each) =>
-        next.users.some(({ program }) => each.users.includes(program)) && !contains(next, each)
+        !idle.has(next.id) && !contains(next, each) &&
+        next.users.some(({ program }) => each.users.includes(program))
       );
     return found === own && own && planned.some((it) => contains(it, own)) ? undefined : found;
   };
