@@ -1,4 +1,8 @@
-/** Drift detection for resources whose loss raises no event, such as flushed firewall rules. See `HostChecks.checkDrift`. */
+/**
+ * Drift detection for resources whose loss raises no event, such as flushed firewall rules. See `HostChecks.checkDrift`.
+ *
+ * The check is periodic. To run the check at once, call `bus.publish({ kind: "check-drift" })`.
+ */
 import { type ServiceRef, stableJson, toProblem } from "../../../base/mod.ts";
 import { readMap, readTexts } from "../../../plugin/mod.ts";
 import { type Controller, onHeartbeat } from "../../runtime/controllers/controller.ts";
@@ -70,7 +74,10 @@ export function driftController(context: EngineContext, plugins: HostCheckPlugin
   return {
     name: "firewall",
     action: "check for drift",
-    triggers: [onHeartbeat(context.heartbeat, beats)],
+    triggers: [
+      onHeartbeat(context.heartbeat, beats),
+      (enqueue) => context.bus.listen(({ kind }) => kind === "check-drift" && enqueue()),
+    ],
     retryDelay: { beats },
     reconcile: () => detector.check(),
   };

@@ -35,6 +35,8 @@ export type Signal =
   | { readonly kind: "run"; readonly ref: ServiceRef; readonly id: string }
   /** The cluster's sites or their replicas have changed. Only a host that runs a front watches for such changes. */
   | { readonly kind: "sites" }
+  /** Requests a drift check of this host now, for example because a probe of its packet path has failed. */
+  | { readonly kind: "check-drift" }
   /** See `requestReconcile`. */
   | { readonly kind: "reconcile"; readonly ref: ServiceRef; readonly reason: ReconcileReason }
   | { readonly kind: "reconcile-all"; readonly reason: ReconcileReason }
