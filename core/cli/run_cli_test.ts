@@ -596,7 +596,7 @@ Deno.test("host drain --with-data fails as soon as one of its moves has failed",
   const { code, stderr } = await run("host drain alpha --with-data", {
     hosts: { change: () => Promise.resolve({ changed: true, host, services }) },
     events: () => Promise.resolve([failure("earlier"), failure("new")]),
-  }, { interrupt: (press) => press() });
+  });
   assert.equal(code, 1);
   assert.match(stderr, /AGENT_MOVE[^]*The new move failed/);
 });

@@ -1,7 +1,5 @@
 import type { DeployAnswer, Progress } from "../../api/mod.ts";
 import {
-  fail,
-  formatDurationMs,
   formatServiceRef,
   type Problem,
   problem,
@@ -9,13 +7,14 @@ import {
   type ServiceRef,
 } from "../../base/mod.ts";
 import type { VerboseFlags, WaitFlags } from "../parser/flags.ts";
-import { type Attempt, connectionReporter, withReconnect } from "./reconnect.ts";
+import type { Attempt } from "./reconnect.ts";
 import { printProblems } from "../render/problems.ts";
-import { ProgressView } from "../render/terminal/progress.ts";
+import type { ProgressView } from "../render/terminal/progress.ts";
 import type { ServiceFlags } from "../parser/service_flags.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { ReleaseProgress } from "./release_progress.ts";
-import { type AgentFlags, isUnknownField } from "./with_agent.ts";
+import { waitFor } from "./wait.ts";
+import { isUnknownField } from "./with_agent.ts";
 
 /** The warnings that are known only at the end of a change. */
 const lateWarnings: readonly string[] = [
@@ -35,20 +34,22 @@ type ChangeEnd = keyof typeof statusAfter;
 
 /**
  * Shows progress until a generation has settled or is held, or until the remaining work waits for a host or a stopped instance.
- * Throws on failure or timeout. Prints new data-loss warnings and appends them to `problems`.
+ * Throws on failure, timeout or Ctrl-C. Prints new data-loss warnings and appends them to `problems`.
  */
 export async function followChange(
   env: CliEnvironment,
   flags: ServiceFlags & WaitFlags,
   ref: ServiceRef,
-  { generation, problems, planned }: {
+  { generation, problems, planned, interrupted }: {
     readonly generation: number;
     readonly problems: Problem[];
     /** The instances that a release changes. If absent, the steps are shown. */
     readonly planned?: ReadonlySet<string>;
+    /** The notice after Ctrl-C. */
+    readonly interrupted: string;
   },
   toLocalPaths: (problem: Problem) => Problem = (found) => found,
-): Promise<ChangeEnd | "interrupted"> {
+): Promise<ChangeEnd> {
   const path = { namespace: ref.namespace, name: ref.service };
   let release = planned && new ReleaseProgress(env, ref, planned);
   let last: Progress | undefined;
@@ -72,7 +73,7 @@ export async function followChange(
       if (progress.kind === "failed") throw notReady(ref, progress);
     }
   };
-  const end = await showProgress(env, flags, async (attempt, view) => {
+  const step = async (attempt: Attempt, view: ProgressView): Promise<true> => {
     try {
       await follow(attempt, view);
     } catch (error) {
@@ -83,22 +84,22 @@ export async function followChange(
     } finally {
       await release?.pause();
     }
+    return true;
+  };
+  await waitFor(env, flags, {
+    step,
+    interrupted: () => interrupted,
+    unfinished: (when) => ({
+      what: `The change of service "${formatServiceRef(ref)}" is not complete ${when}`,
+      why: last && `Last progress: ${last.message}`,
+      fix: `See: khutulun why ${formatServiceRef(ref)}. The work continues in the agent`,
+    }),
   });
-  if (end === "interrupted") return "interrupted";
-  if (end === "done") {
-    if (last?.kind === "settled" && last.phase === "stopped") return "stopped";
-    const isHeld = last?.phase === "held";
-    if (last?.kind !== "settled" || last.done >= last.total && !isHeld) return "settled";
-    env.stderr.write(`${last.message}\n`);
-    return isHeld ? "held" : "waiting";
-  }
-  fail("CLI_TIMEOUT", {
-    what: `The change of service "${formatServiceRef(ref)}" is not complete after ${
-      formatDurationMs(flags.timeout)
-    }`,
-    why: last ? `Last progress: ${last.message}` : undefined,
-    fix: `See: khutulun why ${formatServiceRef(ref)}. The work continues in the agent`,
-  });
+  if (last?.kind === "settled" && last.phase === "stopped") return "stopped";
+  const isHeld = last?.phase === "held";
+  if (last?.kind !== "settled" || last.done >= last.total && !isHeld) return "settled";
+  env.stderr.write(`${last.message}\n`);
+  return isHeld ? "held" : "waiting";
 }
 
 /** Returns the instances whose rows a release shows, or `undefined` if the user wants to see the steps. */
@@ -119,33 +120,4 @@ function notReady(ref: ServiceRef, progress: Progress): ProblemError {
       fix: `See: khutulun why ${formatServiceRef(ref)}${progress.item ? `/${progress.item}` : ""}`,
     }),
   );
-}
-
-/**
- * Runs `follow` with a progress view until it returns, Ctrl-C is pressed or `--timeout` expires. Reconnects if the
- * agent restarts.
- */
-export async function showProgress(
-  env: CliEnvironment,
-  flags: AgentFlags & WaitFlags,
-  follow: (attempt: Attempt, view: ProgressView) => Promise<void>,
-): Promise<"done" | "interrupted" | "timeout"> {
-  const controller = new AbortController();
-  const { signal } = controller;
-  const unsubscribe = env.onInterrupt(() => controller.abort("interrupted"));
-  const timer = setTimeout(() => controller.abort("timeout"), flags.timeout);
-  const view = new ProgressView(env);
-  try {
-    await withReconnect(env, flags, signal, (attempt) => follow(attempt, view), (why) => {
-      view.clear();
-      connectionReporter(env)(why);
-    });
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  } finally {
-    clearTimeout(timer);
-    unsubscribe();
-    view.clear();
-  }
-  return signal.aborted ? signal.reason : "done";
 }

@@ -1,6 +1,7 @@
 import { type Client, problemKind, toProblems } from "../../api/mod.ts";
 import type { Problem } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
+import { pause } from "./poll.ts";
 import { type AgentFlags, withAgent, withAgentNow } from "./with_agent.ts";
 
 /** The delay before reconnecting to an unreachable agent. */
@@ -16,6 +17,14 @@ export interface Attempt {
 /** Called once with the reason when the agent becomes unreachable, and with `undefined` when it is reachable again. */
 export type ConnectionListener = (why: string | undefined) => void;
 
+export interface ReconnectOptions {
+  readonly onConnectionChange?: ConnectionListener;
+  /** The agent has answered an earlier request of the command, so the first failure is retried too. */
+  readonly hasAnswered?: boolean;
+  /** Replaces the handling of failures: every failure is retried silently, unless this function throws. */
+  readonly onFailure?: (problem: Problem) => void;
+}
+
 /**
  * Runs a long-lived action against the agent, and restarts the action after a transient failure such as an agent
  * restart. A failure before the first response is thrown.
@@ -25,9 +34,8 @@ export async function withReconnect(
   flags: AgentFlags,
   signal: AbortSignal,
   action: (action: Attempt) => Promise<void>,
-  onConnectionChange: ConnectionListener = connectionReporter(env),
+  { onConnectionChange = connectionReporter(env), hasAnswered, onFailure }: ReconnectOptions = {},
 ): Promise<void> {
-  let hasAnswered = false;
   let isDisconnected = false;
   const answered = () => {
     if (isDisconnected) onConnectionChange(undefined);
@@ -45,9 +53,10 @@ export async function withReconnect(
     } catch (error) {
       if (signal.aborted) return;
       const problems = toProblems(error, "continue");
-      if (!hasAnswered || !isTransient(problems)) throw error;
-      if (!isDisconnected) onConnectionChange(problems[0].what);
-      isDisconnected = true;
+      if (onFailure) onFailure(problems[0]);
+      else if (!hasAnswered || !isTransient(problems)) throw error;
+      else if (!isDisconnected) onConnectionChange(problems[0].what);
+      isDisconnected = !onFailure;
       await pause(retryDelayMs, signal);
     }
   }
@@ -56,18 +65,6 @@ export async function withReconnect(
 /** Whether a retry may succeed: the agent or its shared storage is unreachable. */
 function isTransient(problems: readonly Problem[]): boolean {
   return ["unreachable", "unavailable"].includes(problemKind(problems[0]));
-}
-
-/** Resolves after the duration, or as soon as the signal aborts. */
-export async function pause(durationMs: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return;
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const end = () => resolve();
-  const timer = setTimeout(end, durationMs);
-  signal.addEventListener("abort", end, { once: true });
-  await promise;
-  clearTimeout(timer);
-  signal.removeEventListener("abort", end);
 }
 
 /** Returns a listener that reports a lost or restored agent connection on stderr. */

@@ -1,6 +1,7 @@
 import type { Client } from "../../api/mod.ts";
 import type { OutputFlags, WatchFlags } from "../parser/flags.ts";
-import { pause, withReconnect } from "./reconnect.ts";
+import { pause } from "./poll.ts";
+import { withReconnect } from "./reconnect.ts";
 import { ChangedRows } from "../render/table/changed_rows.ts";
 import { lineWidth } from "../render/terminal/style.ts";
 import { LiveText } from "../render/terminal/live_text.ts";
@@ -39,7 +40,7 @@ export async function showRows<Row>(
           const tookMs = performance.now() - beginMs;
           await pause(Math.max(pollIntervalMs, idleFactor * tookMs), signal);
         }
-      }, say),
+      }, { onConnectionChange: say }),
   );
 }
 

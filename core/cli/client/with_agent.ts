@@ -1,6 +1,7 @@
 import { Client, ProblemsError } from "../../api/mod.ts";
 import { fail, formatServiceRef, problem, ProblemError, type ServiceRef } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
+import { poll } from "./poll.ts";
 
 /** Options that select the agent to connect to. */
 export interface AgentFlags {
@@ -69,16 +70,18 @@ async function waitForStart(env: CliEnvironment, { root }: AgentFlags): Promise<
   if (!await env.isAgentStarting(root)) return;
   env.stderr.write("wait until the agent answers\n");
   const deadline = env.monotonicMs() + startTimeoutMs;
-  do {
-    if (env.monotonicMs() > deadline) {
-      fail("API_AGENT_NOT_RUNNING", {
-        what: "The agent was started, but does not answer",
-        fix: "See why: journalctl -u khutulun (in user mode: journalctl --user -u khutulun)",
-      });
-    }
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
-  } while (await env.isAgentStarting(root));
+  await poll(pollMs, async () => {
+    if (!await env.isAgentStarting(root)) return true;
+    if (env.monotonicMs() <= deadline) return;
+    fail("API_AGENT_NOT_RUNNING", {
+      what: "The agent was started, but does not answer",
+      fix: "See why: journalctl -u khutulun (in user mode: journalctl --user -u khutulun)",
+    });
+  });
 }
+
+/** Ends a command after Ctrl-C. The message is printed as a notice, not as a problem. */
+export class Interrupted extends Error {}
 
 /** Runs an action with a signal that Ctrl-C aborts, and returns whether the action finished or was interrupted. */
 export async function untilInterrupted(

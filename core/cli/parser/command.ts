@@ -9,6 +9,8 @@ import {
 } from "@stricli/core";
 import { exitCodeOf, toProblems } from "../../api/mod.ts";
 import { contextNamespace } from "../client/context_namespace.ts";
+import { Interrupted } from "../client/with_agent.ts";
+import { exitCodes } from "../exit_codes.ts";
 import { printProblems } from "../render/problems.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { commandHelp, formatHelp, type HelpPage } from "./help.ts";
@@ -74,6 +76,11 @@ export function command<
           const all = await withContextNamespace(env, parts.parameters, flags as object, args);
           this.exitCode = await action(env, all as Flags, ...args) ?? 0;
         } catch (error) {
+          if (error instanceof Interrupted) {
+            env.stderr.write(`${error.message}\n`);
+            this.exitCode = exitCodes.interrupted;
+            return;
+          }
           const problems = toProblems(error, "run the command");
           await printProblems(env, problems);
           this.exitCode = exitCodeOf(problems);

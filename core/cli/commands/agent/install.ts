@@ -7,6 +7,7 @@ import {
   ProblemError,
   singleServerWarning,
 } from "../../../base/mod.ts";
+import { poll } from "../../client/poll.ts";
 import { formatEffect } from "../../render/plan.ts";
 import type {
   CliEnvironment,
@@ -56,16 +57,17 @@ export async function waitForOtherHosts(env: CliEnvironment, flags: SeedOptions)
   const installed = await env.installedAgent(flags);
   env.stderr.write("wait for the other hosts\n");
   const client = new Client(installed.connect());
+  const deadline = env.monotonicMs() + gossipTimeoutMs;
   try {
-    for (const deadline = env.monotonicMs() + gossipTimeoutMs; env.monotonicMs() < deadline;) {
+    const alive = await poll(pollMs, async () => {
       const hosts = await client.call("hosts", {}).catch(() => []); // the agent is still starting
-      const alive = hosts.filter(({ liveness }) => liveness === "alive").map(({ name }) => name);
-      if (alive.length > 1) {
-        const { stateHosts = [] } = await client.call("status", {});
-        for (const each of stateHosts) env.stderr.write(`warning: ${singleServerWarning(each)}\n`);
-        return env.stdout.write(`Hosts alive: ${alive.join(", ")}\n`);
-      }
-      await new Promise((resolve) => setTimeout(resolve, pollMs));
+      const names = hosts.filter(({ liveness }) => liveness === "alive").map(({ name }) => name);
+      return names.length > 1 || env.monotonicMs() >= deadline ? names : undefined;
+    });
+    if (alive.length > 1) {
+      const { stateHosts = [] } = await client.call("status", {});
+      for (const each of stateHosts) env.stderr.write(`warning: ${singleServerWarning(each)}\n`);
+      return env.stdout.write(`Hosts alive: ${alive.join(", ")}\n`);
     }
   } finally {
     client.close();
@@ -207,20 +209,20 @@ async function waitForAgent(env: CliEnvironment, flags: SeedOptions) {
   const installed = await env.installedAgent(flags);
   env.stderr.write("wait until the agent answers\n");
   const deadline = env.monotonicMs() + startTimeoutMs;
-  for (let polls = 1;; polls++) {
+  let polls = 0;
+  return await poll(pollMs, async () => {
     const client = new Client(installed.connect());
     try {
       return await client.call("status", {});
     } catch (error) {
       if (!(error instanceof ProblemError)) throw error;
-      const trouble = polls % pollsPerUnitCheck === 1 ? await installed.trouble() : undefined;
+      const trouble = polls++ % pollsPerUnitCheck === 0 ? await installed.trouble() : undefined;
       if (trouble) throw new ProblemError(trouble);
       if (env.monotonicMs() > deadline) failUnresponsive(error.problem);
     } finally {
       client.close();
     }
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
-  }
+  });
 }
 
 function failUnresponsive(cause: Problem): never {

@@ -3,12 +3,12 @@ import { fail, formatServiceRef, hasErrors, type Json, stableJson } from "../../
 import { askToConfirm } from "../../render/terminal/prompt.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags } from "../../parser/flags.ts";
-import { applyPlan, type ApplyResult } from "./apply_plan.ts";
+import { applyPlan, type ApplyResult, interruptedNotice } from "./apply_plan.ts";
 import { withConfirmations } from "./confirm_plan.ts";
 import { formatFolder, type RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, planFolder, serviceKey } from "./plan_folder.ts";
 import { readDesiredFolder } from "./read_folder.ts";
-import { pause } from "../../client/reconnect.ts";
+import { poll } from "../../client/poll.ts";
 import { painter } from "../../render/terminal/style.ts";
 import { printData } from "../../render/output.ts";
 import { formatRootNotice } from "../../render/plan.ts";
@@ -17,6 +17,7 @@ import type { CliEnvironment } from "../../environment.ts";
 import {
   type AgentFlags,
   explainOldAgent,
+  Interrupted,
   untilInterrupted,
   withAgent,
 } from "../../client/with_agent.ts";
@@ -57,10 +58,7 @@ export async function apply(env: CliEnvironment, flags: ApplyFlags, path: string
       code = await reportApplied(env, await applyPlan(env, client, plan, applying));
     });
     if (ended === "done") return code;
-    env.stderr.write(
-      "Changes that were already submitted continue in the agents. Run apply again for the remaining services\n",
-    );
-    return exitCodes.interrupted;
+    throw new Interrupted(interruptedNotice);
   });
 }
 
@@ -99,7 +97,7 @@ async function watchFolder(
   const failed = new Map<string, string>();
   let lastPrinted = "";
   const hasChanged = (value: unknown) => lastPrinted !== (lastPrinted = JSON.stringify(value));
-  for (; !signal.aborted; await pause(flags.every, signal)) {
+  await poll(flags.every, async () => {
     try {
       await withPlan(env, flags, path, async (fullPlan, client) => {
         const requestBodies = new Map(fullPlan.services.map(({ ref, request }) => [
@@ -132,7 +130,7 @@ async function watchFolder(
       const problems = toProblems(error, "apply the folder");
       if (hasChanged(problems)) await printProblems(env, problems);
     }
-  }
+  }, signal);
 }
 
 async function withPlan<T>(

@@ -12,7 +12,10 @@ import type { RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 import { followChange, plannedRows, statusAfter } from "../../client/follow_change.ts";
 import type { CliEnvironment } from "../../environment.ts";
-import type { AgentFlags } from "../../client/with_agent.ts";
+import { type AgentFlags, Interrupted } from "../../client/with_agent.ts";
+
+export const interruptedNotice =
+  "Changes that were already submitted continue in the agents. Run apply again for the remaining services";
 
 export interface ApplyOptions extends AgentFlags {
   readonly leaving: RemovalMode;
@@ -153,14 +156,14 @@ class Applier implements ApplyResult {
   async #await({ ref, request }: PlannedService, answer: DeployAnswer): Promise<void> {
     const { generation } = answer;
     const flags = { ...this.#options, wait: true };
+    const planned = request && plannedRows(answer, flags);
     const ended = await followChange(
       this.#env,
       flags,
       ref,
-      { generation, problems: [], planned: request && plannedRows(answer, flags) },
+      { generation, problems: [], planned, interrupted: interruptedNotice },
       request?.source?.toLocalPaths,
     );
-    if (ended === "interrupted") return;
     this.done.push(ref);
     const name = `"${formatServiceRef(ref)}"`;
     this.#env.stderr.write(request ? `${name} is ${statusAfter[ended]}\n` : `Deleted ${name}\n`);
@@ -172,6 +175,8 @@ class Applier implements ApplyResult {
     try {
       await work();
     } catch (error) {
+      // The services that are complete must still be recorded.
+      if (error instanceof Interrupted) return;
       const problems = toProblems(error, `change service "${formatServiceRef(ref)}"`)
         .map((one) => request?.source?.toLocalPaths(one) ?? one);
       if (problems.some(needsConfirmation) && dependsOnOtherChanges(service, this.#plan)) {

@@ -1,10 +1,9 @@
 /** The end of `cluster restore`: waits for the failovers, and reports the services that cannot run, for example without their images. */
-import { formatDurationMs, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
-import { showProgress } from "../../client/follow_change.ts";
-import { type Attempt, pause } from "../../client/reconnect.ts";
-import type { AgentFlags } from "../../client/with_agent.ts";
+import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import type { Attempt } from "../../client/reconnect.ts";
+import { waitFor } from "../../client/wait.ts";
+import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 import type { CliEnvironment } from "../../environment.ts";
-import { exitCodes } from "../../exit_codes.ts";
 import type { WaitFlags } from "../../parser/flags.ts";
 import type { ProgressView } from "../../render/terminal/progress.ts";
 import { showCluster } from "../status/cluster_status.ts";
@@ -12,29 +11,46 @@ import { type CauseView, type ClusterStatus, toProblems } from "../../../api/mod
 
 const pollMs = 1_000;
 
-/** Returns the exit code. A service that cannot run does not make the restore a failure. */
+/** A service that cannot run does not make the restore a failure. */
 export async function awaitRecovery(
   env: CliEnvironment,
   flags: AgentFlags & WaitFlags,
-): Promise<number> {
+): Promise<void> {
   const seen = new Map<string, CauseView>();
-  const end = await showProgress(env, flags, async (attempt, view) => {
-    for (const ref of await awaitState(attempt, view)) {
-      for (const cause of await awaitService(attempt, view, ref)) seen.set(cause.id, cause);
-    }
+  const showStatus = (): Promise<void> =>
+    showCluster(env, { root: flags.root, output: "table" }, {
+      withAllCauses: true,
+      furtherCauses: (status) => retriedFailures(status, [...seen.values()]),
+    });
+  const follow = `To follow it: ${env.program} cluster status`;
+  // The restore has not used the agent so far. If the agent is stopped, no recovery is in progress.
+  await withAgent(env, flags, (client) => client.call("status", {}));
+  let shown = "";
+  await waitFor(env, flags, {
+    pollMs,
+    async step(attempt, view) {
+      const services = await restoredServices(attempt);
+      attempt.markConnected();
+      if (typeof services === "string") {
+        if (services !== shown) view.showText(shown = services);
+        return;
+      }
+      for (const ref of services) {
+        for (const cause of await awaitService(attempt, view, ref)) seen.set(cause.id, cause);
+      }
+      return true;
+    },
+    interrupted: () => `The recovery is not complete, and continues in the agents. ${follow}`,
+    unfinished: async (when) => ({
+      what: `The recovery is not complete ${when}`,
+      fix: `The recovery continues in the agents. ${follow}`,
+      cause: await showStatus().then(
+        () => undefined,
+        (error) => toProblems(error, "show the status")[0],
+      ),
+    }),
   });
-  if (end !== "done") {
-    const after = end === "timeout" ? ` after ${formatDurationMs(flags.timeout)}` : "";
-    env.stderr.write(
-      `The recovery is not complete${after}, and continues in the agents. To follow it: ${env.program} cluster status\n`,
-    );
-  }
-  if (end === "interrupted") return exitCodes.interrupted;
-  await showCluster(env, { root: flags.root, output: "table" }, {
-    withAllCauses: true,
-    furtherCauses: (status) => retriedFailures(status, [...seen.values()]),
-  });
-  return exitCodes.ok;
+  await showStatus();
 }
 
 /** Returns the earlier failures that the status omits, because a host is currently retrying a pull or another long step. */
@@ -51,25 +67,15 @@ function retriedFailures(
   );
 }
 
-/** Waits until the hosts have added their changes, and returns the services. */
-async function awaitState(
-  { client, markConnected, signal }: Attempt,
-  view: ProgressView,
-): Promise<ServiceRef[]> {
-  for (let shown = ""; !signal.aborted; await pause(pollMs, signal)) {
-    try {
-      const { services } = await client.call("cluster", {}, signal);
-      markConnected();
-      return services.map(({ ref }) => ref);
-    } catch (error) {
-      const [{ code, what, why }] = toProblems(error, "read the restored state");
-      if (code !== "AGENT_ISOLATED" && code !== "STATE_UNREACHABLE") throw error;
-      markConnected();
-      const text = why ? `${what}: ${why}` : what;
-      if (text !== shown) view.showText(shown = text);
-    }
+/** Returns the services once the hosts have added their changes. Until then, returns the reason for the wait. */
+async function restoredServices({ client, signal }: Attempt): Promise<ServiceRef[] | string> {
+  try {
+    return (await client.call("cluster", {}, signal)).services.map(({ ref }) => ref);
+  } catch (error) {
+    const [{ code, what, why }] = toProblems(error, "read the restored state");
+    if (code !== "AGENT_ISOLATED" && code !== "STATE_UNREACHABLE") throw error;
+    return why ? `${what}: ${why}` : what;
   }
-  return [];
 }
 
 /** Waits until a service is ready, has failed, or waits for a lost host. Returns the causes in the cluster at that moment. */

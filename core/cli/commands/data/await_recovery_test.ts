@@ -67,7 +67,7 @@ const outdated = { ...fakeAgent(), cluster: () => isolated("The state is an outd
 
 Deno.test("cluster restore fails if another host's restore has won", async () => {
   const { code, stderr } = await restore(outdated, { flags: ["--timeout", "100ms"] });
-  equal(code > 0, true);
+  equal(code, 7);
   match(stderr, /what: .*outdated copy/);
 });
 

@@ -25,7 +25,8 @@ import type { ChangeFlags } from "../../parser/service_flags.ts";
 import { listScope, parseRef } from "../../parser/service_ref.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
-import { explainOldAgent, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+import { waitUntilDone } from "../../client/wait.ts";
+import { explainOldAgent } from "../../client/with_agent.ts";
 
 export type RestoreFlags = ChangeFlags & {
   readonly copy?: string;
@@ -96,7 +97,6 @@ export async function createDataBackup(
   const { policy, newRepository } = flags;
   const options = { ref, directory, policy, ...(newRepository && { newRepository }) };
   const outcome = await pollUntilDone(env, flags, "makeBackup", options);
-  if (outcome === undefined) return exitCodes.interrupted;
   if (outcome.results.length === 0) env.stderr.write("There are no files to back up yet\n");
   for (const { directory, to } of outcome.results.filter(({ isOnSameDisk }) => isOnSameDisk)) {
     env.stderr.write(
@@ -125,7 +125,6 @@ export async function restoreBackup(
   const { backup = "latest", policy, to, trial } = flags;
   const options = { ref, directory, policy, backup, to };
   const outcome = await pollUntilDone(env, flags, trial ? "tryBackup" : "restoreBackup", options);
-  if (outcome === undefined) return exitCodes.interrupted;
   const describe = ({ directory, backup, made, host, tookMs }: BackupResult) =>
     `backup ${backup} of ${directory}, ${ago(made, env.nowMs())} old, on host "${host}" in ` +
     formatDurationMs(tookMs);
@@ -174,42 +173,35 @@ function checkFlags(env: CliEnvironment, flags: RestoreFlags, subject: readonly 
   });
 }
 
-/** Repeats a backup or restore request until the agent reports completion. Returns `undefined` after Ctrl-C. */
-async function pollUntilDone(
+/** Repeats a backup or restore request until the agent reports completion. */
+function pollUntilDone(
   env: CliEnvironment,
   flags: DataFlags,
   operation: keyof typeof progressMessages,
   { ref, ...options }: Omit<BackupOptions, "id"> & { readonly ref: ServiceRef },
-): Promise<BackupOutcome | undefined> {
+): Promise<BackupOutcome> {
   const path = { namespace: ref.namespace, name: ref.service };
   const input = { path, body: { id: crypto.randomUUID(), ...options } };
   const [meanwhile, interrupted] = progressMessages[operation];
-  let outcome: BackupOutcome | undefined;
-  let waits: string[] = [];
-  await untilInterrupted(env, (signal) =>
-    withAgent(env, flags, async (client) => {
-      do {
-        const isFirst = outcome === undefined;
-        outcome = await client.call(operation, input, signal).catch(
-          explainOldAgent("make backups"),
-        );
-        if (isFirst && outcome.underway) env.stderr.write(`${meanwhile}\n`);
-        const printed = waits;
-        waits = outcome.waits?.map((each) => `Host "${each.host}" waits for ${each.waitsFor}`) ??
-          [];
-        for (const line of waits) if (!printed.includes(line)) env.stderr.write(`${line}\n`);
-      } while (outcome.underway);
-    }));
-  if (outcome && !outcome.underway) return outcome;
-  if (operation === "restoreBackup") {
-    await cancelRestore(
-      env,
-      flags,
-      ref,
-      (client) => client.call(operation, { path, body: { ...input.body, cancel: true } }),
-    );
-  }
-  env.stderr.write(`${interrupted}\n`);
+  let printed: string[] = [];
+  return waitUntilDone(env, flags, {
+    startsWork: true,
+    async step({ client, signal }) {
+      const outcome = await client.call(operation, input, signal)
+        .catch(explainOldAgent("make backups"));
+      if (!outcome.underway) return outcome;
+      const waits = outcome.waits?.map((each) => `Host "${each.host}" waits for ${each.waitsFor}`);
+      const lines = [meanwhile, ...waits ?? []];
+      for (const line of lines) if (!printed.includes(line)) env.stderr.write(`${line}\n`);
+      printed = lines;
+    },
+    async interrupted() {
+      if (operation !== "restoreBackup") return interrupted;
+      const body = { ...input.body, cancel: true as const };
+      await cancelRestore(env, flags, ref, (client) => client.call(operation, { path, body }));
+      return interrupted;
+    },
+  });
 }
 
 function printWarnings(env: CliEnvironment, { results }: BackupOutcome): void {

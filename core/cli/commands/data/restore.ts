@@ -3,10 +3,10 @@ import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
 import { awaitChange } from "../service/await_change.ts";
 import { restoreBackup, type RestoreFlags } from "./backups.ts";
-import { exitCodes } from "../../exit_codes.ts";
 import { printProblems } from "../../render/problems.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
+import { waitUntilDone } from "../../client/wait.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 import { cancelRestore } from "./cancel_restore.ts";
 
@@ -50,11 +50,14 @@ async function restore(
     refuseUnconfirmed(env, flags, ref, directory);
   }
   const from = flags.from === undefined ? undefined : backupSource(env, flags.from);
-  const body = { directory, copy, to, ...(empty && { empty }), ...(from && { from }) };
-  const response = requestRestore(env, flags, { path, body });
-  // Ctrl-C while a backup is being read cancels the restore before any data changes.
-  const answer = await (from ? response : awaitResponse(env, ref, response));
-  if (answer === undefined) return exitCodes.interrupted;
+  const body = { directory, copy, to, ...(empty && { empty }) };
+  const answer = from
+    ? await restoreFrom(env, flags, ref, { path, body: { ...body, from } })
+    : await awaitResponse(
+      env,
+      ref,
+      withAgent(env, flags, (client) => client.call("restoreData", { path, body })),
+    );
   await printProblems(env, answer.problems);
   return await awaitChange(env, flags, ref, answer, {
     unchanged: `No changes: the data of "${formatServiceRef(ref)}" is in place`,
@@ -108,47 +111,28 @@ function backupSource(
   return { path: `/${parts.join("/")}`, id: crypto.randomUUID() };
 }
 
-/**
- * Requests a restore, and repeats the request until the agent has read the backup. Returns `undefined` after Ctrl-C.
- */
-async function requestRestore(
+/** Repeats the request until the agent has read the backup. Until then, Ctrl-C cancels the restore. */
+function restoreFrom(
   env: CliEnvironment,
   flags: RestoreFlags,
-  input: InputOf<"restoreData">,
-): Promise<DeployAnswer | undefined> {
-  const interrupted = new AbortController();
-  const unsubscribe = input.body.from ? env.onInterrupt(() => interrupted.abort()) : () => {};
+  ref: ServiceRef,
+  { path, body }: InputOf<"restoreData">,
+): Promise<DeployAnswer> {
   let hasReported = false;
-  try {
-    for (;;) {
-      const answer = await withAgent(
-        env,
-        flags,
-        (client) => client.call("restoreData", input, interrupted.signal),
-      );
+  return waitUntilDone(env, flags, {
+    startsWork: true,
+    async step({ client, signal }) {
+      const answer = await client.call("restoreData", { path, body }, signal);
       if (!answer.underway) return answer;
       if (!hasReported) env.stderr.write("Reading the backup; the service keeps running\n");
       hasReported = true;
-    }
-  } catch (error) {
-    if (!interrupted.signal.aborted) throw error;
-    unsubscribe();
-    const { path, body } = input;
-    await cancelRestore(
-      env,
-      flags,
-      { namespace: path.namespace, service: path.name },
-      (client) =>
-        client.call("restoreData", {
-          path,
-          body: { ...body, from: { ...body.from!, cancel: true } },
-        }),
-    );
-    env.stderr.write("Nothing was restored: the data is unchanged\n");
-    return undefined;
-  } finally {
-    unsubscribe();
-  }
+    },
+    async interrupted() {
+      const input = { path, body: { ...body, from: { ...body.from!, cancel: true as const } } };
+      await cancelRestore(env, flags, ref, (client) => client.call("restoreData", input));
+      return "Nothing was restored: the data is unchanged";
+    },
+  });
 }
 
 function refuseUnconfirmed(

@@ -1,7 +1,6 @@
 import { fail, listOf, nfsSetupLines, shellLine } from "../../../base/mod.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 import type { CliEnvironment, RestoreOutcome } from "../../environment.ts";
-import { exitCodes } from "../../exit_codes.ts";
 import type { WaitFlags } from "../../parser/flags.ts";
 import { installAgent } from "../agent/install.ts";
 import { awaitRecovery } from "./await_recovery.ts";
@@ -13,7 +12,7 @@ export async function restoreState(
   env: CliEnvironment,
   flags: RestoreStateFlags,
   file?: string,
-): Promise<number> {
+): Promise<void> {
   const { root, state, wait } = flags;
   if (file !== undefined) await requireFile(env, file);
   const print = (...lines: string[]): void =>
@@ -43,7 +42,7 @@ export async function restoreState(
         "A host that reaches the old state but not this host would run exclusive instances a second time. Power such a host off",
     );
   }
-  return waits ? await awaitRecovery(env, flags) : exitCodes.ok;
+  if (waits) await awaitRecovery(env, flags);
 }
 
 function waitingLines(

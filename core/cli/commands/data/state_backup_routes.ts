@@ -1,4 +1,5 @@
 import { command, group } from "../../parser/command.ts";
+import type { MoveStateFlags } from "./move_state.ts";
 import type { RestoreStateFlags } from "./restore_state.ts";
 import type { ScheduleFlags } from "./state_backups.ts";
 import {
@@ -83,14 +84,14 @@ export const restoreStateCommand = command<RestoreStateFlags, [string?]>({
   },
 });
 
-export const moveStateCommand = command<AgentFlags, [string]>({
+export const moveStateCommand = command<MoveStateFlags, [string]>({
   brief: "Move the shared state to another directory",
   details:
     "Every host must be up, and see the same empty directory at that path. Services keep running. " +
     "The old directory is retired, but not deleted.",
   load: async () => (await import("./move_state.ts")).moveState,
   parameters: {
-    flags: { root: rootFlag },
+    flags: { root: rootFlag, timeout: { ...timeoutFlag, default: "1d" } },
     positional: argument("DIR", "New directory of the state"),
   },
 });

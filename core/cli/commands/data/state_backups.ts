@@ -1,13 +1,8 @@
 import type { StateBackupOutcome } from "../../../api/mod.ts";
 import { showRows } from "../../client/show_rows.ts";
-import {
-  type AgentFlags,
-  explainOldAgent,
-  untilInterrupted,
-  withAgent,
-} from "../../client/with_agent.ts";
+import { waitUntilDone } from "../../client/wait.ts";
+import { type AgentFlags, explainOldAgent, withAgent } from "../../client/with_agent.ts";
 import type { CliEnvironment } from "../../environment.ts";
-import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
 import { printData } from "../../render/output.ts";
@@ -24,32 +19,28 @@ export async function createBackup(
   env: CliEnvironment,
   flags: AgentFlags & OutputFlags,
   directory: string,
-): Promise<number> {
+): Promise<void> {
   const outcome = await backUp(env, flags, absolute(env, directory));
-  if (outcome === undefined) return exitCodes.interrupted;
   const { output } = flags;
   if (output === "json" || output === "yaml") await printData(env, output, outcome);
   else env.stdout.write(`${output === "name" ? outcome.path : describe(outcome)}\n`);
-  return exitCodes.ok;
 }
 
 export async function scheduleBackups(
   env: CliEnvironment,
   flags: ScheduleFlags,
   directory: string,
-): Promise<number> {
+): Promise<void> {
   const { at: schedule = "hourly", keep = 48, output } = flags;
   const body = { to: absolute(env, directory), schedule, keep };
   const view = await withAgent(env, flags, (client) => client.call("scheduleStateBackup", { body }))
     .catch(refuseOlder);
   const outcome = await backUp(env, flags, body.to);
-  if (outcome === undefined) return exitCodes.interrupted;
   if (output === "json" || output === "yaml") await printData(env, output, view);
   else if (output === "name") env.stdout.write(`${view.host}\n`);
   else {env.stdout.write(
       `${describe(outcome)}\nSchedule: ${schedule}; keeps ${formatCount(keep, "backup")}\n`,
     );}
-  return exitCodes.ok;
 }
 
 export async function listSchedules(
@@ -84,22 +75,17 @@ export async function unscheduleBackups(
   env.stdout.write(`Host "${host}" no longer backs up the state. Its backups are kept\n`);
 }
 
-/** Backs up the shared state and waits for completion. Returns `undefined` after Ctrl-C. */
-async function backUp(
-  env: CliEnvironment,
-  flags: AgentFlags,
-  to: string,
-): Promise<StateBackupOutcome | undefined> {
+/** Backs up the shared state and waits for completion. */
+function backUp(env: CliEnvironment, flags: AgentFlags, to: string): Promise<StateBackupOutcome> {
   const body = { id: crypto.randomUUID(), to };
-  let outcome: StateBackupOutcome | undefined;
-  await untilInterrupted(env, (signal) =>
-    withAgent(env, flags, async (client) => {
-      while (outcome?.path === undefined) {
-        outcome = await client.call("createStateBackup", { body }, signal).catch(refuseOlder);
-      }
-    }));
-  if (outcome?.path !== undefined) return outcome;
-  env.stderr.write("The backup continues in the agent\n");
+  return waitUntilDone(env, flags, {
+    startsWork: true,
+    async step({ client, signal }) {
+      const outcome = await client.call("createStateBackup", { body }, signal).catch(refuseOlder);
+      return outcome.path === undefined ? undefined : outcome;
+    },
+    interrupted: () => "The backup continues in the agent",
+  });
 }
 
 function describe({ host, path }: StateBackupOutcome): string {

@@ -1,12 +1,5 @@
-import {
-  fail,
-  formatBytes,
-  formatDurationMs,
-  formatServiceRef,
-  hasErrors,
-  livenessText,
-} from "../../../base/mod.ts";
-import type { HostAnswer, HostChange, HostDetail } from "../../../api/mod.ts";
+import { fail, formatBytes, formatServiceRef, hasErrors, livenessText } from "../../../base/mod.ts";
+import type { HostAnswer, HostChange } from "../../../api/mod.ts";
 import { printHostDryRun } from "../service/dry_run.ts";
 import { formatFacts, instanceListing, percent } from "../status/inventory.ts";
 import { printPreview } from "./rehearse.ts";
@@ -18,6 +11,8 @@ import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import { table } from "../../render/table/table.ts";
 import type { CliEnvironment } from "../../environment.ts";
+import { waitFor } from "../../client/wait.ts";
+import type { Attempt } from "../../client/reconnect.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
 /** The options of every command about one host. */
@@ -32,10 +27,8 @@ export type DrainFlags = HostChangeFlags & WaitFlags & {
 
 export type LostFlags = HostFlags & { readonly confirm?: boolean };
 
-const pollIntervalMs = 500;
-
 export async function showHost(env: CliEnvironment, flags: HostFlags, host: string): Promise<void> {
-  const detail = await fetchHost(env, flags, host);
+  const detail = await withAgent(env, flags, (client) => client.call("host", { path: { host } }));
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, detail);
   }
@@ -226,10 +219,6 @@ function requestHostChange(
   return withAgent(env, flags, (client) => client.call("changeHost", { path: { host }, body }));
 }
 
-function fetchHost(env: CliEnvironment, flags: AgentFlags, host: string): Promise<HostDetail> {
-  return withAgent(env, flags, (client) => client.call("host", { path: { host } }));
-}
-
 async function reportHostChange(
   env: CliEnvironment,
   flags: OutputFlags,
@@ -262,46 +251,36 @@ async function waitUntilEmpty(
   kept: readonly string[],
   services: HostAnswer["services"],
 ): Promise<boolean> {
-  const beginMs = env.monotonicMs();
-  let isInterrupted = false;
-  const unsubscribe = env.onInterrupt(() => isInterrupted = true);
-  let lastPrinted = "";
-  try {
-    for (;;) {
-      const all = await fetchHost(env, flags, host);
+  let left = "";
+  await waitFor(env, flags, {
+    async step(attempt) {
+      const all = await attempt.client.call("host", { path: { host } }, attempt.signal);
       // If data stays, so do its users, and the `host_local` replicas that they need.
       const placed = all.placed.filter(({ want }) => kept.length === 0 || want === "absent");
-      if (placed.length === 0) return lastPrinted !== "";
-      const left = placed.map(({ ref, id }) => `${formatServiceRef(ref)}/${id}`).join(", ");
-      if (left !== lastPrinted) env.stderr.write(`Waiting for ${left} to move\n`);
-      lastPrinted = left;
-      await checkMoves(env, flags, host, services);
-      if (isInterrupted || env.monotonicMs() - beginMs >= flags.timeout) break;
-      await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
-    }
-  } finally {
-    unsubscribe();
-  }
-  fail(isInterrupted ? "CLI_INTERRUPTED" : "CLI_TIMEOUT", {
-    what: `Host "${host}" is not drained ${
-      isInterrupted ? "yet" : `after ${formatDurationMs(flags.timeout)}`
-    }`,
-    why: `It still has ${lastPrinted}`,
-    fix: "See: khutulun why NAME. The drain continues in the agents",
+      if (placed.length === 0) return true;
+      const names = placed.map(({ ref, id }) => `${formatServiceRef(ref)}/${id}`).join(", ");
+      if (names !== left) env.stderr.write(`Waiting for ${left = names} to move\n`);
+      await checkMoves(attempt, host, services);
+    },
+    unfinished: (when) => ({
+      what: `Host "${host}" is not drained ${when}`,
+      why: left ? `It still has ${left}` : undefined,
+      fix: "See: khutulun why NAME. The drain continues in the agents",
+    }),
   });
+  return left !== "";
 }
 
 /** Fails if a data move of the drain has failed. No agent starts such a move again, so the host would never be empty. */
 async function checkMoves(
-  env: CliEnvironment,
-  flags: AgentFlags,
+  { client, signal }: Attempt,
   host: string,
   services: HostAnswer["services"],
 ): Promise<void> {
   for (const { ref, moves } of services) {
     if (moves === undefined) continue;
     const query = { ...ref, limit: 100 };
-    const events = await withAgent(env, flags, (client) => client.call("events", { query }));
+    const events = await client.call("events", { query }, signal);
     const failed = events.find(({ type, data }) =>
       type === "move-failed" && moves.some((id) => id === data?.move)
     );

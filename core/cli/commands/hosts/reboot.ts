@@ -1,7 +1,7 @@
 import type { RebootView } from "../../../api/mod.ts";
 import { fail, formatServiceRef } from "../../../base/mod.ts";
-import { pause, withReconnect } from "../../client/reconnect.ts";
-import { explainOldAgent, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+import { waitUntilDone } from "../../client/wait.ts";
+import { explainOldAgent, withAgent } from "../../client/with_agent.ts";
 import type { HostChangeFlags } from "./hosts.ts";
 import { printPreview } from "./rehearse.ts";
 import type { CliEnvironment } from "../../environment.ts";
@@ -48,7 +48,10 @@ export async function reboot(
       fix: `Use: khutulun host reboot ${status ? "--status" : "--cancel"}`,
     });
   }
-  if (status) return await followReboots(env, flags);
+  if (status) {
+    const round = await withAgent(env, flags, (client) => client.call("reboot", {}));
+    return await followReboots(env, flags, round);
+  }
   if (cancel) {
     const round = await withAgent(env, flags, (client) => client.call("cancelReboot", {}));
     return await print(env, flags, round, "Canceled the rolling reboot");
@@ -74,7 +77,7 @@ export async function reboot(
   }
   const round = await begin(false);
   return flags.wait
-    ? await followReboots(env, flags)
+    ? await followReboots(env, flags, round)
     : await print(env, flags, round, continuesMessage(env, flags));
 }
 
@@ -123,9 +126,12 @@ async function previewReboots(
 }
 
 /** Prints the progress of a rolling reboot until it finishes, reconnecting if the agent restarts. */
-async function followReboots(env: CliEnvironment, flags: RebootFlags): Promise<number> {
+async function followReboots(
+  env: CliEnvironment,
+  flags: RebootFlags,
+  round: RebootView,
+): Promise<number> {
   const lastPrinted = new Map<string, string>();
-  let round: RebootView | undefined;
   const printProgress = ({ hosts }: RebootView) => {
     for (const { host, stage, note } of hosts) {
       const line = `${host} ${stageTexts[stage]}${note ? `: ${note}` : ""}\n`;
@@ -133,22 +139,19 @@ async function followReboots(env: CliEnvironment, flags: RebootFlags): Promise<n
       lastPrinted.set(host, line);
     }
   };
-  await untilInterrupted(
-    env,
-    (signal) =>
-      withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
-        for (; !signal.aborted; await pause(pollIntervalMs, signal)) {
-          round = await client.call("reboot", {}, signal);
-          answered();
-          printProgress(round);
-          if (round.state !== "running" || !flags.wait) return;
-        }
-      }),
-  );
-  if (round === undefined || round.state === "running") {
-    if (round && !flags.wait) return await print(env, flags, round, continuesMessage(env, flags));
-    env.stderr.write(`${continuesMessage(env, flags)}\n`);
-    return exitCodes.interrupted;
+  printProgress(round);
+  if (round.state === "running") {
+    if (!flags.wait) return await print(env, flags, round, continuesMessage(env, flags));
+    // The agents enforce `--timeout`, for each stage of each host.
+    round = await waitUntilDone(env, flags, {
+      pollMs: pollIntervalMs,
+      async step({ client, signal }) {
+        const now = await client.call("reboot", {}, signal);
+        printProgress(now);
+        return now.state === "running" ? undefined : now;
+      },
+      interrupted: () => continuesMessage(env, flags),
+    });
   }
   const { state, why, fix, hosts } = round;
   if (state === "stopped") {

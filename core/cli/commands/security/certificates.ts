@@ -1,20 +1,13 @@
-import { fail, formatDurationMs, formatServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef } from "../../../base/mod.ts";
 import type { NamespaceFlags, OutputFlags, WatchFlags } from "../../parser/flags.ts";
-import { pause } from "../../client/reconnect.ts";
+import { waitFor } from "../../client/wait.ts";
 import { printData } from "../../render/output.ts";
 import { soon } from "../../render/times.ts";
 import type { ChangeFlags } from "../../parser/service_flags.ts";
 import { listScope, parseRef } from "../../parser/service_ref.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
-import {
-  type AgentFlags,
-  explainOldAgent,
-  untilInterrupted,
-  withAgent,
-} from "../../client/with_agent.ts";
-
-const pollIntervalMs = 500;
+import { type AgentFlags, explainOldAgent, withAgent } from "../../client/with_agent.ts";
 
 export async function listCertificates(
   env: CliEnvironment,
@@ -62,37 +55,30 @@ export async function renewCertificates(
     flags,
     (client) => client.call("renewCertificates", { path, body: { node } }),
   ).catch(explainOldAgent("renew certificates"));
-  const pending = () => flags.wait ? rows.find(({ renewing }) => renewing) : undefined;
-  const deadlineMs = env.monotonicMs() + flags.timeout;
-  if (pending()) env.stderr.write(`Waiting for ${issuerOf(pending()!)} to issue the certificate\n`);
-  await untilInterrupted(env, async (signal) => {
-    while (pending() && !signal.aborted && env.monotonicMs() < deadlineMs) {
-      await pause(pollIntervalMs, signal);
-      const all = await withAgent(
-        env,
-        flags,
-        (client) => client.call("certificates", { query: ref }),
-      );
-      rows = all.filter((row) =>
-        !row.secret && (node === undefined || row.node === node || row.site === node)
-      );
-    }
-  });
-  const [late, failed] = [pending(), rows.find(({ why }) => why)];
+  let late = flags.wait ? rows.find(({ renewing }) => renewing) : undefined;
+  if (late) {
+    env.stderr.write(`Waiting for ${issuerOf(late)} to issue the certificate\n`);
+    await waitFor(env, flags, {
+      async step({ client, signal }) {
+        rows = (await client.call("certificates", { query: ref }, signal)).filter((row) =>
+          !row.secret && (node === undefined || row.node === node || row.site === node)
+        );
+        late = rows.find(({ renewing }) => renewing);
+        return late ? undefined : true;
+      },
+      unfinished: (when) => ({
+        what: `Certificate "${late!.site ?? late!.node}" of "${name}" is not renewed ${when}`,
+        why: rows.find(({ why }) => why)?.why,
+        fix: `The renewal continues in the agents. See: khutulun certificate list ${name}`,
+      }),
+    });
+  }
+  const failed = rows.find(({ why }) => why);
   if (failed) {
     fail("TRUST_ACME", {
       what: `Cannot renew certificate "${failed.site ?? failed.node}" of "${name}"`,
       why: failed.why,
       fix: "See: khutulun cluster status. The agents retry the order",
-    });
-  }
-  if (late) {
-    const isTimeout = env.monotonicMs() >= deadlineMs;
-    fail(isTimeout ? "CLI_TIMEOUT" : "CLI_INTERRUPTED", {
-      what: `Certificate "${late.site ?? late.node}" of "${name}" is not renewed ${
-        isTimeout ? `after ${formatDurationMs(flags.timeout)}` : "yet"
-      }`,
-      fix: `The renewal continues in the agents. See: khutulun certificate list ${name}`,
     });
   }
   if (flags.output === "json" || flags.output === "yaml") {

@@ -1,7 +1,7 @@
 import type { SecretView } from "../../../api/mod.ts";
 import { formatServiceRef } from "../../../base/mod.ts";
 import { followChange } from "../../client/follow_change.ts";
-import { type AgentFlags, awaitResponse, withAgent } from "../../client/with_agent.ts";
+import { type AgentFlags, awaitResponse, Interrupted, withAgent } from "../../client/with_agent.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { commandLine } from "../../render/command_line.ts";
 import { printProblems } from "../../render/problems.ts";
@@ -14,9 +14,9 @@ export async function restartOutdated(
   env: CliEnvironment,
   flags: AgentFlags & { readonly timeout: number },
   { namespace, name, outdated = [] }: SecretView,
-): Promise<"done" | "interrupted"> {
+): Promise<void> {
   const show = commandLine(env, flags, "secret", "show", name, "--namespace", namespace);
-  let isDone = false;
+  const notice = `The secret is set. To list the instances with an earlier value: ${show}`;
   try {
     for (const { service, instances } of outdated) {
       const ref = { namespace, service };
@@ -25,15 +25,11 @@ export async function restartOutdated(
       const response = withAgent(env, flags, (client) => client.call("restart", request));
       const { generation, problems } = await awaitResponse(env, ref, response);
       await printProblems(env, problems);
-      const change = { generation, problems: [...problems] };
-      const end = await followChange(env, { ...flags, wait: true }, ref, change);
-      if (end === "interrupted") return end;
+      const change = { generation, problems: [...problems], interrupted: notice };
+      await followChange(env, { ...flags, wait: true }, ref, change);
     }
-    isDone = true;
-    return "done";
-  } finally {
-    if (!isDone) {
-      env.stderr.write(`The secret is set. To list the instances with an earlier value: ${show}\n`);
-    }
+  } catch (error) {
+    if (!(error instanceof Interrupted)) env.stderr.write(`${notice}\n`);
+    throw error;
   }
 }

@@ -58,7 +58,7 @@ export async function setSecret(
     return exitCodes.ok;
   }
   const { restartOutdated } = await import("./restart_outdated.ts");
-  if (await restartOutdated(env, flags, view) === "interrupted") return exitCodes.interrupted;
+  await restartOutdated(env, flags, view);
   await printSecret(env, flags, await fetchSecret(env, flags, name));
   return exitCodes.ok;
 }

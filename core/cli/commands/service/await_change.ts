@@ -77,16 +77,13 @@ export async function awaitChange(
   env.stderr.write(formatWarnings(answer, painter(env, env.stderr)));
   const problems = [...answer.problems];
   const planned = messages.isRelease ? plannedRows(answer, flags) : undefined;
+  const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
+  const interrupted = `${messages.continues}. To follow it: ${watch}` +
+    (messages.undo ? `\nTo undo it: ${messages.undo}` : "");
+  const change = { ...answer, problems, planned, interrupted };
   const ended = flags.wait
-    ? await followChange(env, flags, ref, { ...answer, problems, planned }, messages.toLocalPaths)
+    ? await followChange(env, flags, ref, change, messages.toLocalPaths)
     : "not waited";
-  const log = (text: string) => env.stderr.write(`${text}\n`);
-  if (ended === "interrupted") {
-    const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
-    log(`${messages.continues}. To follow it: ${watch}`);
-    if (messages.undo) log(`To undo it: ${messages.undo}`);
-    return exitCodes.interrupted;
-  }
   const urls = ended === "stopped" ? "" : (answer.urls ?? []).map((url) => `  ${url}\n`).join("");
   if (flags.output === "json" || flags.output === "yaml") {
     const { plan: _, request: _request, ...shown } = answer;

@@ -1,7 +1,8 @@
-import type { Client, JobRunView, JobView } from "../../../api/mod.ts";
-import { fail, formatDurationMs, formatServiceRef } from "../../../base/mod.ts";
+import type { JobRunView, JobView } from "../../../api/mod.ts";
+import { formatDurationMs, formatServiceRef } from "../../../base/mod.ts";
 import { showRows } from "../../client/show_rows.ts";
-import { type AgentFlags, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+import { type Wait, waitAtMost, waitFor } from "../../client/wait.ts";
+import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import type { NamespaceFlags, OutputFlags, WatchFlags } from "../../parser/flags.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
@@ -16,8 +17,6 @@ export type RunJobFlags = ServiceFlags & OutputFlags & {
   readonly wait?: boolean;
   readonly timeout: number;
 };
-
-const pollIntervalMs = 500;
 
 /** If a run has not started after this time, the command reports that the run is blocked and stops waiting. */
 const startTimeoutMs = 15_000;
@@ -80,54 +79,45 @@ export async function runJob(
   job: string,
 ): Promise<number> {
   const path = jobPath(flags, service, job);
-  return await withAgent(env, flags, async (client) => {
-    const { request, ...asked } = await client.call("runJob", { path });
-    const serviceName = formatServiceRef({ namespace: path.namespace, service: path.name });
-    const name = `${serviceName} ${asked.job}`;
-    const begun = await waitForRun(env, client, path, {
-      matches: (run) => run.request === request,
-      isDone: () => true,
-      withinMs: startTimeoutMs,
-    });
-    if (begun === "interrupted") return 130;
-    if (begun === undefined) {
-      env.stderr.write(
-        `${asked.job} has not started on host "${asked.host}" yet. It starts as soon as possible; see: khutulun why ${serviceName}\n`,
-      );
-      if (!flags.wait) return 0;
-    } else if (isTextOutput(flags)) {
-      env.stdout.write(`Run ${begun.number} of ${asked.job} has started on host "${asked.host}"\n`);
-    }
-    if (!flags.wait) {
-      if (begun && !isTextOutput(flags)) await printData(env, dataFormat(flags), begun);
-      return 0;
-    }
-    const ended = await waitForRun(env, client, path, {
-      matches: (run) => run.request === request,
-      isDone: (run) => run.result !== "running",
-      withinMs: flags.timeout,
-    });
-    if (ended === "interrupted") {
-      env.stderr.write(`The job keeps running. To cancel it: khutulun job cancel ${name}\n`);
-      return 130;
-    }
-    if (ended === undefined) {
-      fail("CLI_TIMEOUT", {
-        what: `${asked.job} has not finished after ${formatDurationMs(flags.timeout)}`,
-        fix: `The job keeps running. See: khutulun job history ${name}`,
-      });
-    }
-    if (isTextOutput(flags)) {
-      env.stdout.write(
-        `Run ${ended.number} of ${asked.job}: ${formatResult(ended)} after ${
-          formatRunDuration(ended)
-        }\n`,
-      );
-    } else await printData(env, dataFormat(flags), ended);
-    if (ended.result === "succeeded") return 0;
-    env.stderr.write(`See its log: khutulun service logs ${name} --run ${ended.number}\n`);
-    return 1;
+  const asked = await withAgent(env, flags, (client) => client.call("runJob", { path }));
+  const serviceName = formatServiceRef({ namespace: path.namespace, service: path.name });
+  const name = `${serviceName} ${asked.job}`;
+  const isAsked = ({ request }: JobRunView): boolean => request === asked.request;
+  const interrupted = (): string =>
+    `The job keeps running. To cancel it: khutulun job cancel ${name}`;
+  const begun = await waitAtMost(env, flags, Math.min(startTimeoutMs, flags.timeout), {
+    step: findRun(path, isAsked),
+    interrupted,
   });
+  if (begun === undefined) {
+    env.stderr.write(
+      `${asked.job} has not started on host "${asked.host}" yet. It starts as soon as possible; see: khutulun why ${serviceName}\n`,
+    );
+  } else if (isTextOutput(flags)) {
+    env.stdout.write(`Run ${begun.number} of ${asked.job} has started on host "${asked.host}"\n`);
+  }
+  if (!flags.wait) {
+    if (begun && !isTextOutput(flags)) await printData(env, dataFormat(flags), begun);
+    return 0;
+  }
+  const ended = await waitFor(env, flags, {
+    step: findRun(path, (run) => isAsked(run) && run.result !== "running"),
+    interrupted,
+    unfinished: (when) => ({
+      what: `${asked.job} has not finished ${when}`,
+      fix: `The job keeps running. See: khutulun job history ${name}`,
+    }),
+  });
+  if (isTextOutput(flags)) {
+    env.stdout.write(
+      `Run ${ended.number} of ${asked.job}: ${formatResult(ended)} after ${
+        formatRunDuration(ended)
+      }\n`,
+    );
+  } else await printData(env, dataFormat(flags), ended);
+  if (ended.result === "succeeded") return 0;
+  env.stderr.write(`See its log: khutulun service logs ${name} --run ${ended.number}\n`);
+  return 1;
 }
 
 export async function cancelJob(
@@ -137,49 +127,23 @@ export async function cancelJob(
   job: string,
 ): Promise<void> {
   const path = jobPath(flags, service, job);
-  await withAgent(env, flags, async (client) => {
-    const run = await client.call("cancelJob", { path });
-    const ended = await waitForRun(env, client, path, {
-      matches: ({ number }) => number === run.number,
-      isDone: ({ result }) => result !== "running",
-      withinMs: startTimeoutMs,
-    });
-    if (ended === "interrupted") return;
-    if (!isTextOutput(flags)) return await printData(env, dataFormat(flags), ended ?? run);
-    env.stdout.write(
-      ended
-        ? `Run ${run.number} of ${job}: ${formatResult(ended)}\n`
-        : `Run ${run.number} of ${job} is being stopped, which can take up to its stop_timeout\n`,
-    );
+  const run = await withAgent(env, flags, (client) => client.call("cancelJob", { path }));
+  const stopping =
+    `Run ${run.number} of ${job} is being stopped, which can take up to its stop_timeout`;
+  const ended = await waitAtMost(env, flags, startTimeoutMs, {
+    step: findRun(path, ({ number, result }) => number === run.number && result !== "running"),
+    interrupted: () => stopping,
   });
+  if (!isTextOutput(flags)) return await printData(env, dataFormat(flags), ended ?? run);
+  env.stdout.write(`${ended ? `Run ${run.number} of ${job}: ${formatResult(ended)}` : stopping}\n`);
 }
 
-interface RunCondition {
-  readonly matches: (run: JobRunView) => boolean;
-  readonly isDone: (run: JobRunView) => boolean;
-  readonly withinMs: number;
-}
-
-/** Polls a job's runs until the matching run satisfies `isDone`. Returns `undefined` on timeout. */
-async function waitForRun(
-  env: CliEnvironment,
-  client: Client,
+function findRun(
   path: ReturnType<typeof jobPath>,
-  { matches: isMeant, isDone, withinMs }: RunCondition,
-): Promise<JobRunView | "interrupted" | undefined> {
-  const deadlineMs = env.monotonicMs() + withinMs;
-  let found: JobRunView | undefined;
-  const end = await untilInterrupted(env, async (signal) => {
-    while (!signal.aborted && env.monotonicMs() < deadlineMs) {
-      const run = (await client.call("jobRuns", { path }, signal)).find(isMeant);
-      if (run && isDone(run)) {
-        found = run;
-        return;
-      }
-      await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
-    }
-  });
-  return end === "interrupted" ? end : found;
+  matches: (run: JobRunView) => boolean,
+): Wait<JobRunView>["step"] {
+  return async ({ client, signal }) =>
+    (await client.call("jobRuns", { path }, signal)).find(matches);
 }
 
 function jobPath(flags: ServiceFlags, service: string, job: string) {

@@ -1,4 +1,4 @@
-import { fail, formatDurationMs, formatServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef } from "../../../base/mod.ts";
 import type { DeployAnswer, EventType } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { formatWarnings } from "../../render/impact.ts";
@@ -7,6 +7,7 @@ import { painter } from "../../render/terminal/style.ts";
 import type { ChangeFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
+import { waitFor } from "../../client/wait.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 import { reportChange } from "./await_change.ts";
 
@@ -42,18 +43,19 @@ export async function moveInstance(
   await printProblems(env, answer.problems);
   env.stderr.write(formatWarnings(answer, painter(env, env.stderr)));
   const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
+  const continues = `The move continues in the agents. To follow it: ${watch}`;
   if (!flags.wait) {
-    env.stdout.write(`The move continues in the agents. To follow it: ${watch}\n`);
+    env.stdout.write(`${continues}\n`);
     return exitCodes.ok;
   }
-  const controller = new AbortController();
-  const unsubscribe = env.onInterrupt(() => controller.abort("interrupted"));
-  const timer = setTimeout(() => controller.abort("timeout"), flags.timeout);
-  try {
-    const generation = await withAgent(env, flags, async (client) => {
-      const query = { namespace: ref.namespace, service: ref.service, limit: 100 };
-      for await (const event of client.stream("watchEvents", { query }, controller.signal)) {
-        if (event.data?.move !== move) continue;
+  // An unknown id makes the agent replay its newest events, so that no event is lost during a reconnect.
+  const query = { ...ref, after: "unknown" };
+  const seen = new Set<string>();
+  const generation = await waitFor(env, flags, {
+    async step({ client, signal, markConnected }) {
+      for await (const event of client.stream("watchEvents", { query }, signal, markConnected)) {
+        if (event.data?.move !== move || seen.has(event.id)) continue;
+        seen.add(event.id);
         const type = event.type as EventType;
         if (type === "move-failed") {
           fail("AGENT_MOVE", { what: event.message, where: { subject: instance } });
@@ -61,30 +63,12 @@ export async function moveInstance(
         if (type === "moving") env.stderr.write(`${event.message}\n`);
         if (type === "handed-over") return Number(event.data.generation);
       }
-    }).catch((error) => {
-      if (!controller.signal.aborted) throw error;
-      return undefined;
-    });
-    if (generation !== undefined) {
-      return await reportChange(env, flags, ref, {
-        ...answer,
-        problems: [],
-        impact: undefined,
-        generation,
-      });
-    }
-  } finally {
-    clearTimeout(timer);
-    unsubscribe();
-  }
-  if (controller.signal.reason === "interrupted") {
-    env.stderr.write(`The move continues in the agents. To follow it: ${watch}\n`);
-    return exitCodes.interrupted;
-  }
-  fail("CLI_TIMEOUT", {
-    what: `${instance} has not moved after ${formatDurationMs(flags.timeout)}`,
-    fix: `The move continues in the agents. To follow it: ${watch}`,
+    },
+    interrupted: () => continues,
+    unfinished: (when) => ({ what: `${instance} has not moved ${when}`, fix: continues }),
   });
+  const handedOver = { ...answer, problems: [], impact: undefined, generation };
+  return await reportChange(env, flags, ref, handedOver);
 }
 
 /** Returns the id of the data move that the request started, or `undefined` if no data has to be copied. */

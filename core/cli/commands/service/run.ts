@@ -1,8 +1,8 @@
-import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import type { RunView } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { InputFlags, WatchFlags } from "../../parser/flags.ts";
-import { showProgress } from "../../client/follow_change.ts";
+import { waitFor } from "../../client/wait.ts";
 import { formatValue, type Listing, printData, printRows } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import { ago } from "../../render/times.ts";
@@ -50,14 +50,7 @@ export async function runOperation(
     return exitCodes.ok;
   }
   const run = await awaitResponse(env, ref, response);
-  if (!flags.wait) return await reportRun(env, flags, run);
-  const ended = await followRun(env, flags, run);
-  if (ended === "interrupted") {
-    env.stderr.write(`The run continues in the agents. ${followHint(ref, run.id)}\n`);
-    env.stderr.write(`To cancel it: ${showRunCommand(ref, run.id)} --cancel\n`);
-    return exitCodes.interrupted;
-  }
-  return await reportRun(env, flags, ended);
+  return await reportRun(env, flags, flags.wait ? await followRun(env, flags, run) : run);
 }
 
 /** Lists a service's runs or shows one run. `--cancel` and `--forget` modify the run. */
@@ -176,31 +169,22 @@ async function reportRun(env: CliEnvironment, flags: RunFlags, run: RunView): Pr
 }
 
 /** Shows a run's progress until it finishes, and returns the finished run. */
-async function followRun(
-  env: CliEnvironment,
-  flags: RunFlags,
-  { id, ref }: RunView,
-): Promise<RunView | "interrupted"> {
+function followRun(env: CliEnvironment, flags: RunFlags, { id, ref }: RunView): Promise<RunView> {
   const path = { namespace: ref.namespace, name: ref.service, id };
-  const end = await showProgress(
-    env,
-    flags,
-    async ({ client, signal, markConnected: answered }, view) => {
-      for await (const progress of client.stream("followRun", { path }, signal, answered)) {
+  const continues = `The run continues in the agents. ${followHint(ref, id)}`;
+  return waitFor(env, flags, {
+    async step({ client, signal, markConnected }, view) {
+      for await (const progress of client.stream("followRun", { path }, signal, markConnected)) {
         if (progress.kind === "step") view.show(progress);
       }
+      return await client.call("runOf", { path }, signal);
     },
-  );
-  if (end === "interrupted") return "interrupted";
-  if (end === "timeout") {
-    fail("CLI_TIMEOUT", {
-      what: `Run ${id} of service "${formatServiceRef(ref)}" has not finished after ${
-        formatDurationMs(flags.timeout)
-      }`,
-      fix: `The run continues in the agents. ${followHint(ref, id)}`,
-    });
-  }
-  return await withAgent(env, flags, (client) => client.call("runOf", { path }));
+    interrupted: () => `${continues}\nTo cancel it: ${showRunCommand(ref, id)} --cancel`,
+    unfinished: (when) => ({
+      what: `Run ${id} of service "${formatServiceRef(ref)}" has not finished ${when}`,
+      fix: continues,
+    }),
+  });
 }
 
 function formatDoneCount({ tasks }: RunView): string {

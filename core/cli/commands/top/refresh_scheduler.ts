@@ -1,4 +1,4 @@
-import { pause } from "../../client/reconnect.ts";
+import { pause } from "../../client/poll.ts";
 
 /** The refresh interval if no event arrives. Hosts report their load every ten seconds. */
 const refreshIntervalMs = 5_000;

@@ -101,7 +101,7 @@ async function refreshLoop(
     } finally {
       listening.abort();
     }
-  }, onConnectionChange);
+  }, { onConnectionChange });
 }
 
 /** Calls back for each cluster event. Stream errors are ignored, because the next refresh reports them. */
