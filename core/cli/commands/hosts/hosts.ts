@@ -1,7 +1,8 @@
 import { fail, formatBytes, formatServiceRef, hasErrors, livenessText } from "../../../base/mod.ts";
-import type { HostAnswer, HostChange } from "../../../api/mod.ts";
+import type { Explanation, HostAnswer, HostChange } from "../../../api/mod.ts";
 import { printHostDryRun } from "../service/dry_run.ts";
 import { formatFacts, instanceListing, percent } from "../status/inventory.ts";
+import { formatExplanation } from "../status/why.ts";
 import { printPreview } from "./rehearse.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
@@ -26,6 +27,9 @@ export type DrainFlags = HostChangeFlags & WaitFlags & {
 };
 
 export type LostFlags = HostFlags & { readonly confirm?: boolean };
+
+/** While no instance leaves a drained host, the cause is requested at every nth poll. */
+const pollsPerExplanation = 20;
 
 export async function showHost(env: CliEnvironment, flags: HostFlags, host: string): Promise<void> {
   const detail = await withAgent(env, flags, (client) => client.call("host", { path: { host } }));
@@ -251,7 +255,8 @@ async function waitUntilEmpty(
   kept: readonly string[],
   services: HostAnswer["services"],
 ): Promise<boolean> {
-  let left = "";
+  let [left, stalledPolls, printedFix] = ["", 0, ""];
+  let cause: Explanation | undefined;
   await waitFor(env, flags, {
     async step(attempt) {
       const all = await attempt.client.call("host", { path: { host } }, attempt.signal);
@@ -259,13 +264,27 @@ async function waitUntilEmpty(
       const placed = all.placed.filter(({ want }) => kept.length === 0 || want === "absent");
       if (placed.length === 0) return true;
       const names = placed.map(({ ref, id }) => `${formatServiceRef(ref)}/${id}`).join(", ");
-      if (names !== left) env.stderr.write(`Waiting for ${left = names} to move\n`);
+      if (names !== left) {
+        env.stderr.write(`Waiting for ${names} to move\n`);
+        [left, stalledPolls, cause] = [names, 0, undefined];
+      }
       await checkMoves(attempt, host, services);
+      if (stalledPolls++ % pollsPerExplanation !== 0) return;
+      const path = { namespace: placed[0].ref.namespace, name: placed[0].ref.service };
+      // The service may have been deleted meanwhile. The next poll reports any other error.
+      cause = await attempt.client.call("why", { path }, attempt.signal).catch(() => cause);
+      // A lasting cause with a fix needs the user, so the user must see it before the timeout.
+      if (stalledPolls === 1 || !cause?.fix || cause.fix === printedFix) return;
+      const lines = formatExplanation({ ...cause, events: [] }, painter(env, env.stderr));
+      env.stderr.write(`${lines.join("\n")}\n`);
+      printedFix = cause.fix;
     },
     unfinished: (when) => ({
       what: `Host "${host}" is not drained ${when}`,
-      why: left ? `It still has ${left}` : undefined,
-      fix: "See: khutulun why NAME. The drain continues in the agents",
+      why: left ? [`It still has ${left}`, ...cause?.lines ?? []].join("\n") : undefined,
+      fix: `${
+        cause?.fix ? `${cause.fix}\n` : ""
+      }See: khutulun why NAME. The drain continues in the agents`,
     }),
   });
   return left !== "";
