@@ -12,6 +12,7 @@ import { lockHost } from "./features/hosts/enrollment/lock_host.ts";
 import { hostsFeature } from "./features/hosts/mod.ts";
 import type { CreateSocketServer } from "./features/mesh/mesh_sockets.ts";
 import { meshFeature } from "./features/mesh/mod.ts";
+import { pathFeature } from "./features/path/mod.ts";
 import { recoveryFeature } from "./features/recovery/mod.ts";
 import { referencesFeature } from "./features/references/mod.ts";
 import { securityFeature } from "./features/security/mod.ts";
@@ -104,6 +105,7 @@ async function assemble(
     hosts,
     imagesFeature(kernel),
     usageFeature(kernel),
+    pathFeature(kernel),
   ] as const;
   const stateMove = stateMoveFeature(kernel, { gate, ports: ungated, writer: entered.writer });
   const sites = sitesFeature(kernel);

@@ -7,6 +7,7 @@ import { PluginCatalog } from "./packages/plugin_catalog.ts";
 import { PluginServers } from "./packages/plugin_servers.ts";
 import { ProfileCatalog } from "./packages/profiles.ts";
 import { SubstituteCatalog } from "./packages/substitutes.ts";
+import { PathFaults } from "./path/path_faults.ts";
 import { SiteCache } from "./sites/site_cache.ts";
 import { SiteWatcher } from "./sites/site_watcher.ts";
 import { SummaryCache } from "./state/summary_cache.ts";
@@ -25,6 +26,7 @@ export interface ServicesContext extends AgentContext {
   readonly siteWatcher: SiteWatcher;
   readonly summaries: ServiceSummaries;
   readonly listeners: Listeners;
+  readonly pathFaults: PathFaults;
   /** Absent if this agent creates no accounts. */
   readonly userIds?: UserIds;
 }
@@ -71,5 +73,6 @@ export function createServicesContext(context: AgentContext, language: Language)
       new SummaryCache(files, { own, version, cluster: cluster.id }),
     ),
     listeners: new Listeners(files, processes),
+    pathFaults: new PathFaults(context),
   };
 }

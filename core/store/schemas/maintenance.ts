@@ -96,6 +96,7 @@ export interface FailureSpec {
     | "certificate"
     | "reboot"
     | "site"
+    | "path"
     | "disk"
     | "memory"
     | "heal"
@@ -107,6 +108,8 @@ export interface FailureSpec {
   readonly details?: string;
   /** The failure applies only while the service still has this policy or node, and this instance. */
   readonly of?: { readonly ref: ServiceRef; readonly name: string; readonly instance?: string };
+  /** For `path`: the services that clients cannot use. */
+  readonly services?: readonly ServiceRef[];
   readonly title: string;
   readonly why: string;
   readonly fix?: string;

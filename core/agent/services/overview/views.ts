@@ -18,6 +18,7 @@ export const causeView = z.strictObject({
     "certificate",
     "reboot",
     "site",
+    "path",
     "disk",
     "heal",
     "memory",
