@@ -14,7 +14,7 @@ import { type Clout, hasType, type Value, valueMapToJson, type Vertex } from "..
 import traits from "../../../profiles/traits.json" with { type: "json" };
 
 const portType = "org.khutulun:1.0::Port";
-const reservesType = "org.khutulun:1.0::Reserves";
+export const reservesType = "org.khutulun:1.0::Reserves";
 
 export const serviceSitesMax = 1_000;
 const serviceNetworksMax = 20_000;

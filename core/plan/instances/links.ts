@@ -1,7 +1,8 @@
-import type { Clout, Edge } from "../../clout/mod.ts";
+import { type Clout, type Edge, hasType } from "../../clout/mod.ts";
 import { isInside } from "../graph/inside.ts";
 import { type Instance, isVisibleTo } from "./instance.ts";
 import { followsOf } from "../graph/node_kinds.ts";
+import { reservesType } from "../graph/sites.ts";
 
 /** A graph with its placed instances. */
 export interface PlacedGraph {
@@ -18,18 +19,22 @@ export function targetsAllReplicas({ metadata }: Pick<Edge, "metadata">): boolea
  * Chooses the target instance of a requirement.
  *
  * An entry in `links` wins. Otherwise instances on the same host are preferred, then the same index, then round robin.
- * A tombstone is chosen only if there is no other instance, or if the source runs inside the tombstone and is being
- * removed too.
+ * A tombstone is chosen only if there is no other instance, or if the source is being removed too, and runs inside the
+ * tombstone or still serves on its port.
  */
 export function targetOf(
-  source: Pick<Instance, "host" | "index" | "links"> & Partial<Pick<Instance, "want" | "surge">>,
+  source:
+    & Pick<Instance, "host" | "index" | "links">
+    & Partial<Pick<Instance, "want" | "surge" | "handsOver">>,
   edge: Edge,
   replicas: readonly Instance[],
 ): Instance | undefined {
   const all = replicas.filter((each) => isVisibleTo(source, each));
   const wanted = all.filter((each) => each.want !== "absent");
   const named = source.links?.[linkKey(edge)];
-  if (source.want === "absent" && isInside(edge)) {
+  if (
+    source.want === "absent" && (isInside(edge) || source.handsOver && hasType(edge, reservesType))
+  ) {
     const around = all.find(({ id, index, host, want }) =>
       want === "absent" && host === source.host &&
       (named === undefined ? index === source.index : id === named)
