@@ -175,6 +175,7 @@ export { Targets } from "./instances/targets.ts";
 export { withImpliedChanges } from "./service/implied_changes.ts";
 export { batchKey, joinSteps, splitIntoBatches } from "./steps/batching.ts";
 export {
+  maxUnavailable,
   readUpdateRules,
   rollingUpdateWait,
   type UpdatePeer,

@@ -65,6 +65,8 @@ export interface Instance {
   readonly slot?: string;
   /** The update is held, and the instance keeps its old version until a user continues the update. */
   readonly onHold?: true;
+  /** A user has moved this replica, or another replica of its node, to this host. A release does not move the replica. */
+  readonly placedByUser?: true;
 }
 
 /**

@@ -23,6 +23,8 @@ export interface PlaceOptions {
    * otherwise fit.
    */
   readonly isAsBefore?: boolean;
+  /** The keys of the units that leave their host for a better host with fewer of their replicas. */
+  readonly spread?: ReadonlySet<string>;
 }
 
 /**
@@ -33,10 +35,11 @@ export interface PlaceOptions {
  *    load.
  * 3. If a unit is left over and the service is small, a bounded backtracking search tries other assignments.
  * 4. An existing unit that cannot be placed stays on its host, and the other units are placed around it.
+ * 5. The units in `spread` move last, so they displace no other unit.
  */
 export function place(
   units: readonly PlacementUnit[],
-  { isAsBefore = false }: PlaceOptions = {},
+  { isAsBefore = false, spread }: PlaceOptions = {},
 ): Placement {
   const placer = new Placer(units);
   // An `each_host` unit is not checked while its host is unreachable.
@@ -47,8 +50,10 @@ export function place(
   for (;;) {
     const refused = placer.placeAll();
     const more = placer.leaveInPlace(refused, isAsBefore);
-    if (more.length === 0) return { places: placer.places, refused, staying };
     staying.push(...more);
+    if (more.length > 0) continue;
+    if (spread) placer.spread(spread);
+    return { places: placer.places, refused, staying };
   }
 }
 
@@ -126,6 +131,20 @@ class Placer {
     if (done.size > 0) this.#units = this.#units.filter(({ key }) => !done.has(key));
     else this.#placeGreedily();
     return staying;
+  }
+
+  /** Moves each of the units to its best host, if that host has fewer of its replicas and a lower penalty. */
+  spread(keys: ReadonlySet<string>): void {
+    for (const unit of this.#units) {
+      const place = keys.has(unit.key) ? this.places.get(unit.key) : undefined;
+      if (place === undefined) continue;
+      this.#unassign(unit, place);
+      const best = this.#best(unit) ?? place;
+      const [from, to] = [place.hostState, best.hostState];
+      const isBetter = replicasOn(to, unit) < replicasOn(from, unit) &&
+        this.#cost(unit, to)[0] < this.#cost(unit, from)[0];
+      this.#assign(unit, isBetter ? best : place);
+    }
   }
 
   #searchFrom(index: number): boolean {
@@ -383,6 +402,12 @@ function mayStayUnplaced(unit: PlacementUnit, isAsBefore: boolean): boolean {
   if (isAsBefore) return !isOptional || !(isDraining || isLost);
   return !isOptional && (isDownOrLeft(current.host) || isDraining) &&
     eligible.fitsIfAvailable(current);
+}
+
+/** Counts a unit's other replicas on a host, with the default anti-affinity group, which has no policy. */
+function replicasOn(hostState: HostState, { apart }: PlacementUnit): number {
+  const replicas = apart.find(({ group }) => group.policy === "");
+  return replicas?.group.conflicts(hostState, replicas.side) ?? 0;
 }
 
 function heldBy({ members }: PlacementUnit): ReadonlyMap<string, readonly Claim[]> {

@@ -11,7 +11,7 @@ import type { PlacementPolicies } from "../policies/placement_policies.ts";
 import { occupiedHosts } from "./occupied_paths.ts";
 import { repurposedPorts } from "./repurposed_ports.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
-import type { Placement } from "../placement/types.ts";
+import type { Placement, PlacementUnit } from "../placement/types.ts";
 import { makeUnits } from "../placement/make_units.ts";
 
 /** A graph with its policies and desired instances, before placement. */
@@ -48,7 +48,7 @@ export function placeInstances(
   },
 ): { readonly placement: Placement; readonly placed: PlacedInstance[]; problems: Problem[] } {
   const { units, problems } = makeUnits({
-    ...withNewNumbers(input, current, pinned?.places ?? current.instances),
+    ...withNewNumbers(input, current, pinned?.places ?? currentPlaces(input, current)),
     ref: input.ref,
     instances: wanted.instances,
     policies: wanted.policies,
@@ -57,8 +57,33 @@ export function placeInstances(
     returnsTo: hostsWithTeardown(wanted.clout, current),
     excluded: occupiedHosts(wanted.clout, input),
   });
-  const placement = place(units, { isAsBefore: input.isAsBefore });
+  const spread = spreadUnits(wanted, units, input);
+  const placement = place(units, { isAsBefore: input.isAsBefore, spread });
   return { placement, placed: placedInstances(wanted.instances, placement), problems };
+}
+
+function currentPlaces(
+  { returning }: ServicePlanInput,
+  { hosts, instances }: CurrentService,
+): Places {
+  const back = returning?.filter(({ host }) => !hosts.get(host)?.isDraining) ?? [];
+  if (back.length === 0) return instances;
+  return new Map([...instances, ...back.map((each) => [each.id, each] as const)]);
+}
+
+/** Returns the keys of the units that consist of one replica to spread, with its ports and nested instances. */
+function spreadUnits(
+  { instances }: WantedService,
+  units: readonly PlacementUnit[],
+  { replaced, spread }: ServicePlanInput,
+): ReadonlySet<string> | undefined {
+  if (spread === undefined) return undefined;
+  const moving = spread.difference(new Set(replaced?.values()));
+  const followers = new Set(instances.filter(({ follows }) => follows).map(({ id }) => id));
+  const isMoving = ({ key, members }: PlacementUnit): boolean =>
+    moving.has(key) &&
+    members.every(({ id, replaces }) => !replaces && (id === key || followers.has(id)));
+  return new Set(units.filter(isMoving).map(({ key }) => key));
 }
 
 /** Returns the hosts and the current places, in which the automatic numbers of repurposed Ports belong to no instance. */

@@ -5,6 +5,7 @@ import type { CurrentService } from "./current_service.ts";
 import { startsEmpty } from "./data_problems.ts";
 import { describeChanges } from "./describe_changes.ts";
 import type { Instance } from "../instances/instance.ts";
+import { partsOfInstanceId } from "../instances/names.ts";
 import type { PlacedInstance, WantedService } from "./place_instances.ts";
 import { describeRules } from "../policies/restart_and_isolation.ts";
 import type {
@@ -22,6 +23,7 @@ export class InstancePlanner {
   readonly changes: InstanceChange[] = [];
   readonly problems: Problem[] = [];
   readonly #clout: Clout;
+  readonly #wanted: WantedService["instances"];
   readonly #policies: WantedService["policies"];
   readonly #input: ServicePlanInput;
   readonly #current: CurrentService;
@@ -32,11 +34,12 @@ export class InstancePlanner {
   readonly #bindings = new Map<string, PluginBinding | undefined>();
 
   constructor(
-    { clout, policies }: WantedService,
+    { clout, instances, policies }: WantedService,
     input: ServicePlanInput,
     current: CurrentService,
   ) {
     this.#clout = clout;
+    this.#wanted = instances;
     this.#policies = policies;
     this.#input = input;
     this.#current = current;
@@ -113,7 +116,16 @@ export class InstancePlanner {
       ...(replaces && { replaces: replaces.id }),
       ...(slot !== id && { slot }),
       ...(isOnHold && { onHold: true }),
+      ...(this.#isPlacedByUser(placed, replaces ?? before) && { placedByUser: true }),
     };
+  }
+
+  /** The mark lasts while the replica, or the surge replica that replaces it, is on the host. */
+  #isPlacedByUser({ host, vertex }: PlacedInstance, before: Instance | undefined): boolean {
+    const isSent = ([id, to]: [string, string]): boolean =>
+      to === host && partsOfInstanceId(id).node === vertex.name;
+    return before?.placedByUser && before.host === host ||
+      (this.#input.sentTo?.entries().some(isSent) ?? false);
   }
 
   /** An instance keeps its slot while it stays on its host. */
@@ -149,7 +161,7 @@ export class InstancePlanner {
       return { change: "create", reasons: [this.#whyNew(placed), ...stopped, ...handed] };
     }
     const reasons = [
-      ...(movedFrom ? [this.#whyMoved(movedFrom)] : []),
+      ...(movedFrom ? [this.#whyMoved(movedFrom, placed)] : []),
       ...(isRestarted
         ? [this.#input.restartReasons?.get(placed.id) ?? "a restart was requested"]
         : []),
@@ -166,7 +178,12 @@ export class InstancePlanner {
   }
 
   #whyNew({ vertex, host, isStranded, replaces, surge }: PlacedInstance): string {
-    if (replaces) return `starts first, and then becomes ${replaces.id}`;
+    if (replaces) {
+      const isSpread = replaces.host !== host && this.#input.spread?.has(replaces.id);
+      return `starts first, and then becomes ${replaces.id}${
+        isSpread ? `; ${this.#whySpread(replaces)}` : ""
+      }`;
+    }
     if (surge !== undefined) return `temporary, until the update of "${surge}" is complete`;
     if (this.#policies.eachHost.has(vertex.name)) {
       return isStranded
@@ -180,7 +197,12 @@ export class InstancePlanner {
       : "new instance";
   }
 
-  #whyMoved({ host }: Instance): string {
+  #whySpread({ host }: Instance): string {
+    return `the release spreads the replicas that share host "${this.#current.nameOf(host)}"`;
+  }
+
+  #whyMoved(before: Instance, placed: PlacedInstance): string {
+    const { host, id } = before;
     const inventory = this.#current.hosts.get(host);
     const name = this.#current.nameOf(host);
     if (this.#input.sentTo) return "a move was requested";
@@ -188,7 +210,17 @@ export class InstancePlanner {
     if (inventory.liveness === "dead") return `host "${name}" is down`;
     if (inventory.liveness === "left") return `host "${name}" has left the cluster`;
     if (inventory.isDraining) return `host "${name}" is being drained`;
+    if (this.#input.returning?.some((each) => each.id === id && each.host === placed.host)) {
+      return `its move to host "${name}" is undone`;
+    }
+    if (this.#input.spread && this.#isSpread(id)) return this.#whySpread(before);
     return `it no longer fits on host "${name}"`;
+  }
+
+  /** Whether an instance is a replica to spread, or follows such a replica. */
+  #isSpread(id: string): boolean {
+    const leader = this.#wanted.find((each) => each.id === id)?.follows;
+    return this.#input.spread!.has(id) || leader !== undefined && this.#isSpread(leader);
   }
 
   #resolvePlugin(vertex: Vertex): PluginBinding | undefined {

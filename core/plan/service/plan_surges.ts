@@ -44,7 +44,24 @@ export function planSurges(
       .filter(({ surge }) => surge === node);
     const instances = [...service.instances, ...surges.wanted, ...parts];
     const others = [...planned, ...surges.placed];
-    const found = placeSurge({ ...service, instances }, { parts, others, model }, input, current);
+    const preferred = replaced && input.spread?.has(replaced.id)
+      ? emptierHost(
+        { ...service, instances: [...service.instances, ...surges.wanted] },
+        {
+          id: replaced.id,
+          others,
+        },
+        input,
+        current,
+      )
+      : model.host;
+    const surge = { parts, others, model, preferred };
+    const found = placeSurge(
+      { ...service, instances },
+      surge,
+      { ...input, spread: undefined },
+      current,
+    );
     if ("why" in found) {
       surges.problems.push(
         stopFirstWarning(node, `No host can run a further replica. ${found.why}`),
@@ -60,6 +77,22 @@ export function planSurges(
     );
   }
   return surges;
+}
+
+/** Returns the host to which a replica would be spread, which may be its own host. */
+function emptierHost(
+  service: WantedService,
+  { id, others }: {
+    readonly id: string;
+    readonly others: readonly Pick<Instance, "id" | "host" | "claims">[];
+  },
+  input: ServicePlanInput,
+  current: CurrentService,
+): string {
+  const pinned = { places: new Map(others.map((each) => [each.id, each])), hosts: new Map() };
+  const alone = { ...input, spread: new Set([id]), replaced: undefined };
+  const { placed } = placeInstances(service, alone, current, pinned);
+  return (placed.find((each) => each.id === id) ?? pinned.places.get(id)!).host;
 }
 
 /** Returns the counterpart in the replica `replaced` of each part of a surge replica, by the part's id. */
@@ -113,15 +146,16 @@ function surgeIndex(node: string, service: WantedService, current: CurrentServic
 }
 
 /**
- * Tries the surge replica's current host, then the host of the replica `model`, then any host. The host of `model` already
+ * Tries the surge replica's current host or else `preferred`, then the host of the replica `model`, then any host. The host of `model` already
  * has the node's image, networks and open ports, and is the only choice if the node has data or a policy ties it to other nodes.
  */
 function placeSurge(
   service: WantedService,
-  { parts, others, model }: {
+  { parts, others, model, preferred }: {
     readonly parts: readonly WantedInstance[];
     readonly others: readonly Pick<Instance, "id" | "host" | "claims">[];
     readonly model: Instance;
+    readonly preferred: string;
   },
   input: ServicePlanInput,
   current: CurrentService,
@@ -134,7 +168,7 @@ function placeSurge(
       strictness === "strict" && templates.includes(nodeOf(model))
     );
   const hosts = new Set([
-    existing[0]?.host ?? model.host,
+    existing[0]?.host ?? preferred,
     model.host,
     ...isTied ? [] : [undefined],
   ]);

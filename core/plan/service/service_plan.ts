@@ -152,4 +152,8 @@ export interface ServicePlanInput {
   readonly replaced?: ReadonlyMap<string, string>;
   /** The ids of the instances that a held update leaves on their old version. Defaults to those that are on hold. */
   readonly onHold?: ReadonlySet<string>;
+  /** The ids of replicas that move if a host with fewer replicas of their node can take them. A replaced replica stays, and its surge replica starts there. */
+  readonly spread?: ReadonlySet<string>;
+  /** The tombstones of moved instances that return to their old host, unless the host is being drained. */
+  readonly returning?: readonly Instance[];
 }

@@ -5,11 +5,13 @@ import type { DirectedCases } from "./notation.ts";
 import { operationCases } from "./operations.ts";
 import { podCases } from "./pods.ts";
 import { requestCases } from "./requests.ts";
+import { spreadingCases } from "./spreading.ts";
 
 export const directedCases: DirectedCases = {
   ...declaredCases,
   ...operationCases,
   ...requestCases,
+  ...spreadingCases,
   ...networkCases,
   ...podCases,
 };

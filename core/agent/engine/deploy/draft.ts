@@ -95,9 +95,11 @@ export type RequestSettings = Pick<
 >;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
-export interface ServiceChange
-  extends
-    Omit<PlacementChange, "scale" | "isAsBefore" | "surges" | "replaced" | "promoted" | "onHold"> {
+export interface ServiceChange extends
+  Omit<
+    PlacementChange,
+    "scale" | "isAsBefore" | "surges" | "replaced" | "promoted" | "onHold" | "spread"
+  > {
   readonly updateAction?: PlacementRequest["updateAction"];
   readonly spec?: ServiceSpec;
   /** The secrets that a rollback restores. */
@@ -217,6 +219,7 @@ export class Drafter {
     const graph = {
       ...await this.#graph(parts, clout, templateArtifacts, change),
       updateAction,
+      ...(updateAction === "release" && { release: { update } }),
     } as const;
     return await this.#unlessRefused({ parts: { ...parts, secrets }, problems, graph }, {
       isRequested: true,
@@ -456,8 +459,10 @@ export class Drafter {
     hosts: readonly string[] = [...new Set(request.instances.map(({ host }) => host))],
   ): Promise<HostPlan[]> {
     let json: JsonObject | undefined;
-    // `stopped` affects no step, and older agents reject unknown fields.
-    const instances = request.instances.map(({ stopped: _, ...each }) => each);
+    // These fields affect no step, and older agents reject unknown fields.
+    const instances = request.instances.map(({ stopped: _, placedByUser: _placed, ...each }) =>
+      each
+    );
     return await mapConcurrently(hosts, askedHostsMax, (host) => {
       if (host === this.#context.host) return planLocalHost(this.#context, request, clout);
       json ??= cloutToJson(clout);

@@ -15,6 +15,7 @@ import {
   type ServicePlanInput,
 } from "../../../plan/mod.ts";
 import { hasTrait, type HostRequirement } from "../../../plugin/mod.ts";
+import type { ServiceSpec } from "../../../store/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { buildItems } from "../../services/items/items.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
@@ -49,6 +50,8 @@ export type PlacementChange =
     | "surges"
     | "replaced"
     | "onHold"
+    | "spread"
+    | "returning"
   >
   & {
     /** The nodes whose surge replica replaces the last old replica. */
@@ -63,6 +66,8 @@ export interface PlacementRequest {
   readonly artifacts: ArtifactIndex;
   readonly change: PlacementChange;
   readonly updateAction?: UpdateAction;
+  /** Set if the request is a new version that is not held, so that it may spread replicas. */
+  readonly release?: Pick<ServiceSpec, "update">;
   /** For what-if plans: returns a hypothetical inventory to use instead of the real hosts. */
   readonly suppose?: (
     hosts: readonly HostInventory[],

@@ -21,6 +21,7 @@ import { earlierSpec, hasUserRequestAfter } from "./history.ts";
 import { failStale, withProblems } from "./plan_view.ts";
 import type { DeployAnswer, RollbackOptions } from "./requests.ts";
 import { readRequest } from "./retained_requests.ts";
+import { unfinishedMoves } from "./spreading.ts";
 import { askedNow } from "./write_draft.ts";
 import {
   keptSecretProblems,
@@ -85,6 +86,7 @@ export async function rollBackFailedUpdate(
         keepsProposedInputs,
         parent,
         rollbackTo: previous,
+        returning: unfinishedMoves(state),
         updateAction: "release",
       };
     }
@@ -154,6 +156,7 @@ export async function rollBackTo(
       spec,
       keepsProposedInputs: true,
       rollbackTo: generation,
+      returning: unfinishedMoves(state),
       updateAction: "release",
     } as const;
     const target = await compileTarget(context, state, request);

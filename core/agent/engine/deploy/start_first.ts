@@ -43,6 +43,7 @@ import { completeUpdates } from "../../services/state/surge_progress.ts";
 import type { PlacementChange, PlacementRequest } from "./placement.ts";
 import { portChangesOf, portChangeWarnings } from "./port_changes.ts";
 import { chooseReplaced, isProcessOrContainer, replaceableNodes } from "./replaced_replicas.ts";
+import { chooseSpread, isHarmless } from "./spreading.ts";
 
 export interface PlacedDraft {
   readonly service: ServicePlan;
@@ -52,7 +53,7 @@ export interface PlacedDraft {
   readonly restarting?: ReadonlySet<string>;
 }
 
-type UpdateChoice = Pick<PlacementChange, "surges" | "replaced" | "promoted" | "onHold">;
+type UpdateChoice = Pick<PlacementChange, "surges" | "replaced" | "promoted" | "onHold" | "spread">;
 
 const upgradeFix = "Upgrade the agent with khutulun install";
 const portFix = "Keep the name and the number of the port, and change them in a separate deploy";
@@ -60,9 +61,10 @@ const portFix = "Keep the name and the number of the port, and change them in a 
 /** Plans a draft with the surge replicas and the hold that its change needs. */
 export async function planUpdate(
   store: Store,
-  { state, clout, change, updateAction: action }: PlacementRequest,
+  request: PlacementRequest,
   plan: (choice: UpdateChoice) => Promise<PlacedDraft>,
 ): Promise<PlacedDraft> {
+  const { state, clout, change, updateAction: action } = request;
   const existing = surgeNodesOf(state.instances);
   const { isAsBefore, restart, restartReasons, revisions } = change;
   if (action === "finish" && isAsBefore) {
@@ -93,8 +95,20 @@ export async function planUpdate(
   const restarting = Map.groupBy(restartingIn(state, clout, first), (each) => rootOf(clout, each));
   const portChanges = portChangesOf(state, clout, first.service.instances, restarting);
   const unreachable = portChangeWarnings(portChanges, restarting, nodes);
+  const withSpreading = async (plain: PlacedDraft, choice: UpdateChoice): Promise<PlacedDraft> => {
+    if (hasErrors(plain.problems)) return plain;
+    const replicas = await chooseSpread(store, request, plain.service, restarting);
+    if (replicas.length === 0) return plain;
+    const spread = await plan({ ...choice, ...spreadChoice(replicas, plain.service, choice) });
+    const [before, after] = [plain, spread].map((each) => ({
+      ...each,
+      restarting: restartingIn(state, clout, each),
+    }));
+    return isHarmless(before, after) ? spread : plain;
+  };
   if (nodes.size === 0 && existing.size === 0 && !isHolding) {
-    return { ...first, problems: [...first.problems, ...unreachable] };
+    const placed = await withSpreading(first, released);
+    return { ...placed, problems: [...placed.problems, ...unreachable] };
   }
   if (isHolding && isAsBefore && restarting.size === 0) return first;
   // The containers that move into a new pod have no ports or names that a surge replica could keep serving.
@@ -115,7 +129,8 @@ export async function planUpdate(
   );
   const isSame = surges.symmetricDifference(assumed).size === 0 &&
     [...surges].every((node) => replaced && replaced.get(node) === chosen.get(node));
-  let placed = isSame ? first : await plan({ ...released, surges, replaced: chosen });
+  const choice = { ...released, surges, replaced: chosen };
+  let placed = await withSpreading(isSame ? first : await plan(choice), choice);
   if (isHolding && !hasErrors(placed.problems)) {
     const surging = surgeNodesOf(placed.service.instances);
     // A held instance gets no rendered files, so a held load balancer would miss the canary and every drain.
@@ -144,6 +159,21 @@ export async function planUpdate(
     restarting: ids,
     problems: [...placed.problems, ...warnings, ...unreachable],
   };
+}
+
+/** A surge replica replaces the replica that is spread. Without a surge replica, that replica moves. */
+function spreadChoice(
+  replicas: readonly Instance[],
+  { instances }: ServicePlan,
+  choice: UpdateChoice,
+): UpdateChoice {
+  const surging = surgeNodesOf(instances);
+  const replaced = new Map([...choice.replaced ?? []].filter(([node]) => surging.has(node)));
+  for (const { id } of replicas) {
+    const { node } = partsOfInstanceId(id);
+    if (surging.has(node)) replaced.set(node, id);
+  }
+  return { spread: new Set(replicas.map(({ id }) => id)), replaced };
 }
 
 /** Adds to the change of each restarting replica that it waits for a surge replica or for the end of a hold. */

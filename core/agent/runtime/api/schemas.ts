@@ -158,6 +158,7 @@ export const instanceSchema = z.strictObject(
     replaces: z.string().optional(),
     slot: z.string().optional(),
     onHold: z.literal(true).optional(),
+    placedByUser: z.literal(true).optional(),
   } satisfies ShapeOf<Instance>,
 ).meta({ id: "Instance" });
 

@@ -203,7 +203,8 @@ export class RollingUpdate {
             // The replica that a surge replica replaces needs no turn.
             return {
               id: each.id,
-              index: each.index,
+              // A moving replica does not wait for a turn, so it comes first.
+              index: each.index - (this.#isReplacement(each.id) ? this.#state.instances.length : 0),
               isReady,
               isDone: isDone || replaced.has(each.id),
             };
