@@ -70,6 +70,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     "features/images": agentKernel,
     "features/share": agentKernel,
     "features/sites": agentKernel,
+    "features/path": agentKernel,
     "features/references": agentKernel,
     "features/mesh": agentKernel,
     "features/users": agentKernel,

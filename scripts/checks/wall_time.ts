@@ -80,6 +80,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/features/data/backups/read_backup.ts",
       "core/agent/services/overview/failures.ts",
       "core/agent/features/status/pressure/pressure_controller.ts",
+      "core/agent/services/path/path_faults.ts",
       "core/cli/commands/status/alerts.ts",
       "core/cli/commands/data/backups.ts",
       "core/cli/commands/data/state_backups.ts",
