@@ -119,12 +119,29 @@ export { SharedRuns } from "./shared_runs.ts";
 export { sourceVersion, versionFile } from "./version.ts";
 export { SlotMap } from "./slot_map.ts";
 export {
-  fixInComposeTerms,
   generatedName,
   inComposeTerms,
   isCompose,
+  policySetting,
   problemInComposeTerms,
+  theTemplate,
 } from "./compose_terms.ts";
+export {
+  asClause,
+  asSentence,
+  joinMessages,
+  type Message,
+  message,
+  messageOf,
+  type MessagePart,
+  renderFields,
+  setting,
+  suggest,
+  type SuggestedCommand,
+  type SuggestionTarget,
+  type WithParts,
+  withParts,
+} from "./message.ts";
 export { composeNoteKeys } from "./compose_note_keys.ts";
 export { Mutex } from "./mutex.ts";
 export {

@@ -1,4 +1,5 @@
 import type { ProblemCode } from "./codes/mod.ts";
+import { type Message, type WithParts, withParts } from "./message.ts";
 import { formatWhere, type Where } from "./where.ts";
 
 /** An `error` makes the request fail; a `warning` does not. */
@@ -8,9 +9,9 @@ export type Severity = "error" | "warning";
  * An error or warning for users: the failure, its location, its cause and a fix.
  *
  * `what` names the failed action in one sentence, with values in double quotes and no final period. `why` and `fix`
- * have the same form.
+ * have the same form. `parts` has the suggested commands and the settings of these three fields as data.
  */
-export interface Problem {
+export interface Problem extends WithParts {
   readonly code: ProblemCode;
   readonly severity: Severity;
   readonly what: string;
@@ -30,10 +31,15 @@ export interface Outcome<T> {
 }
 
 /** The fields that the creator of a problem supplies. `severity` defaults to `error`. */
-export type ProblemParts = Omit<Problem, "severity" | "code"> & { readonly severity?: Severity };
+export interface ProblemParts extends Omit<Problem, "severity" | "code" | "what" | "why" | "fix"> {
+  readonly severity?: Severity;
+  readonly what: Message;
+  readonly why?: Message;
+  readonly fix?: Message;
+}
 
 export function problem(code: ProblemCode, parts: ProblemParts): Problem {
-  return { code, severity: "error", ...parts };
+  return withParts({ code, severity: "error", ...parts });
 }
 
 /** An exception that carries a `Problem`. Use it for expected failures, and `assert` for invariants. */

@@ -1,4 +1,4 @@
-import { fail } from "../base/mod.ts";
+import { fail, message, theTemplate } from "../base/mod.ts";
 import type { Clock, Files } from "../ports/mod.ts";
 import { sendResponse } from "./framing.ts";
 import { encodeLatin1 } from "./entry.ts";
@@ -140,7 +140,7 @@ export class CopySource {
     return fail("COPY_MOUNT_BELOW", {
       what: `Cannot copy "${path}": another file system is mounted at "${mount}"`,
       why: "The copy would miss the files on it",
-      fix: "Unmount it, or give it its own directory in the template",
+      fix: message("Unmount it, or give it its own directory in ", theTemplate),
     });
   }
 

@@ -32,7 +32,13 @@ export type { Handover, HandoverPort } from "./instances/handover.ts";
 export { isVisibleTo, nodesServedBy } from "./instances/instance.ts";
 export { isSuperseded } from "./instances/superseded_data.ts";
 export { promoteSurges, replicaOfSlot, slotOf, slotsFor, slotsOn } from "./instances/slots.ts";
-export { hasLocalData, stopFirstWarning, surgeNodesOf, withNested } from "./instances/surges.ts";
+export {
+  hasLocalData,
+  orderSetting,
+  stopFirstWarning,
+  surgeNodesOf,
+  withNested,
+} from "./instances/surges.ts";
 export { durationMs } from "./graph/values.ts";
 export { exclusiveWaitMs, fenceMs, isExclusive, whyNotExclusive } from "./runtime/exclusive.ts";
 export {

@@ -1,4 +1,13 @@
-import { fail, type Problem, problem, type ProblemCode, ProblemError } from "../base/mod.ts";
+import {
+  fail,
+  type Message,
+  message,
+  type Problem,
+  problem,
+  type ProblemCode,
+  ProblemError,
+  theTemplate,
+} from "../base/mod.ts";
 import { selectInstances } from "../mesh/mod.ts";
 import type { Effect, Step } from "../plan/mod.ts";
 import {
@@ -255,8 +264,7 @@ export class HostFunctions {
       return new ProblemError(panicProblem("PLUGIN_PANIC", message, fix ?? defaultFix));
     }
     const why = message.slice(id.length + 2);
-    const defaultFix = "Correct the template, then deploy again";
-    return new ItemProblemError(panicProblem("PLUGIN_REFUSED", why, fix ?? defaultFix), id);
+    return new ItemProblemError(panicProblem("PLUGIN_REFUSED", why, fix ?? refusalFix), id);
   }
 
   async #lookUp(query: HostFunctionInputs["lookup"]): Promise<HostFunctionOutputs["lookup"]> {
@@ -335,9 +343,11 @@ function overrideItem(given: Pick<Item, "id"> & Partial<Item>, items: readonly I
   return { ...own, ...given, ...fixed, operations, isMoved };
 }
 
-function panicProblem(code: ProblemCode, why: string, fix: string): Problem {
-  const [shortWhy, shortFix] = [why, fix].map((each) => each.slice(0, messageLengthMax));
-  return problem(code, { what: "", why: shortWhy, fix: shortFix });
+const refusalFix = message("Correct ", theTemplate, ", then deploy again");
+
+function panicProblem(code: ProblemCode, why: string, fix: Message): Problem {
+  const shortFix = typeof fix === "string" ? fix.slice(0, messageLengthMax) : fix;
+  return problem(code, { what: "", why: why.slice(0, messageLengthMax), fix: shortFix });
 }
 
 function misuse(name: string, why: string): never {

@@ -107,7 +107,7 @@ export class Mounts {
         : `"${point.source}" is not mounted on "${point.path}"`;
       if (phase == "failed") {
         answer.fix(
-          "Make the source available, or correct source, filesystem or options in the template; the agent retries automatically",
+          "Make the source available, or correct source, filesystem or options in the template or compose file; the agent retries automatically",
         );
       }
       answer.phase(phase, why);

@@ -79,7 +79,7 @@ export function readContainerFiles(items: Item[], host: Host): ContainerFile[] {
     if (written !== null && isJob(items[i]) && items[i].want == "running") {
       panic(
         `${items[i].id}: a long-running container cannot become a job under the same name`,
-        "Give the job another name in the template",
+        "Give the job another name",
       );
     }
     const known = written === null ? readFile(service) : written;

@@ -85,7 +85,7 @@ export class Forwarding {
         `Other hosts may not reach port ${
           portOf(ports[i])
         }, because the firewall drops forwarded traffic by default. ` +
-          'To open the port, set "open_to"',
+          'To open the port, set "open_to", or "x-khutulun.open_to" in a compose file',
       );
     }
     return notices;

@@ -239,7 +239,7 @@ export class Image {
     }
     const access = login.length > 0
       ? `the secret "${login}" has a valid login for it`
-      : "the registry needs no login (otherwise set registry_login)";
+      : "the registry needs no login (otherwise set registry_login, or x-khutulun.registry_login in a compose file)";
     return `Check that "${this.name}" is the right name, that the host reaches its registry, and that ${access}. ` +
       "The agent retries automatically";
   }

@@ -106,7 +106,7 @@ export class Network {
         networkPrefix + this.name,
       )
         .owning(optionsPrefix + options.join(" ")).needingAll(before)
-        .fix("If podman reports that the subnet is in use, choose another subnet in the template");
+        .fix("If podman reports that the subnet is in use, choose another subnet");
       step.exec(
         ["podman", "network", "create"].concat(this.isolation.optionsFor(step)).concat(options)
           .concat([this.name]),
@@ -149,7 +149,7 @@ export class Network {
     if (this.hasOtherOptions) {
       return answer.owned(this.item.owned)
         .phase("failed", "podman cannot change the subnet, internal or across_hosts of a network")
-        .fix("Rename its node in the template: a new network then replaces this network");
+        .fix("Rename the network: a new network then replaces this network");
     }
     const options = optionsPrefix + this.options().join(" ");
     const created: string[] = this.item.owns(networkPrefix + this.name)

@@ -311,7 +311,9 @@ export class SystemdProvider extends Provider {
     const start = this.stateOf(item).isLive ? "It keeps running, but cannot be restarted: " : "";
     answer.phase("failed", `${start}podman refuses its unit: ${this.generatorErrors.get(item.id)}`)
       .fix(
-        `Correct the template, or the drop-in files in ${this.locationOf(item).path}.d. ` +
+        `Correct the template or compose file, or the drop-in files in ${
+          this.locationOf(item).path
+        }.d. ` +
           `For podman's full output, run: ${generatorCommand(this.request.host).join(" ")}`,
       );
   }

@@ -80,7 +80,7 @@ Deno.test("the podman plugin keeps a pre-existing network, and reports that a ne
     await host.apply("podman", "reconcile", [back()]);
     const { items, steps } = await host.call("podman", "reconcile", [back({ internal: true })]);
     assert.deepEqual([items[0].phase, steps], ["failed", []]);
-    assert.match(items[0].fix!, /Rename its node/);
+    assert.match(items[0].fix!, /Rename the network/);
   });
 });
 

@@ -1,9 +1,10 @@
 import {
-  inComposeTerms,
   type Problem,
   ProblemError,
+  problemInComposeTerms,
   shellLine,
   type Where,
+  withParts,
 } from "../../base/mod.ts";
 import type { ImportResult, SourceLine } from "../../import/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
@@ -28,9 +29,11 @@ export function locateInSources(
     "-",
   ]);
   return function locate(original, file): Problem {
-    const fix = composeFixes[original.code] ??
-      (original.fix && inComposeTerms(original.fix));
-    const problem = { ...original, ...(fix !== undefined && { fix }) };
+    const fix = composeFixes[original.code];
+    const problem = withParts({
+      ...problemInComposeTerms(original),
+      ...(fix !== undefined && { fix }),
+    });
     const cause = problem.cause && { cause: locate(problem.cause, file) };
     const { position, path, ...where } = problem.where ?? {};
     const part = path?.match(/[^.[\]]+/g)?.map((each) => /^\d+$/.test(each) ? Number(each) : each);

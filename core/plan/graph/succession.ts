@@ -106,7 +106,7 @@ export class Succession {
     if (isExistingUnit(vertex) || vertex.properties.has("replaces")) {
       return "takes over an existing unit";
     }
-    if (hasUniqueArguments(vertex)) return "has a fixed name, address or port in its arguments";
+    if (hasUniqueArguments(vertex)) return "gives its container a fixed name, address or port";
     if (isReplaced && order === "stop-first" && replicas === 1) {
       return 'has one replica and "order: stop-first"';
     }

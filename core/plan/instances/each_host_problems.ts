@@ -1,4 +1,4 @@
-import { type Problem, problem } from "../../base/mod.ts";
+import { type Message, message, policySetting, type Problem, problem } from "../../base/mod.ts";
 import type { CurrentService } from "../service/current_service.ts";
 import { dataStaysOnHost } from "../service/data_problems.ts";
 import type { WantedInstance } from "./instantiate.ts";
@@ -32,7 +32,10 @@ export function eachHostProblems(
       ? {
         why:
           `"${template}" is exclusive, which applies only to instances that can fail over to another host`,
-        fix: `Remove "exclusive" from "${template}", or "each_host" from policy "${policy.name}"`,
+        fix: message(
+          `Remove "exclusive" from "${template}", or "each_host" from `,
+          policySetting(policy.name),
+        ),
       }
       : whyNotOnEach(policies, template);
     return reason === undefined ? [] : [problem("PLAN_POLICY", {
@@ -53,7 +56,7 @@ export function eachHostProblems(
         severity: "warning",
         what: `"${template}" runs on no host`,
         where: whereOf(policy),
-        why: `No schedulable host matches policy ${formatPolicy(policy)}`,
+        why: message("No schedulable host matches ", formatPolicy(policy, "policy ")),
         fix: `Label or uncordon a host: "${template}" then starts there automatically`,
       })
     ),
@@ -61,9 +64,10 @@ export function eachHostProblems(
       problem("PLAN_POLICY", {
         what: `Cannot move "${id}" to another host`,
         where: { subject: id },
-        why: `Policy ${
-          formatPolicy(policies.eachHost.get(vertex.name)!)
-        } requires one instance on each host`,
+        why: message(
+          formatPolicy(policies.eachHost.get(vertex.name)!, "Policy "),
+          " requires one instance on each host",
+        ),
         fix: "To free its host, drain it: khutulun host drain HOST",
       })
     ),
@@ -73,21 +77,22 @@ export function eachHostProblems(
 function whyNotOnEach(
   { placement, distribution, colocation, eachHost }: PlacementPolicies,
   template: string,
-): { readonly why: string; readonly fix: string } | undefined {
+): { readonly why: Message; readonly fix: Message } | undefined {
   const isOfIt = ({ templates }: NamedPolicy) => templates.includes(template);
   const few = placement.find((each) => isOfIt(each) && (each.count ?? each.ratio) !== undefined);
   if (few !== undefined) {
     return {
-      why: `Policy ${formatPolicy(few)} allows only some of the hosts that match`,
+      why: message(formatPolicy(few, "Policy "), " allows only some of the hosts that match"),
       fix: `Remove "count" and "ratio" from it; to choose hosts, use "hosts" or "labels"`,
     };
   }
   const shared = distribution.find((each) => isOfIt(each) && each.strictness === "strict");
   if (shared !== undefined) {
     return {
-      why: `Policy ${
-        formatPolicy(shared)
-      } limits its instances for each value of "${shared.label}"`,
+      why: message(
+        formatPolicy(shared, "Policy "),
+        ` limits its instances for each value of "${shared.label}"`,
+      ),
       fix: `Take "${template}" out of its targets, or give it the mode "preferred"`,
     };
   }
@@ -97,11 +102,14 @@ function whyNotOnEach(
   if (tie === undefined) return undefined;
   const other = tie.templates.find((each) => !eachHost.has(each))!;
   return {
-    why: `${formatPolicy(tie)} keeps it on one host with "${other}", which is not on each host${
-      tie.tie ? `; ${tie.tie.why}` : ""
-    }`,
+    why: message(
+      formatPolicy(tie),
+      ` keeps it on one host with "${other}", which is not on each host${
+        tie.tie ? `; ${tie.tie.why}` : ""
+      }`,
+    ),
     fix: tie.tie
-      ? `Run "${other}" on each host too, or ${tie.tie.fix}`
+      ? message(`Run "${other}" on each host too, or `, tie.tie.fix)
       : `Take "${template}" out of the targets of "${tie.name}", or give it the mode "preferred"`,
   };
 }

@@ -1,4 +1,12 @@
-import { compareStrings, didYouMean, type Problem, problem } from "../../base/mod.ts";
+import {
+  compareStrings,
+  didYouMean,
+  type Message,
+  message,
+  type Problem,
+  problem,
+  setting,
+} from "../../base/mod.ts";
 import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
 import { externalNodeOf } from "../graph/external_nodes.ts";
@@ -47,7 +55,7 @@ export function scalableNodes(
       node,
       count,
       ...(redundancy && { min: redundancy.min }),
-      ...(refused && { why: refused.why }),
+      ...(refused && { why: String(refused.why) }),
     };
   });
 }
@@ -92,7 +100,7 @@ function whyNotScaled(
   policies: PlacementPolicies,
   template: string,
   count: number,
-): { readonly why: string; readonly fix?: string } | undefined {
+): { readonly why: Message; readonly fix?: Message } | undefined {
   const [vertex] = index.ofTemplate(template);
   if (vertex === undefined) {
     const names = [...new Set([...index.clout.vertexes.values()].map(({ name }) => name))];
@@ -110,10 +118,13 @@ function whyNotScaled(
   const each = policies.eachHost.get(template);
   if (each !== undefined) {
     return {
-      why: `Policy ${formatPolicy(each)} requires one instance on each host`,
-      fix:
-        `To choose hosts, use "hosts" or "labels" of that policy. Clear the count of an earlier scale command ` +
+      why: message(formatPolicy(each, "Policy "), " requires one instance on each host"),
+      fix: message(
+        "To choose hosts, use ",
+        setting('"hosts" or "labels" of that policy', '"deploy.placement.constraints"'),
+        ". Clear the count of an earlier scale command ",
         "with: khutulun service deploy NAME TEMPLATE",
+      ),
     };
   }
   if (vertex.count !== 1) {

@@ -2,7 +2,7 @@
  * Surge replicas. A start-first update runs one extra replica of a node, so that the new version serves before any old
  * replica stops. The surge replica of a node that runs inside another node is a replica of the outermost node.
  */
-import { type Problem, problem } from "../../base/mod.ts";
+import { type Message, message, type Problem, problem, setting } from "../../base/mod.ts";
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import { outermost } from "../graph/inside.ts";
 import { followsOf, isExistingUnit, isWorkload } from "../graph/node_kinds.ts";
@@ -80,18 +80,22 @@ function obstacleOf(clout: Clout, vertex: Vertex): string | undefined {
   }
   if (count > 1) return 'has a fixed "count" instead of a Redundancy policy';
   if (hasUniqueArguments(vertex)) {
-    return "has a fixed name, address or port in its arguments";
+    return "gives its container a fixed name, address or port";
   }
 }
 
+export function orderSetting(order: "start-first" | "stop-first"): Message {
+  return setting(`"order: ${order}" in an Update policy`, `"deploy.update_config.order: ${order}"`);
+}
+
 /** Returns the warning that a node which should be updated start-first is updated stop-first. */
-export function stopFirstWarning(node: string, why: string | undefined, fix?: string): Problem {
-  const accept = `set "order: stop-first" in an Update policy for "${node}"`;
+export function stopFirstWarning(node: string, why: Message | undefined, fix?: string): Problem {
+  const accept = message("set ", orderSetting("stop-first"), ` for "${node}"`);
   return problem("PLAN_STOP_FIRST", {
     severity: "warning",
     what: `Cannot start the new version of "${node}" first, so its replicas restart in place`,
     where: { subject: node },
     why,
-    fix: fix === undefined ? `To accept that, ${accept}` : `${fix}, or ${accept}`,
+    fix: fix === undefined ? message("To accept that, ", accept) : message(`${fix}, or `, accept),
   });
 }

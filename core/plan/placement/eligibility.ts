@@ -1,3 +1,4 @@
+import { message, policySetting } from "../../base/mod.ts";
 import { hashText } from "./hash.ts";
 import type { HostState } from "./host_state.ts";
 import { type HostInventory, hostName, overlayObstacles } from "./inventory.ts";
@@ -90,7 +91,7 @@ export class EligibleHosts {
     if (reason !== undefined) return reason;
     if (this.#open.has(hostState) && !this.#narrowed.has(hostState)) {
       const [{ name: policy }] = this.demand.selectors;
-      const why = `other hosts were chosen by policy "${policy}"`;
+      const why = message("other hosts were chosen by ", policySetting(policy));
       return { why, lack: { kind: "choice", policy } };
     }
     return undefined;
@@ -213,7 +214,10 @@ export function whyNotSelected(
   const { hosts, labels, name: policy } = selector;
   if (hosts.length > 0 && !hosts.includes(host.id) && !hosts.includes(hostName(host))) {
     return {
-      why: `policy "${policy}" wants host ${hosts.map((each) => `"${each}"`).join(" or ")}`,
+      why: message(
+        policySetting(policy),
+        ` wants host ${hosts.map((each) => `"${each}"`).join(" or ")}`,
+      ),
       lack: { kind: "name", policy, wanted: hosts },
     };
   }
@@ -224,7 +228,7 @@ export function whyNotSelected(
       const wanted = isAny ? "" : ` "${values.join(`" or "`)}"`;
       const found = has === undefined ? "the host has no such label" : `the host has "${has}"`;
       return {
-        why: `policy "${policy}" wants label "${label}"${wanted}, but ${found}`,
+        why: message(policySetting(policy), ` wants label "${label}"${wanted}, but ${found}`),
         lack: { kind: "label", policy, label, ...(!isAny && { value: values[0] }) },
       };
     }

@@ -1,3 +1,4 @@
+import { type Message, message, policySetting } from "../../base/mod.ts";
 import type { HostState } from "./host_state.ts";
 import type { Reason } from "./reason.ts";
 import type { DistributionPolicy, Strictness } from "../policies/placement_policies.ts";
@@ -16,7 +17,7 @@ export class AntiAffinityGroup {
     /** The cost of sharing a host, if the rule is not strict. */
     readonly weight: number,
     /** The start of a message: `policy "apart" keeps it apart from`. */
-    readonly why: string,
+    readonly why: Message,
     /** The policy's name. Empty for the default preference to spread replicas. */
     readonly policy: string = "",
   ) {}
@@ -103,14 +104,18 @@ export class DistributionGroup {
     const value = hostState.host.labels[label];
     if (value === undefined) {
       return {
-        why: `policy "${policy}" wants label "${label}", but the host has no such label`,
+        why: message(
+          policySetting(policy),
+          ` wants label "${label}", but the host has no such label`,
+        ),
         lack: { kind: "label", policy, label },
       };
     }
     return {
-      why: `policy "${policy}" allows ${
-        this.#quotaOf(value)
-      } instances for "${value}", and they are placed already`,
+      why: message(
+        policySetting(policy),
+        ` allows ${this.#quotaOf(value)} instances for "${value}", and they are placed already`,
+      ),
       lack: { kind: "share", policy, label },
     };
   }

@@ -1,4 +1,4 @@
-import type { Problem, ServiceRef } from "../../base/mod.ts";
+import { message, policySetting, type Problem, type ServiceRef } from "../../base/mod.ts";
 import { Bundles, byIndex } from "./bundles.ts";
 import { folderRequirements } from "../graph/folders.ts";
 import { EligibleHosts, type HostDemand } from "./eligibility.ts";
@@ -99,12 +99,12 @@ class UnitBuilder {
       );
     }
     for (const { name, templates, strictness } of separation) {
-      const why = `policy "${name}" keeps it apart from`;
+      const why = message(policySetting(name), " keeps it apart from");
       this.#keepApart(templates, new AntiAffinityGroup(strictness, 100, why, name));
     }
     for (const { name, templates, strictness } of scattering) {
       for (const template of templates) {
-        const why = `policy "${name}" keeps it apart from`;
+        const why = message(policySetting(name), " keeps it apart from");
         this.#keepApart([template], new AntiAffinityGroup(strictness, 100, why, name));
       }
     }

@@ -1,5 +1,14 @@
 /** Explains why instances cannot be placed. */
-import { type Problem, problem, type Where } from "../../base/mod.ts";
+import {
+  asSentence,
+  joinMessages,
+  type Message,
+  message,
+  type Problem,
+  problem,
+  type ProblemParts,
+  type Where,
+} from "../../base/mod.ts";
 import { suggestFix } from "./suggest_fix.ts";
 import type { HostState } from "./host_state.ts";
 import { hostName } from "./inventory.ts";
@@ -43,12 +52,12 @@ function namesOf({ members }: PlacementUnit): string {
   return names.length === 1 ? `instance ${names[0]}` : `instances ${names.join(", ")} together`;
 }
 
-function causeOf(reasons: readonly HostReason[]): Pick<Problem, "why" | "fix"> {
+function causeOf(reasons: readonly HostReason[]): Pick<ProblemParts, "why" | "fix"> {
   const why = reasons.length === 0
     ? "The cluster has no hosts"
     : reasons.length === 1
-    ? sentence(reasons[0].why)
-    : byReason(reasons).join("; ");
+    ? asSentence(reasons[0].why)
+    : joinMessages(byReason(reasons), "; ");
   return { why, fix: suggestFix(reasons) };
 }
 
@@ -60,20 +69,16 @@ export function isPlacementFailure({ code }: Problem): boolean {
 const hostsNamedMax = 5;
 
 /** Formats each distinct reason together with the hosts that it applies to. */
-function byReason(reasons: readonly HostReason[]): string[] {
-  return [...Map.groupBy(reasons, ({ why }) => why)].map(([why, hosts]) => {
+function byReason(reasons: readonly HostReason[]): Message[] {
+  return [...Map.groupBy(reasons, ({ why }) => String(why)).values()].map((hosts) => {
     const names = hosts.slice(0, hostsNamedMax).map(({ host }) => `"${nameOf(host)}"`);
     const more = hosts.length > names.length ? ` and ${hosts.length - names.length} more` : "";
-    return `Host${hosts.length > 1 ? "s" : ""} ${names.join(", ")}${more}: ${why}`;
+    return message(`Host${hosts.length > 1 ? "s" : ""} ${names.join(", ")}${more}: `, hosts[0].why);
   });
 }
 
 function nameOf({ host }: HostState): string {
   return hostName(host);
-}
-
-function sentence(text: string): string {
-  return text[0].toUpperCase() + text.slice(1);
 }
 
 /** Whether a problem concerns the given instance. */

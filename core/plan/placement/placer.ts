@@ -1,3 +1,4 @@
+import { message } from "../../base/mod.ts";
 import type { HostState } from "./host_state.ts";
 import type { Claim } from "../instances/instance.ts";
 import { isDownOrLeft } from "./inventory.ts";
@@ -326,7 +327,10 @@ class Placer {
     for (const { group, side } of unit.apart) {
       if (group.strictness === "strict" && group.conflicts(hostState, side) > 0) {
         const others = group.othersOn(hostState, side).map((each) => `"${each}"`).join(", ");
-        return { why: `${group.why} ${others}`, lack: { kind: "apart", policy: group.policy } };
+        return {
+          why: message(group.why, ` ${others}`),
+          lack: { kind: "apart", policy: group.policy },
+        };
       }
     }
     for (const group of unit.shares) {

@@ -1,3 +1,5 @@
+import type { Message } from "../../base/mod.ts";
+
 /** The machine-readable reason why a host cannot take an instance. */
 export type Lack =
   /** The host is unreachable, down or has left. */
@@ -21,9 +23,9 @@ export type Lack =
   /** The host's agent is too old for this plugin. */
   | { readonly kind: "version"; readonly plugin: string }
   /** The host cannot join the overlay of an elastic network, or already uses the network's subnet. */
-  | { readonly kind: "overlay" | "requirement"; readonly fix: string }
+  | { readonly kind: "overlay" | "requirement"; readonly fix: Message }
   /** The host cannot use a Folder artifact, or an image that came with the template. */
-  | { readonly kind: "folder"; readonly fix: string }
+  | { readonly kind: "folder"; readonly fix: Message }
   /** The command is installed, but is not in the service manager's search path. */
   | { readonly kind: "path"; readonly command: string; readonly path: string }
   /** The host does not match a property of a Compute node. */
@@ -41,10 +43,10 @@ export type Lack =
   | { readonly kind: "claim" | "range"; readonly what: string }
   | { readonly kind: "foreign"; readonly what: string; readonly unit?: string }
   /** The host is not at fault: the instances of the unit conflict with each other. */
-  | { readonly kind: "nothing"; readonly fix?: string };
+  | { readonly kind: "nothing"; readonly fix?: Message };
 
 /** The reason why a host cannot take a unit, as a phrase for users and in machine-readable form. */
 export interface Reason {
-  readonly why: string;
+  readonly why: Message;
   readonly lack: Lack;
 }

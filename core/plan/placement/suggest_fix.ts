@@ -1,3 +1,12 @@
+import {
+  asSentence,
+  joinMessages,
+  type Message,
+  message,
+  policySetting,
+  setting,
+  theTemplate,
+} from "../../base/mod.ts";
 import type { HostInventory } from "./inventory.ts";
 import type { Lack } from "./reason.ts";
 
@@ -8,7 +17,7 @@ import type { Lack } from "./reason.ts";
 interface Fix {
   readonly rank: number;
   readonly close?: number;
-  readonly text: string;
+  readonly text: Message;
 }
 
 const fixesMax = 2;
@@ -17,7 +26,7 @@ const join = "khutulun cluster token create, then khutulun join TOKEN there";
 /** Suggests how to make instances placeable. The easiest fix comes first, for the host that is closest to fitting. */
 export function suggestFix(
   reasons: readonly { readonly host: { readonly host: HostInventory }; readonly lack: Lack }[],
-): string {
+): Message {
   const names = reasons.map(({ host: { host } }) => host.name ?? host.id);
   const alive = reasons.filter(({ lack }) => lack.kind !== "away").map(({ host: { host } }) =>
     host.id
@@ -33,8 +42,7 @@ export function suggestFix(
   const best = [...ranked].sort(([a], [b]) => a - b).slice(0, fixesMax).map(([, of]) =>
     of.reduce((nearest, each) => (each.close ?? 0) < (nearest.close ?? 0) ? each : nearest).text
   );
-  const text = best.length > 0 ? best.join(", or ") : `add a host (${join})`;
-  return text[0].toUpperCase() + text.slice(1);
+  return asSentence(best.length > 0 ? joinMessages(best, ", or ") : addHost.text);
 }
 
 function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
@@ -50,7 +58,10 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
       return fixForLiveness(lack.liveness, host);
     case "label": {
       const command = `khutulun host label ${host} ${lack.label}=${lack.value ?? "VALUE"}`;
-      return { rank: 2, text: `label a host for policy "${lack.policy}" (${command})` };
+      return {
+        rank: 2,
+        text: message("label a host for ", policySetting(lack.policy), ` (${command})`),
+      };
     }
     case "version":
       return { rank: 3, text: `run khutulun install on host "${host}" with this version` };
@@ -58,44 +69,54 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
       return { rank: 3, text: lack.fix };
     case "overlay":
     case "requirement":
-      return { rank: 3, text: `${lack.fix} on host "${host}"` };
+      return { rank: 3, text: message(lack.fix, ` on host "${host}"`) };
     case "command":
       return { rank: 3, text: `install "${lack.command}" on host "${host}"` };
     case "path":
-      return { rank: 3, text: `write "${lack.path}" for "${lack.command}" in the template` };
+      return {
+        rank: 3,
+        text: message(`write "${lack.path}" for "${lack.command}" in `, theTemplate),
+      };
     case "claim":
       return {
         rank: 4,
-        text: `free ${lack.what} on host "${host}", or change it in the template`,
+        text: message(`free ${lack.what} on host "${host}", or change it in `, theTemplate),
       };
     case "foreign":
       if (lack.unit !== undefined) {
         return {
           rank: 4,
-          text:
-            `adopt the running program that holds ${lack.what} (on host "${host}": khutulun adopt ` +
-            `${lack.unit}), replace the program (property "replaces"), or change the port in the template`,
+          text: message(
+            `adopt the running program that holds ${lack.what} (on host "${host}": khutulun adopt `,
+            `${lack.unit})`,
+            setting(', replace the program (property "replaces")', ""),
+            ", or change the port in ",
+            theTemplate,
+          ),
         };
       }
       return {
         rank: 4,
-        text: `free ${lack.what} on host "${host}", replace the program that holds it (property ` +
-          `"replaces"), or change it in the template`,
+        text: message(
+          `free ${lack.what} on host "${host}"`,
+          setting(', replace the program that holds it (property "replaces")', ""),
+          ", or change it in ",
+          theTemplate,
+        ),
       };
     case "range":
-      return { rank: 4, text: `widen the range ${lack.what} in the template` };
+      return { rank: 4, text: message(`widen the range ${lack.what} in `, theTemplate) };
     case "choice":
-      return { rank: 5, text: `let policy "${lack.policy}" choose more hosts` };
+      return { rank: 5, text: message("let ", policySetting(lack.policy), " choose more hosts") };
     case "share":
       return {
         rank: 5,
-        text:
-          `give policy "${lack.policy}" the mode "preferred", or add hosts with label "${lack.label}"`,
+        text: message(relaxPolicy(lack.policy), `, or add hosts with label "${lack.label}"`),
       };
     case "machine":
       return {
         rank: 5,
-        text: `change "${lack.property}" of node "${lack.node}" in the template`,
+        text: message(`change "${lack.property}" of node "${lack.node}" in `, theTemplate),
       };
     case "cpus":
     case "memory":
@@ -103,9 +124,10 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
     case "apart":
       return {
         rank: 7,
-        text:
-          `add a host (${join}), reduce the number of instances, or give policy "${lack.policy}" ` +
-          `the mode "preferred"`,
+        text: message(
+          `add a host (${join}), reduce the number of instances, or `,
+          relaxPolicy(lack.policy),
+        ),
       };
     case "data":
       return { rank: 8, text: `start host "${lack.on}" again, which has its data` };
@@ -114,7 +136,8 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
     case "nothing":
       return {
         rank: 4,
-        text: lack.fix ?? "give the colocated instances different ports and paths in the template",
+        text: lack.fix ??
+          message("give the colocated instances different ports and paths in ", theTemplate),
       };
   }
 }
@@ -127,6 +150,15 @@ const moveDataTogether: Fix = {
 };
 
 const addHost: Fix = { rank: 9, text: `add a host (${join})` };
+
+/** A compose setting has no preferred mode. */
+function relaxPolicy(policy: string): Message {
+  return message(
+    setting("give ", "remove "),
+    policySetting(policy),
+    setting(' the mode "preferred"', ""),
+  );
+}
 
 function fixForLiveness(liveness: "suspect" | "dead" | "left", host: string): Fix {
   if (liveness === "suspect") {
@@ -146,7 +178,11 @@ function fixForCapacity(
   return {
     rank: kind === "cpus" ? 6 : 6.5,
     close: short,
-    text: `lower property "${kind}": host "${host}" has the most room, and is ${amount} short`,
+    text: message(
+      "lower ",
+      setting(`property "${kind}"`, `"deploy.resources.reservations.${kind}"`),
+      `: host "${host}" has the most room, and is ${amount} short`,
+    ),
   };
 }
 
@@ -158,8 +194,12 @@ function fixForHostName(
   const named = hosts.slice(0, 3).map((each) => `"${each}"`).join(", ");
   return {
     rank: 5,
-    text: `let policy "${policy}" name a host of the cluster (${named}${
-      hosts.length > 3 ? ", …" : ""
-    }), or add host ${missing}`,
+    text: message(
+      "let ",
+      policySetting(policy),
+      ` name a host of the cluster (${named}${
+        hosts.length > 3 ? ", …" : ""
+      }), or add host ${missing}`,
+    ),
   };
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hasErrors } from "../../base/mod.ts";
+import { hasErrors, problemInComposeTerms } from "../../base/mod.ts";
 import { findCommand } from "../../cli/parser/find_command.ts";
 import { loadRoutes } from "../../cli/routes.ts";
 import { graph, host, type NodeOptions, plan, type PolicyOptions } from "../_shop.ts";
@@ -158,4 +158,24 @@ Deno.test("suggestFix() suggests changing a policy whose host count or quota is 
     fix([host("a", { labels: { zone: "west" } })], { policies: { shares } }),
     'Give policy "shares" the mode "preferred", or add hosts with label "zone"',
   );
+});
+
+Deno.test("a placement failure of a compose project names the compose settings", () => {
+  const inCompose = (policies: Given["policies"], nodes: Given["nodes"] = { web: {} }) =>
+    problemInComposeTerms(plan(graph(nodes, policies), [host("a", full)]).problems[0]);
+  const apart = inCompose({
+    "web-copies": { type: "Redundancy", targets: ["web"], properties: { min: 2 } },
+    "web-apart": { type: "Separation", targets: ["web"], properties: { mode: "strict" } },
+  });
+  assert.match(apart.why, /^"deploy.placement.max_replicas_per_node" of "web" keeps it apart/);
+  assert.match(apart.fix, /, or remove "deploy.placement.max_replicas_per_node" of "web"$/);
+  const contradiction = inCompose({
+    "web-place": { ...placement({ hosts: ["a"] }), line: 3 },
+    "web-place-2": { ...placement({ hosts: ["b"] }), line: 4 },
+  });
+  const { what, why, fix } = contradiction;
+  assert.match(what, /^Cannot apply "deploy.placement.constraints" of "web" together with "deploy/);
+  assert.doesNotMatch(`${what} ${why} ${fix}`, /polic|\.yaml/);
+  const large = inCompose({}, { web: { properties: { cpus: 5 } } });
+  assert.match(large.fix, /^Lower "deploy.resources.reservations.cpus": host "a"/);
 });

@@ -1,4 +1,12 @@
-import { type Problem, problem } from "../../base/mod.ts";
+import {
+  joinMessages,
+  type Message,
+  message,
+  policySetting,
+  type Problem,
+  problem,
+  setting,
+} from "../../base/mod.ts";
 import { Bundles } from "../placement/bundles.ts";
 import type { WantedInstance } from "../instances/instantiate.ts";
 import type { HostInventory } from "../placement/inventory.ts";
@@ -20,6 +28,8 @@ export interface ContradictionsInput {
 
 /** With more instances than this, the matching check is skipped and the placer detects any shortage of hosts. */
 const matchedMax = 500;
+
+const thesePolicies = setting("these policies", "these settings");
 
 /** A strict anti-affinity rule: instances with different `sideOf` values must be on different hosts. */
 interface AntiAffinityRule {
@@ -101,17 +111,20 @@ class ContradictionFinder {
     const pair = `"${one.id}" and "${other.id}"`;
     const together = ties.length === 0
       ? `"${one.id}" is always on the host of "${other.id}", because one belongs to the other`
-      : `${listed(ties)} ${ties.length > 1 ? "keep" : "keeps"} ${pair} on one host`;
+      : message(listed(ties), ` ${ties.length > 1 ? "keep" : "keeps"} ${pair} on one host`);
     this.#add([policy, ...ties], {
-      why: `${together}, and ${formatPolicy(policy)} keeps them on different hosts${
-        node ? `; ${node.why}` : ""
-      }`,
+      why: message(
+        together,
+        ", and ",
+        formatPolicy(policy),
+        ` keeps them on different hosts${node ? `; ${node.why}` : ""}`,
+      ),
       fix: ties.length === 0
         ? `Take "${one.vertex.name}" or "${other.vertex.name}" out of the targets of ` +
           `"${policy.name}", or give it the mode "preferred"`
         : node !== undefined
-        ? `Give "${policy.name}" the mode "preferred", or ${node.fix}`
-        : 'Remove one of these policies, or give one the mode "preferred"',
+        ? message(`Give "${policy.name}" the mode "preferred", or `, node.fix)
+        : message("Remove one of ", thesePolicies, ', or give one the mode "preferred"'),
     });
   }
 
@@ -133,18 +146,26 @@ class ContradictionFinder {
       if (constraints.length === 0) continue;
       const of = label === "" ? "host" : `label "${label}"`;
       const wants = constraints.map(({ policy, values }) =>
-        `${formatPolicy(policy)} wants ${of} ${
-          quoted([...values].map((each) => this.#nameOf(each)), "or")
-        }`
+        message(
+          formatPolicy(policy),
+          ` wants ${of} ${quoted([...values].map((each) => this.#nameOf(each)), "or")}`,
+        )
       );
       const tie = this.#bundles.tieOf(bundle);
       this.#add(constraints.map(({ policy }) => policy), {
-        why: `For ${who}, ${wants.join(", and ")}: they ${where}${tie ? `; ${tie.why}` : ""}`,
+        why: message(
+          `For ${who}, `,
+          joinMessages(wants, ", and "),
+          `: they ${where}${tie ? `; ${tie.why}` : ""}`,
+        ),
         fix: templates.length > 1
-          ? `Give these policies a host or value in common, or ${
-            tie?.fix ?? "do not keep the nodes together"
-          }`
-          : "Remove one of these policies, or give them a host or value in common",
+          ? message(
+            "Give ",
+            thesePolicies,
+            " a host or value in common, or ",
+            tie?.fix ?? "do not keep the nodes together",
+          )
+          : message("Remove one of ", thesePolicies, ", or give them a host or value in common"),
       });
     }
   }
@@ -156,9 +177,12 @@ class ContradictionFinder {
       if (selector.count === undefined || of.length <= selector.count) continue;
       const hosts = `${selector.count} host${selector.count > 1 ? "s" : ""}`;
       this.#add([policy, selector], {
-        why: `${formatPolicy(policy)} needs ${of.length} separate hosts (${namesOf(of)}), and ${
-          formatPolicy(selector)
-        } allows ${hosts}`,
+        why: message(
+          formatPolicy(policy),
+          ` needs ${of.length} separate hosts (${namesOf(of)}), and `,
+          formatPolicy(selector),
+          ` allows ${hosts}`,
+        ),
         fix:
           `Raise the count of "${selector.name}" to ${of.length} or more, reduce the number of ` +
           `instances, or give "${policy.name}" the mode "preferred"`,
@@ -180,11 +204,12 @@ class ContradictionFinder {
     const others = hosts.size > namesMax ? ` and ${hosts.size - namesMax} more` : "";
     const allow = naming.length > 1 ? "allow" : "allows";
     this.#add([policy, ...naming], {
-      why: `${formatPolicy(policy)} needs ${unmatched.length} separate hosts (${
-        namesOf(unmatched)
-      }), and ${listed(naming)} ${allow} host${hosts.size > 1 ? "s" : ""} ${
-        quoted(names)
-      }${others} only`,
+      why: message(
+        formatPolicy(policy),
+        ` needs ${unmatched.length} separate hosts (${namesOf(unmatched)}), and `,
+        listed(naming),
+        ` ${allow} host${hosts.size > 1 ? "s" : ""} ${quoted(names)}${others} only`,
+      ),
       fix: `Let ${naming.length > 1 ? "one of them" : `"${naming[0].name}"`} name more hosts, ` +
         `reduce the number of instances, or give "${policy.name}" the mode "preferred"`,
     });
@@ -236,7 +261,7 @@ class ContradictionFinder {
   }
 
   /** Adds a problem, at most once per set of policies. */
-  #add(policies: readonly NamedPolicy[], { why, fix }: { why: string; fix: string }): void {
+  #add(policies: readonly NamedPolicy[], { why, fix }: { why: Message; fix: Message }): void {
     const names = policies.map(({ name }) => name);
     const key = names.toSorted().join("\n");
     if (this.#problems.has(key)) return;
@@ -245,10 +270,18 @@ class ContradictionFinder {
       key,
       problem("PLAN_POLICY", {
         what: others.length > 0
-          ? `Cannot apply policy "${first}" together with ${
-            quoted(others)
-          }: they contradict each other`
-          : `Cannot apply policy "${first}": it separates nodes that belong together`,
+          ? message(
+            "Cannot apply ",
+            policySetting(first),
+            " together with ",
+            joinMessages(others.map((name) => policySetting(name, `"${name}"`)), " and "),
+            ": they contradict each other",
+          )
+          : message(
+            "Cannot apply ",
+            policySetting(first),
+            ": it separates nodes that belong together",
+          ),
         where: whereOf(policies[0]),
         why,
         fix,
@@ -365,8 +398,8 @@ function namesOf(parts: readonly SeparatedMember[]): string {
   return parts.slice(0, namesMax).map(({ name }) => `"${name}"`).join(", ") + more;
 }
 
-function listed(policies: readonly NamedPolicy[]): string {
-  return policies.map(formatPolicy).join(" and ");
+function listed(policies: readonly NamedPolicy[]): Message {
+  return joinMessages(policies.map((each) => formatPolicy(each)), " and ");
 }
 
 function quoted(words: Iterable<string>, by = "and"): string {

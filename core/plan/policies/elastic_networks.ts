@@ -4,7 +4,7 @@
  * An instance of the network can join an overlay only if it has a subnet claim. Without the claim, the instance is a
  * plain podman network, and all members share its host.
  */
-import { formatServiceRef, type Problem, problem } from "../../base/mod.ts";
+import { formatServiceRef, message, type Problem, problem, theTemplate } from "../../base/mod.ts";
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import type { Claim, Instance } from "../instances/instance.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
@@ -60,7 +60,11 @@ export class ElasticNetworks {
       (this.#plainInstances(vertex).length > 0
         ? {
           why: "it was created as a single-host network, and podman cannot change a network",
-          fix: `rename node "${vertex.name}" in the template, so that a new network replaces it`,
+          fix: message(
+            `rename node "${vertex.name}" in `,
+            theTemplate,
+            ", so that a new network replaces it",
+          ),
         }
         : this.#memberObstacle(members));
   }

@@ -1,9 +1,14 @@
 import {
+  asSentence,
   didYouMean,
   formatPosition,
+  type Message,
+  message,
+  policySetting,
   type Problem,
   problem,
   type SourcePosition,
+  theTemplate,
   type Where,
 } from "../../base/mod.ts";
 import type { CloutIndex, Policy, Value } from "../../clout/mod.ts";
@@ -60,7 +65,7 @@ export interface GroupPolicy extends NamedPolicy {
 /** The reason why a node keeps its users on one host, and the way to separate them. Both are lower-case phrases. */
 export interface Tie {
   readonly why: string;
-  readonly fix: string;
+  readonly fix: Message;
 }
 
 /** Divides instances among the values of a host label, according to `ratio` or else evenly. */
@@ -169,7 +174,10 @@ class PolicyReader implements PlacementPolicies {
     if (kind || kinds.some((each) => runtimePolicyTypes.includes(each))) return kind;
     this.problems.push(problem("PLAN_POLICY_UNKNOWN", {
       severity: "warning",
-      what: `Policy "${policy.name}" has no effect: type "${policy.types[0]}" is not supported`,
+      what: message(
+        asSentence(policySetting(policy.name)),
+        ` has no effect: type "${policy.types[0]}" is not supported`,
+      ),
       where: whereOf(policy),
       fix: didYouMean(policy.types[0]?.split("::").at(-1) ?? "", supportedPolicyTypes) ??
         `Use a policy type of profile "${profile}", or one derived from it`,
@@ -193,7 +201,11 @@ class PolicyReader implements PlacementPolicies {
     if (this.#index.ofTemplate(template).some((vertex) => vertex.count !== 1)) {
       this.problems.push(problem("PLAN_COUNT_TWICE", {
         what: `The number of instances of "${template}" is set twice`,
-        why: `The node template has a "count", and policy "${policy.name}" sets another number`,
+        why: message(
+          'The node template has a "count", and ',
+          policySetting(policy.name),
+          " sets another number",
+        ),
         fix: "Leave one of them out",
       }));
     }
@@ -254,20 +266,28 @@ class PolicyReader implements PlacementPolicies {
     this.#assigned.set(key, { policy, what });
     if (other === undefined || other.what === what) return;
     this.problems.push(problem("PLAN_POLICY", {
-      what: `Cannot apply policy "${policy.name}" together with policy "${other.policy.name}"`,
+      what: message(
+        "Cannot apply ",
+        policySetting(policy.name),
+        " together with ",
+        policySetting(other.policy.name),
+      ),
       where: whereOf(policy),
-      why: `${formatPolicy(policy)} gives "${template}" ${what}, ${
-        formatPolicy(other.policy)
-      } ${other.what}`,
+      why: message(
+        formatPolicy(policy),
+        ` gives "${template}" ${what}, `,
+        formatPolicy(other.policy),
+        ` ${other.what}`,
+      ),
       fix: `Take "${template}" out of the targets of one of them, or give both the same value`,
     }));
   }
 
   #reportInvalid(policy: Policy, why: string): void {
     this.problems.push(problem("PLAN_POLICY", {
-      what: `Cannot apply policy "${policy.name}": ${why}`,
+      what: message("Cannot apply ", policySetting(policy.name), `: ${why}`),
       where: whereOf(policy),
-      fix: "Correct the policy in the template",
+      fix: message("Correct the policy in ", theTemplate),
     }));
   }
 }
@@ -278,8 +298,12 @@ export function whereOf({ name, source }: Pick<Policy, "name" | "source">): Wher
 }
 
 /** Formats a policy's name and position: `"apart" (shop.yaml:12:5)`. */
-export function formatPolicy({ name, source }: Pick<Policy, "name" | "source">): string {
-  return source ? `"${name}" (${formatPosition(source)})` : `"${name}"`;
+export function formatPolicy(
+  { name, source }: Pick<Policy, "name" | "source">,
+  noun: "" | "policy " | "Policy " = "",
+): Message {
+  const position = source ? ` (${formatPosition(source)})` : "";
+  return policySetting(name, `${noun}"${name}"${position}`);
 }
 
 function mode(policy: Policy, otherwise: Strictness): { strictness: Strictness } {

@@ -1,4 +1,13 @@
-import { type JsonObject, type Problem, problem, stableJson } from "../../base/mod.ts";
+import {
+  type JsonObject,
+  type Message,
+  message,
+  policySetting,
+  type Problem,
+  problem,
+  stableJson,
+  theTemplate,
+} from "../../base/mod.ts";
 import type { Clout, Policy } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 import { whereOf } from "./placement_policies.ts";
@@ -72,9 +81,10 @@ class RuleReader implements RunningRules {
     if (typeof rule === "string") return this.#reportInvalid(policy, rule);
     for (const template of this.#targetsOf(policy)) {
       const other = rules.get(template);
-      const why = other === undefined
-        ? this.#whyNot(template, rule)
-        : `policy "${other.policy}" has the same type, and also applies to "${template}"`;
+      const why = other === undefined ? this.#whyNot(template, rule) : message(
+        policySetting(other.policy),
+        ` has the same type, and also applies to "${template}"`,
+      );
       if (why !== undefined) return this.#reportInvalid(policy, why);
       rules.set(template, rule);
     }
@@ -100,11 +110,11 @@ class RuleReader implements RunningRules {
     return [...new Set(names)];
   }
 
-  #reportInvalid(policy: Policy, why: string): void {
+  #reportInvalid(policy: Policy, why: Message): void {
     this.problems.push(problem("PLAN_POLICY", {
-      what: `Cannot apply policy "${policy.name}": ${why}`,
+      what: message("Cannot apply ", policySetting(policy.name), ": ", why),
       where: whereOf(policy),
-      fix: "Correct the policy in the template",
+      fix: message("Correct the policy in ", theTemplate),
     }));
   }
 }

@@ -1,3 +1,4 @@
+import { setting } from "../../base/mod.ts";
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
 import { isSingleCopy } from "../instances/single_copy.ts";
@@ -62,8 +63,11 @@ function networkTie(name: string): Tie {
 function volumeTie(name: string): Tie {
   return {
     why: `the users of directory "${name}" share its data on one host`,
-    fix: `put directory "${name}" on a shared file system ("content: shared"), or set ` +
-      `"content: scratch" if its files can be lost`,
+    fix: setting(
+      `put directory "${name}" on a shared file system ("content: shared"), or set ` +
+        `"content: scratch" if its files can be lost`,
+      `mount volume "${name}" from a file server ("driver_opts"), or give each service its own volume`,
+    ),
   };
 }
 

@@ -1,4 +1,12 @@
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
+import {
+  formatServiceRef,
+  joinMessages,
+  message,
+  type Problem,
+  problem,
+  type ServiceRef,
+  setting,
+} from "../../base/mod.ts";
 import { contentKind, type HeldData } from "../instances/held_data.ts";
 import { type HostInventory, hostName, isDownOrLeft } from "../placement/inventory.ts";
 import { type Copies, describeCopies, replacementCommands } from "../policies/replication.ts";
@@ -44,12 +52,17 @@ export function boundToHost(
         `khutulun host lost ${name} --confirm`,
       ].join("\n")
       : isDown
-      ? [
+      ? joinMessages([
         `Start host "${name}": ${instance} then continues automatically. If the host does not return:`,
         `khutulun data restore ${service} ${id} --from BACKUP --to HOST --confirm`,
-        `khutulun data restore ${service} ${id} --empty --to HOST   (starts without its data)`,
-        `If the instance needs no data from earlier runs: set property "content" of node "${vertex}" to "scratch"`,
-      ].join("\n")
+        message(
+          `khutulun data restore ${service} ${id} --empty --to HOST   (starts without its data)`,
+          setting(
+            `\nIf the instance needs no data from earlier runs: set property "content" of node "${vertex}" to "scratch"`,
+            "",
+          ),
+        ),
+      ], "\n")
       : [
         `To move it with its data: khutulun service move ${service} ${instance}`,
         `To move all instances with their data: khutulun host drain ${name} --with-data`,

@@ -1,5 +1,5 @@
 /** Places surge replicas after all other instances, so that a surge replica never moves or displaces an instance. */
-import { type Problem, sameJson } from "../../base/mod.ts";
+import { type Message, message, messageOf, type Problem, sameJson } from "../../base/mod.ts";
 import { CloutIndex } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 import { instantiate, type WantedInstance } from "../instances/instantiate.ts";
@@ -64,7 +64,10 @@ export function planSurges(
     );
     if ("why" in found) {
       surges.problems.push(
-        stopFirstWarning(node, `No host can run a further replica. ${found.why}`),
+        stopFirstWarning(
+          node,
+          message("No host can run a further replica. ", found.why),
+        ),
       );
       continue;
     }
@@ -159,7 +162,7 @@ function placeSurge(
   },
   input: ServicePlanInput,
   current: CurrentService,
-): PlacedInstance[] | { readonly why: string } {
+): PlacedInstance[] | { readonly why: Message } {
   const [{ id }] = parts;
   const existing = parts.flatMap((each) => current.instances.get(each.id) ?? []);
   const places = new Map([...others, ...existing].map((each) => [each.id, each]));
@@ -172,7 +175,7 @@ function placeSurge(
     model.host,
     ...isTied ? [] : [undefined],
   ]);
-  let why = "Other instances would have to move";
+  let why: Message = "Other instances would have to move";
   for (const host of hosts) {
     const pinned = { places, hosts: new Map(host === undefined ? [] : [[id, [host]]]) };
     const { placement, placed } = placeInstances(service, input, current, pinned);
@@ -183,7 +186,7 @@ function placeSurge(
       const reasons = refused.reasons.filter((each) =>
         (host ?? each.host.host.id) === each.host.host.id
       );
-      why = placementFailure({ ...refused, reasons }).why!;
+      why = messageOf(placementFailure({ ...refused, reasons }), "why")!;
       continue;
     }
     const byId = new Map(placed.map((each) => [each.id, each]));

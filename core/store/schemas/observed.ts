@@ -1,5 +1,5 @@
 /** The observed state of a service, which each host writes for its own instances. */
-import type { JsonObject, ProblemCode } from "../../base/mod.ts";
+import type { JsonObject, ProblemCode, WithParts } from "../../base/mod.ts";
 import type { HeldDirectorySpec } from "./data.ts";
 
 /** The status of one service on one host. Only that host writes the document. */
@@ -58,7 +58,7 @@ export interface RolloutSpec {
   readonly progress: string;
 }
 
-export interface ObservedItem {
+export interface ObservedItem extends WithParts {
   readonly id: string;
   readonly phase: string;
   readonly why?: string;

@@ -8,8 +8,8 @@ import {
   didYouMean,
   fail,
   isDnsLabel,
-  type Problem,
   ProblemError,
+  type ProblemParts,
   type ServiceRef,
 } from "../../../base/mod.ts";
 import {
@@ -241,7 +241,7 @@ function accountsIn(clout: Clout | undefined): Vertex[] {
 
 interface Lookup {
   readonly offered?: OfferedAccount;
-  readonly refusal: Pick<Problem, "why" | "fix">;
+  readonly refusal: Pick<ProblemParts, "why" | "fix">;
 }
 
 async function findOffer(store: Store, ref: ServiceRef, account: Vertex): Promise<Lookup> {
@@ -318,7 +318,7 @@ function secretOf(ref: ServiceRef, account: Vertex): string {
   return `${ref.service.slice(0, 40)}-account-${hash.toString(36)}`;
 }
 
-function refuse(account: Vertex, reason: Pick<Problem, "why" | "fix">): never {
+function refuse(account: Vertex, reason: Pick<ProblemParts, "why" | "fix">): never {
   fail("AGENT_ACCOUNT", {
     what: `Cannot connect to the account "${accountNameOf(account)}" of service "${
       externalNodeOf(account)!.service

@@ -1,5 +1,13 @@
 /** Names the services whose reservations keep an instance from being placed, as far as the caller may see them. */
-import { coversNamespace, formatBytes, formatServiceRef, type Problem } from "../../../base/mod.ts";
+import {
+  coversNamespace,
+  formatBytes,
+  formatServiceRef,
+  message,
+  messageOf,
+  type Problem,
+  withParts,
+} from "../../../base/mod.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 const holdersMax = 5;
@@ -32,8 +40,12 @@ export async function nameHolders(
       .map(([name, amount]) =>
         `${name} (${key === "cpus" ? `${+amount.toFixed(2)} CPUs` : formatBytes(amount)})`
       );
-    return holders.length === 0
-      ? each
-      : { ...each, why: `${each.why}. Largest reservations in the cluster: ${holders.join(", ")}` };
+    return holders.length === 0 ? each : withParts({
+      ...each,
+      why: message(
+        messageOf(each, "why") ?? "",
+        `. Largest reservations in the cluster: ${holders.join(", ")}`,
+      ),
+    });
   });
 }

@@ -9,6 +9,7 @@ import {
   formatServiceRef,
   hasCapability,
   hasErrors,
+  message,
   type Problem,
   problem,
 } from "../../../base/mod.ts";
@@ -21,6 +22,7 @@ import {
   type InstanceChange,
   isLongRunning,
   isProgram,
+  orderSetting,
   outermost,
   partsOfInstanceId,
   readUpdateRules,
@@ -306,7 +308,11 @@ function cannotHold({ ref }: ServiceState, why: string, fix?: string): Problem {
     what: `Cannot hold the update of service "${formatServiceRef(ref)}"`,
     why,
     fix: fix ??
-      'Deploy without --hold. A canary needs "order: start-first" in an Update policy, or a second replica',
+      message(
+        "Deploy without --hold. A canary needs ",
+        orderSetting("start-first"),
+        ", or a second replica",
+      ),
   });
 }
 

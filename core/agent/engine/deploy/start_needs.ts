@@ -1,4 +1,4 @@
-import { type Problem, problem } from "../../../base/mod.ts";
+import { message, type Problem, problem, theTemplate } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
@@ -65,7 +65,7 @@ export async function unmetStartNeeds(
         severity: "warning",
         what: `Instance "${id}" cannot start: there is no ${what}`,
         where: { host, subject: id },
-        fix: `Correct the template, or run on host "${host}": ${command}`,
+        fix: message("Correct ", theTemplate, `, or run on host "${host}": ${command}`),
       })
     );
   };

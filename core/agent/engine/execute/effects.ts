@@ -2,12 +2,16 @@ import { createHash } from "node:crypto";
 import {
   assert,
   fail,
+  type Message,
+  message,
   parentOf,
-  type Problem,
   type ProblemCode,
   ProblemError,
+  type ProblemParts,
   Redactor,
   type ServiceRef,
+  setting,
+  theTemplate,
 } from "../../../base/mod.ts";
 import type {
   ArtifactSource,
@@ -90,7 +94,7 @@ export async function runStep(step: Step, ports: EffectPorts, signal?: AbortSign
 function failStep(
   step: Step,
   { host, redactor = Redactor.none }: EffectPorts,
-  details: Pick<Problem, "why" | "fix" | "cause">,
+  details: Pick<ProblemParts, "why" | "fix" | "cause">,
   code: ProblemCode = "AGENT_STEP_FAILED",
 ): never {
   const where = { host, subject: step.item };
@@ -176,7 +180,8 @@ async function checkFile(step: Step, argv: readonly string[], ports: EffectPorts
   const result = await ports.processes.run({ argv, timeoutMs });
   if (result.exit === 0) return;
   refuseMissing(step, argv, result, ports);
-  const fix = step.fix ?? "Correct the file in the template, then deploy the service again";
+  const fix = step.fix ??
+    message("Correct the file in ", theTemplate, ", then deploy the service again");
   failStep(step, ports, { why: describeFailure(argv, result, timeoutMs, ports.redactor), fix });
 }
 
@@ -369,11 +374,14 @@ const rootlessBuildErrors: typeof knownErrors = [[
 ]];
 
 /** Fixes for known errors in a command's stderr. */
-const knownErrors: readonly (readonly [pattern: RegExp, fix: string])[] = [
+const knownErrors: readonly (readonly [pattern: RegExp, fix: Message])[] = [
   [/no space left on device|disk quota exceeded/i, fullFix],
   [
     /creating build container: .*(authentication required|unauthorized|denied)/,
-    "Check the name of the base image. For a private registry, set registry_login",
+    message(
+      "Check the name of the base image. For a private registry, set ",
+      setting("registry_login", "x-khutulun.registry_login"),
+    ),
   ],
   [
     /creating build container: /,

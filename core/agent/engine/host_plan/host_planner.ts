@@ -6,10 +6,12 @@
 import {
   type JsonObject,
   lowerFirst,
+  message,
   type Problem,
   problem,
   ProblemError,
   sameJson,
+  theTemplate,
   toProblem,
   type WaitReason,
 } from "../../../base/mod.ts";
@@ -451,7 +453,7 @@ function obstacleProblem(built: BuiltItem, host: string): Problem[] {
     what: `Cannot create instance "${built.item.id}" from its template`,
     where: { host, subject: built.item.id },
     why: built.problem,
-    fix: "Correct the template, then deploy again",
+    fix: message("Correct ", theTemplate, ", then deploy again"),
   })];
 }
 

@@ -1,5 +1,5 @@
 /** Determines the status of each item at the end of a pass. */
-import { type JsonObject, lowerFirst } from "../../../base/mod.ts";
+import { type JsonObject, lowerFirst, messageOf, withParts } from "../../../base/mod.ts";
 import type { EndSpec } from "../../../store/mod.ts";
 import { runningPhases } from "../../services/state/current_status.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
@@ -53,10 +53,12 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
   const attributes = pass.attributes.get(id) ?? {};
   const { answer, busy, held, idle, observation, outdated, problem, waiting } = pass.records.of(id);
   if (problem) {
-    const { code, fix, what } = problem;
+    const { code, what } = problem;
+    const fix = messageOf(problem, "fix");
     const why = problem.why ? `${what}: ${lowerFirst(problem.why)}` : what;
     const serves = await isOldVersionServing(pass, id) || undefined;
-    return { phase: "failed", why, code, fix, end: exitOf(pass, id), serves, attributes };
+    const end = exitOf(pass, id);
+    return withParts({ phase: "failed", why, code, fix, end, serves, attributes });
   }
   if (isRemoval) {
     if (!outdated) {
@@ -153,7 +155,7 @@ function blockedRemoval(pass: PassState, id: string): Finding | undefined {
 function staleConfiguration(
   { context, items, records, subject: { snapshot } }: PassState,
   id: string,
-): Pick<Finding, "why" | "code" | "fix"> | undefined {
+): Pick<Finding, "why" | "code" | "fix" | "parts"> | undefined {
   const { waiting } = records.of(id);
   if (waiting?.code !== "WAIT_VALUE") return undefined;
   const instance = snapshot.instances.find((each) => each.id === id && each.host === context.host);
@@ -163,8 +165,9 @@ function staleConfiguration(
   );
   const prefix = "its configuration cannot be updated";
   if (problem !== undefined) {
-    const { what, why = "", code, fix } = problem;
-    return { why: `${prefix}: ${lowerFirst(what)}: ${lowerFirst(why)}`, code, fix };
+    const { what, why = "", code } = problem;
+    const fix = messageOf(problem, "fix");
+    return withParts({ why: `${prefix}: ${lowerFirst(what)}: ${lowerFirst(why)}`, code, fix });
   }
   const isHeldBack = items.some(({ item, isFileHeldBack }) => item.id === id && isFileHeldBack);
   return isHeldBack ? { why: `${prefix}: ${waiting.why}`, code: waiting.code } : undefined;

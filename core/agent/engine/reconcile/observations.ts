@@ -1,11 +1,11 @@
-import { type JsonObject, sameJson, type WaitReason } from "../../../base/mod.ts";
+import { type JsonObject, sameJson, type WaitReason, type WithParts } from "../../../base/mod.ts";
 import type { Item, Phase } from "../../../plugin/mod.ts";
 import type { EndSpec, HeldDirectorySpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { isFrontAcknowledgement } from "../../services/sites/fronts.ts";
 
 /** The status that a pass has determined for one item. See `ObservedItem` for the fields. */
-export interface Finding {
+export interface Finding extends WithParts {
   readonly phase: Phase;
   readonly why?: string;
   readonly code?: WaitReason["code"];
@@ -152,23 +152,24 @@ export function isFailing(
 
 /** Returns the status without its message texts and drain acknowledgements, for comparison. */
 function factsOf({ items, letGo: _letGo, ...others }: ObservedSpec) {
-  const facts = items.map((item) => {
+  const facts = items.map(({ parts: _parts, ...item }) => {
     const { why: _why, fix: _fix, end: _end, restarts: _restarts, busy, outdated, ...each } = item;
     return { ...each, isBusy: busy !== undefined, isOutdated: outdated !== undefined };
   });
   return { ...others, items: facts };
 }
 
-function reasonOf({ why, code, fix, end }: Reason): Reason {
+function reasonOf({ why, code, fix, parts, end }: Reason): Reason {
   return {
     ...(why !== undefined && { why }),
     ...(code !== undefined && { code }),
     ...(fix !== undefined && { fix }),
+    ...(parts !== undefined && { parts }),
     ...(end !== undefined && { end }),
   };
 }
 
-type Reason = Pick<ObservedItem, "why" | "code" | "fix" | "end">;
+type Reason = Pick<ObservedItem, "why" | "code" | "fix" | "parts" | "end">;
 
 export function isAnotherProcess(before: JsonObject, now: JsonObject): boolean {
   return before.pid !== undefined && now.pid !== undefined && !sameJson(before.pid, now.pid);

@@ -2,9 +2,11 @@ import {
   formatDurationMs,
   type JsonObject,
   lowerFirst,
+  message,
   type Problem,
   problem,
   ProblemError,
+  theTemplate,
   type WaitReason,
 } from "../../../base/mod.ts";
 import type { ResourceId } from "../../../plan/mod.ts";
@@ -232,7 +234,7 @@ export async function failedProblem(
     fix: observation.fix ?? options.fixOf?.(item) ?? refused?.fix ??
       (hasStopped
         ? "Check its log to see why it stopped. To start it again, use: khutulun service restart"
-        : "Fix the error in its log. If you change the template, deploy it again"),
+        : message("Fix the error in its log. If you change ", theTemplate, ", deploy it again")),
   });
 }
 

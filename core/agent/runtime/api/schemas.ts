@@ -3,6 +3,7 @@
 import * as z from "zod";
 import {
   type Json,
+  type MessagePart,
   type Problem,
   type ProblemCode,
   problemCodes,
@@ -58,6 +59,20 @@ const where = z.strictObject({
   subjects: z.array(z.string()).optional(),
 }).meta({ id: "Where" });
 
+const messagePart: z.ZodType<MessagePart> = z.union([
+  z.string(),
+  z.strictObject({
+    command: z.string(),
+    target: z.enum(["host", "administrator", "defaultNamespace"]).optional(),
+  }),
+  z.strictObject({ template: z.string(), compose: z.string() }),
+]);
+
+export const messageParts = z.record(z.string(), z.array(messagePart).readonly()).meta({
+  id: "MessageParts",
+  description: "The text, suggested commands and settings of which a message field consists",
+});
+
 export const problem: z.ZodType<Problem> = z.strictObject({
   code: z.enum(Object.keys(problemCodes) as [ProblemCode, ...ProblemCode[]]),
   severity: z.enum(["error", "warning"]),
@@ -65,6 +80,7 @@ export const problem: z.ZodType<Problem> = z.strictObject({
   where: where.optional(),
   why: z.string().optional(),
   fix: z.string().optional(),
+  parts: messageParts.optional(),
   replacement: z.string().optional(),
   get cause(): z.ZodOptional<z.ZodType<Problem>> {
     return problem.optional();

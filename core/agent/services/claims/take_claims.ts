@@ -2,8 +2,10 @@ import {
   describeOtherService,
   fail,
   formatServiceRef,
+  message,
   ProblemError,
   type ServiceRef,
+  theTemplate,
 } from "../../../base/mod.ts";
 import { type Claim, type Instance, slotOf } from "../../../plan/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
@@ -66,7 +68,11 @@ export async function takeClaims(
         what: `Cannot reserve ${kind} ${key} for "${instance.id}"`,
         where: { host, subject: instance.id },
         why: `It is held by ${describeOtherService(result.by, ref, holder)}`,
-        fix: "Deploy again: a different value is chosen, unless the template requires this value",
+        fix: message(
+          "Deploy again: a different value is chosen, unless ",
+          theTemplate,
+          " requires this value",
+        ),
       });
     }
   }

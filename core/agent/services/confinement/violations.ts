@@ -6,10 +6,12 @@
 import {
   commonNamespace,
   type JsonObject,
+  message,
   type Problem,
   problem,
   sameJson,
   type SourcePosition,
+  theTemplate,
 } from "../../../base/mod.ts";
 import {
   type Artifact,
@@ -84,8 +86,11 @@ export function confinementProblems(clout: Clout, confined: Confined): Problem[]
     for (const [part, why, path] of violations) {
       const what = `${kind} "${name}" cannot have ${part} in the confined namespace "${namespace}"`;
       const where = { subject: name, ...(source && { position: source }), ...(path && { path }) };
-      const fix =
-        `Change the template. To see the namespace's limits: khutulun namespace show ${namespace}`;
+      const fix = message(
+        "Change ",
+        theTemplate,
+        `. To see the namespace's limits: khutulun namespace show ${namespace}`,
+      );
       // The vertexes of one node template have the same violations.
       found.set(`${what} ${why} ${path}`, problem("PLAN_CONFINED", { what, where, why, fix }));
     }

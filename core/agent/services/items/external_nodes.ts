@@ -1,4 +1,12 @@
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  type ProblemParts,
+  type ServiceRef,
+  theTemplate,
+} from "../../../base/mod.ts";
 import type { Clout, Edge } from "../../../clout/mod.ts";
 import {
   type ExternalReplicas,
@@ -40,7 +48,7 @@ export interface ExternalUse extends ExternalNode {
   readonly account?: string;
 }
 
-type Reason = Pick<Problem, "why" | "fix">;
+type Reason = Pick<ProblemParts, "why" | "fix">;
 
 /** The same for a missing service, so that a namespace learns nothing about another namespace. */
 export const notGranted: Reason = {
@@ -231,7 +239,7 @@ function whyNotConnectable(server: Clout | undefined, name: string): Reason | un
   if (found === undefined) {
     return {
       why: "That service has no such node",
-      fix: "Correct the name of the node in the template",
+      fix: message("Correct the name of the node in ", theTemplate),
     };
   }
   if (isOpenToServices(found)) return undefined;

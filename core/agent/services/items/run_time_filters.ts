@@ -1,4 +1,4 @@
-import { type Problem, problem } from "../../../base/mod.ts";
+import { message, type Problem, problem, theTemplate } from "../../../base/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { wire } from "../state/wiring.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
@@ -26,7 +26,11 @@ export function checkFilters(snapshot: ServiceSnapshot, { ref }: ServiceState): 
       why: "problem" in found
         ? found.problem
         : "The filter depends on values of the running target, and these do not match",
-      fix: "Name another target in the template, or change the filter, then deploy again",
+      fix: message(
+        "Name another target in ",
+        theTemplate,
+        ", or change the filter, then deploy again",
+      ),
     }));
   }
   return problems;

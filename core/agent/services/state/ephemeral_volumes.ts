@@ -1,5 +1,14 @@
-import { type JsonObject, type Problem, problem } from "../../../base/mod.ts";
+import {
+  type JsonObject,
+  type Message,
+  message,
+  type Problem,
+  problem,
+  setting,
+} from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
+
+export const directorySetting: Message = setting("Directory", "volume");
 
 /** Warns about image volumes that have no Directory, and so lose their data on restart. Uses the attribute `unkept`. */
 export function ephemeralVolumeWarnings(
@@ -19,9 +28,18 @@ export function ephemeralVolumeWarnings(
     return problem("AGENT_DATA_UNKEPT", {
       severity: "warning",
       what: `Data that "${node}" writes to ${named.join(", ")} is lost at each restart`,
-      why: "Its image declares a volume there, but no Directory is mounted at that path",
-      fix: `Add a node of type Directory, and to the requirements of "${node}": ` +
-        `directory: { node: NAME, relationship: { properties: { inside: ${named[0]} } } }`,
+      why: message(
+        "Its image declares a volume there, but no ",
+        directorySetting,
+        " is mounted at that path",
+      ),
+      fix: setting(
+        `Add a node of type Directory, and to the requirements of "${node}": ` +
+          `directory: { node: NAME, relationship: { properties: { inside: ${named[0]} } } }`,
+        `Mount a named volume: add NAME:${
+          [...paths][0]
+        } to the service's "volumes", and NAME to the top-level "volumes"`,
+      ),
     });
   });
 }

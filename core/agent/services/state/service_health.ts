@@ -1,4 +1,4 @@
-import { lowerFirst, type Problem } from "../../../base/mod.ts";
+import { lowerFirst, type Problem, withParts } from "../../../base/mod.ts";
 import {
   type Copies,
   copiesOf,
@@ -134,14 +134,14 @@ function whyHeld(
   state: ServiceState,
   wiring: Wiring,
   links: readonly Link[],
-): Pick<InstanceIssue, "reason" | "fix"> | undefined {
+): Pick<InstanceIssue, "reason" | "fix" | "parts"> | undefined {
   for (const link of links) {
     const { phase, why } = viewConnection(state, wiring, link);
     if (phase !== "failed" || !why || phaseOf(state, link.target) !== "ready") continue;
     const reason = `Its requirement "${link.edge.name}" leads to ${link.target.id}: ${
       lowerFirst(why)
     }`;
-    return { reason, fix: templateFix };
+    return withParts({ reason, fix: templateFix });
   }
 }
 

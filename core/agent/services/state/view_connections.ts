@@ -1,4 +1,4 @@
-import { lowerFirst } from "../../../base/mod.ts";
+import { lowerFirst, message, theTemplate } from "../../../base/mod.ts";
 import { type Instance, isTrusted, stoppedBy } from "../../../plan/mod.ts";
 import { scriptsItemId } from "./edge_scripts.ts";
 import { edgeItemId } from "./evaluation.ts";
@@ -15,7 +15,7 @@ import type { ConnectionView } from "./views.ts";
 import { whyNotReady } from "./why_not_ready.ts";
 import { type Link, wire, type Wiring } from "./wiring.ts";
 
-export const templateFix = "Correct the template, and deploy it again";
+export const templateFix = message("Correct ", theTemplate, ", and deploy it again");
 
 export function viewConnections(state: ServiceState): ConnectionView[] {
   if (state.graph === undefined) return [];

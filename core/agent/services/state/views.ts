@@ -1,5 +1,11 @@
 import * as z from "zod";
-import { type Infer, jsonObject, serviceRef, texts } from "../../runtime/api/schemas.ts";
+import {
+  type Infer,
+  jsonObject,
+  messageParts,
+  serviceRef,
+  texts,
+} from "../../runtime/api/schemas.ts";
 
 export const serviceFields = {
   ref: serviceRef,
@@ -33,6 +39,7 @@ export const failureParts = {
   /** The last log lines before the failure, oldest first. */
   log: texts.optional(),
   fix: z.string().optional(),
+  parts: messageParts.optional(),
 };
 
 export const instanceView = z.strictObject({

@@ -12,7 +12,8 @@ export interface RestartPace {
   readonly delayMs?: number;
   /** The maximum number of starts within a time window, from a Restart policy. */
   readonly limit?: {
-    readonly policy: string;
+    /** The policy or compose setting that sets the limit, as messages name it. */
+    readonly source: string;
     readonly starts: number;
     readonly withinMs: number;
     /** Whether the service manager enforces the limit, so that a failed unit has already reached it. */
@@ -69,9 +70,9 @@ export class RestartBackoff {
       this.#backoffs.delete(item);
     }
     if (limit && this.#hasReachedLimit(item, generation, readySinceMs ?? nowMs, nowMs, limit)) {
-      const { policy, starts, withinMs } = limit;
+      const { source, starts, withinMs } = limit;
       const within = formatDurationMs(withinMs);
-      const why = `policy "${policy}" allows ${starts} starts within ${within}`;
+      const why = `${source} allows ${starts} starts within ${within}`;
       return { code: "WAIT_RESTART_LIMIT", why };
     }
     let state = this.#backoffs.get(item);

@@ -34,7 +34,7 @@ Deno.test("an item's restart delay applies after each exit", () => {
 
 Deno.test("an item that reaches its restart limit is not restarted until the next generation", () => {
   const backoff = new RestartBackoff();
-  const limit = { policy: "calm", starts: 3, withinMs: 60_000, isCounted: false };
+  const limit = { source: 'policy "calm"', starts: 3, withinMs: 60_000, isCounted: false };
   const pace = { delayMs: 0, limit };
   let starts = 1;
   let nowMs = 0;
@@ -56,7 +56,7 @@ Deno.test("an item that reaches its restart limit is not restarted until the nex
 
 Deno.test("the restart limit counts only the starts within the policy's time window", () => {
   const backoff = new RestartBackoff();
-  const limit = { policy: "calm", starts: 2, withinMs: 10_000, isCounted: false };
+  const limit = { source: 'policy "calm"', starts: 2, withinMs: 10_000, isCounted: false };
   for (let nowMs = 0; nowMs < 200_000; nowMs += 20_000) {
     const held = backoff.failed("web-0", 1, nowMs, { limit });
     assert.notEqual(held && held.waitMs === undefined, true);
@@ -65,7 +65,7 @@ Deno.test("the restart limit counts only the starts within the policy's time win
 });
 
 Deno.test("a failed unit counts as having reached its restart limit if the service manager enforces the limit", () => {
-  const limit = { policy: "calm", starts: 9, withinMs: 10_000, isCounted: true };
+  const limit = { source: 'policy "calm"', starts: 9, withinMs: 10_000, isCounted: true };
   const held = new RestartBackoff().failed("web-0", 1, 0, { limit });
   assert.deepEqual(held, {
     code: "WAIT_RESTART_LIMIT",

@@ -3,7 +3,15 @@
  * the Restart policy, and `CrashLoopTracker` counts exits.
  */
 
-import { formatServiceRef, parseDurationMs, type Problem, problem } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  inComposeTerms,
+  isCompose,
+  parseDurationMs,
+  policySetting,
+  type Problem,
+  problem,
+} from "../../../../base/mod.ts";
 import { readRunningRules } from "../../../../plan/mod.ts";
 import type { BuiltItem } from "../../../services/items/built_item.ts";
 import type { PassState } from "../pass_state.ts";
@@ -81,7 +89,7 @@ export function recordFailure(pass: PassState, id: string, failure: Problem): vo
 
 /** Returns an instance's restart delay and limit. If there is a service manager, it enforces both. */
 function restartPace(pass: PassState, id: string): RestartPace {
-  const { instances, graph } = pass.subject.state;
+  const { instances, graph, asked } = pass.subject.state;
   const { clout } = graph!.spec;
   const instance = instances.find((each) => each.id === id);
   const name = instance && clout.vertexes.get(instance.vertex)?.name;
@@ -89,8 +97,12 @@ function restartPace(pass: PassState, id: string): RestartPace {
   const delay = pass.item(id)?.item.properties.restart_delay;
   const isManaged = pass.context.options.systemd !== "none";
   const delayMs = typeof delay === "string" ? parseDurationMs(delay) : undefined;
-  const limit = rule?.limit === undefined
-    ? undefined
-    : { policy: rule.policy, starts: rule.limit, withinMs: rule.withinMs, isCounted: isManaged };
-  return { delayMs: isManaged ? undefined : delayMs, limit };
+  const pace = { delayMs: isManaged ? undefined : delayMs };
+  if (rule?.limit === undefined) return pace;
+  const policy = policySetting(rule.policy);
+  const source = String(isCompose(asked?.spec.template) ? inComposeTerms(policy) : policy);
+  return {
+    ...pace,
+    limit: { source, starts: rule.limit, withinMs: rule.withinMs, isCounted: isManaged },
+  };
 }

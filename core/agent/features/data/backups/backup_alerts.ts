@@ -71,7 +71,7 @@ function warningKeyOf(series: Series): string {
 }
 
 function reasonOf({ what, why }: Fault): string {
-  return why ? `${what}: ${why}` : what;
+  return why ? `${what}: ${why}` : String(what);
 }
 
 function causeOf(

@@ -1,4 +1,11 @@
-import { parentOf, type Problem, problem, toProblem } from "../../../../base/mod.ts";
+import {
+  message,
+  parentOf,
+  type Problem,
+  problem,
+  theTemplate,
+  toProblem,
+} from "../../../../base/mod.ts";
 import {
   contentKind,
   type Instance,
@@ -61,7 +68,11 @@ export async function relocateData(
         why: `It cannot be renamed from "${from}" to "${to}": ${
           isCrossDevice ? "they are on different file systems" : found.why ?? found.what
         }`,
-        fix: `Copy it by hand, then remove "${from}"; or use the old path in the template again`,
+        fix: message(
+          `Copy it by hand, then remove "${from}"; or use the old path in `,
+          theTemplate,
+          " again",
+        ),
       }));
     }
   }

@@ -1,3 +1,4 @@
+import type { Message } from "../../../../base/mod.ts";
 import { type Instance, stoppedBy } from "../../../../plan/mod.ts";
 import {
   isAsWanted,
@@ -15,7 +16,7 @@ const depthMax = 16;
 /** The dependency chain from an instance to the root cause of its status. */
 export interface Chain {
   readonly lines: readonly string[];
-  readonly fix?: string;
+  readonly fix?: Message;
   /** The instances that the first instance waits for, nearest first. */
   readonly waitsFor: readonly string[];
   /** Whether an instance in the chain is on a host that is down. */

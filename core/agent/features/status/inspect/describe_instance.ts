@@ -1,4 +1,10 @@
-import { formatServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  message,
+  messageOf,
+  theTemplate,
+} from "../../../../base/mod.ts";
 import {
   failoverCandidates,
   followsOf,
@@ -26,7 +32,7 @@ export function reportedStatus({ observed }: ServiceState, { id, host, epoch }: 
   return observed.get(host)?.items.find((each) => each.id === id && each.epoch >= epoch);
 }
 
-type ReportedStatus = Pick<ObservedItem, "why" | "code" | "fix">;
+type ReportedStatus = Pick<ObservedItem, "why" | "code" | "fix" | "parts">;
 
 /** Describes an instance's status in one line, and suggests a fix. */
 export function describeInstance(
@@ -34,7 +40,7 @@ export function describeInstance(
   instance: Instance,
   phase: string,
   reported: ReportedStatus = {},
-): { readonly line: string; readonly fix: string } {
+): { readonly line: string; readonly fix: Message } {
   const { id, host, want } = instance;
   if (isLeftBehind(state, instance)) {
     return {
@@ -48,7 +54,7 @@ export function describeInstance(
       line: `${id} is not removed from host "${host}" yet${
         because(reported.why ?? whyOutdated(state, instance))
       }`,
-      fix: (reported.code === "AGENT_DATA_MISSING" ? reported.fix : undefined) ??
+      fix: (reported.code === "AGENT_DATA_MISSING" ? messageOf(reported, "fix") : undefined) ??
         removalFix(state, instance, phase),
     };
   }
@@ -169,7 +175,7 @@ function suggestFix(
   instance: Instance,
   phase: string,
   reported: ReportedStatus,
-): string {
+): Message {
   const { id, host } = instance;
   const service = formatServiceRef(state.ref);
   if (phase === "pending" && reported.why === undefined) {
@@ -177,7 +183,8 @@ function suggestFix(
   }
   const hasOwnFix = reported.code === "AGENT_DATA_MISSING" ||
     reported.code === "PLUGIN_CANNOT_CHECK";
-  if (hasOwnFix && reported.fix !== undefined) return reported.fix;
+  const reportedFix = messageOf(reported, "fix");
+  if (hasOwnFix && reportedFix !== undefined) return reportedFix;
   if (whyOutdated(state, instance) !== undefined) {
     return `Wait: the rolling update has not reached this instance. To see which instance delays the update: khutulun why ${service}`;
   }
@@ -201,12 +208,16 @@ function suggestFix(
       `khutulun service restart ${service} ${id}`;
   }
   if (phase === "stopped" && instance.want === "running") {
-    return reported.fix ??
+    return reportedFix ??
       `It is not restarted automatically. To start it: khutulun service restart ${service} ${id}`;
   }
-  return reported.fix ??
-    "Fix the problem above: the agent tries again automatically. If you change the template, " +
-      "deploy it again";
+  return reportedFix ??
+    message(
+      "Fix the problem above: the agent tries again automatically. If you change ",
+      theTemplate,
+      ", ",
+      "deploy it again",
+    );
 }
 
 /** Returns an unreachable host that may still run the previous instance of an exclusive node. */

@@ -1,4 +1,12 @@
-import { formatServiceRef, type Problem, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  asClause,
+  formatServiceRef,
+  type Message,
+  message,
+  messageOf,
+  type Problem,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import { competingWriters } from "../../../../mesh/mod.ts";
 import {
   type Instance,
@@ -8,7 +16,8 @@ import {
   stoppedBy,
 } from "../../../../plan/mod.ts";
 import type { ObservedItem, StateEvent } from "../../../../store/mod.ts";
-import { because } from "../../../runtime/context/event_text.ts";
+
+import { directorySetting } from "../../../services/state/ephemeral_volumes.ts";
 import { failurePartsOf } from "../../../services/state/failure_parts.ts";
 import { describeHold } from "../../../services/state/held_update.ts";
 import { serviceStatus, viewEachHost } from "../../../services/state/make_views.ts";
@@ -38,7 +47,7 @@ import {
   rollbackFix,
   startFix,
 } from "./describe_instance.ts";
-import type { Explanation } from "./views.ts";
+import type { Explanation, ExplanationDraft } from "./views.ts";
 
 const emptyWiring: Wiring = { byId: new Map(), outgoing: new Map(), incoming: new Map() };
 
@@ -51,7 +60,7 @@ export function explain(
   data: DataNotes = { isMissed: false, lines: [] },
   /** See `StatusNotes.caveat`. */
   caveat?: string,
-): Explanation {
+): ExplanationDraft {
   const explained = subject.kind === "service"
     ? explainService(subject.state, events, data, caveat)
     : explainInstance(subject, events);
@@ -60,7 +69,7 @@ export function explain(
     subject.kind === "service" || isAbout(each, subject.instance.id)
   );
   // A lost instance needs a new host first. Any other instance needs its own failure fixed first.
-  const placementFix = failures[0]?.fix;
+  const placementFix = failures[0] && messageOf(failures[0], "fix");
   const fix = (isLost ? placementFix ?? rest.fix : rest.fix ?? placementFix) ?? data.fix;
   const lines = [
     ...rest.lines,
@@ -96,7 +105,7 @@ function describeCompetingWriters({ kind, state }: Subject): string[] {
 function explainInstance(
   { state, instance }: Subject & { kind: "instance" },
   events: readonly StateEvent[],
-): Explanation & { readonly isLost?: boolean } {
+): ExplanationDraft & { readonly isLost?: boolean } {
   const wiring = state.graph ? wire(state.graph.spec.clout, state.instances) : emptyWiring;
   const chain = traceCauses(state, wiring, instance);
   const dependencies = explainDependencies(state, wiring, instance);
@@ -130,7 +139,7 @@ function failureFields(
 }
 
 /** Lists deviations from the template and plugin notices, which may explain an otherwise unexplained failure. */
-function describeDeviations(state: ServiceState, instance: Instance): string[] {
+function describeDeviations(state: ServiceState, instance: Instance): Message[] {
   const { id, host } = instance;
   const attributes = observedItem(state, id)?.attributes ?? {};
   const { drop_ins: paths, as_found: found, path, idle_limits: idle } = attributes;
@@ -161,10 +170,14 @@ function describeDeviations(state: ServiceState, instance: Instance): string[] {
 function describeEphemeralVolumes(
   writer: string,
   { unkept, unmoved }: ObservedItem["attributes"],
-): string[] {
+): Message[] {
   return [
     ...(Array.isArray(unkept) ? unkept : []).map((each) =>
-      `Data that ${writer} writes to "${each}" is lost at each restart: the image declares a volume there, but no Directory is mounted on it`
+      message(
+        `Data that ${writer} writes to "${each}" is lost at each restart: the image declares a volume there, but no `,
+        directorySetting,
+        " is mounted on it",
+      )
     ),
     ...(Array.isArray(unmoved) ? unmoved : []).map((each) =>
       `The data in "${each}" is in an anonymous volume, which backups lack. The next restart of ${writer} moves the data into its mount`
@@ -188,18 +201,19 @@ export function explainPlacementFailure(
   ref: ServiceRef,
   id: string,
   refused: Problem,
-): Explanation {
+): ExplanationDraft {
   return {
     subject: `${formatServiceRef(ref)}/${id}`,
     phase: "pending",
     lines: [`${id} is not placed: no host can run it`, describeProblem(refused)],
-    ...(refused.fix !== undefined && { fix: refused.fix }),
+    ...(refused.fix !== undefined && { fix: messageOf(refused, "fix") }),
     events: [],
   };
 }
 
-export function describeProblem({ what, why }: Problem): string {
-  return `${what}${because(why)}`;
+export function describeProblem(found: Problem): Message {
+  const why = messageOf(found, "why");
+  return message(messageOf(found, "what"), why ? message(": ", asClause(why)) : "");
 }
 
 function explainService(
@@ -207,7 +221,7 @@ function explainService(
   events: readonly StateEvent[],
   data: DataNotes,
   caveat: string | undefined,
-): Explanation & { readonly isLost?: boolean } {
+): ExplanationDraft & { readonly isLost?: boolean } {
   const phase = serviceStatus(state);
   const subject = formatServiceRef(state.ref);
   const wiring = state.graph ? wire(state.graph.spec.clout, state.instances) : emptyWiring;

@@ -1,12 +1,5 @@
 /** The entry point of `why`. This folder also implements `doctor`, logs, exec, event queries and deploy progress. */
-import {
-  fixInComposeTerms,
-  inComposeTerms,
-  isCompose,
-  type Problem,
-  Redactor,
-  type ServiceRef,
-} from "../../../../base/mod.ts";
+import { messageOf, type Problem, Redactor, type ServiceRef } from "../../../../base/mod.ts";
 import { isAbout, resolvePart } from "../../../../plan/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
@@ -28,6 +21,7 @@ import { describeProblem, explain, explainPlacementFailure } from "./explain.ts"
 import { explainConnection, findConnection } from "./explain_connection.ts";
 import { findSubject, type Subject } from "./find_subject.ts";
 import { mergeDuplicateEvents } from "./merge_events.ts";
+import { renderExplanation } from "./render_explanation.ts";
 import type { Explanation } from "./views.ts";
 
 const eventsShown = 10;
@@ -66,11 +60,14 @@ async function explainAmong(
   const connection = findConnection(name, states);
   if (connection) {
     const { state, link: { source } } = connection;
-    return explainConnection(connection, await eventsOf(context, state, source.id));
+    return renderExplanation(
+      explainConnection(connection, await eventsOf(context, state, source.id)),
+      state,
+    );
   }
   for (const state of name.includes(".") ? states : []) {
     const explained = explainExternalConnection(name, state, await externalNodes(state));
-    if (explained) return explained;
+    if (explained) return renderExplanation(explained, state);
   }
   const subject = findSubject(name, states);
   const { ref } = subject.state;
@@ -101,18 +98,15 @@ async function explainAmong(
     ...(waitsFor.length > 0 && { waitsFor }),
   };
   const shown = lines.join().toLowerCase();
-  const more = missing.map(describeProblem).filter((each) => !shown.includes(each.toLowerCase()));
+  const more = missing.map(describeProblem).filter((each) =>
+    !shown.includes(String(each).toLowerCase())
+  );
   const all = {
     ...explained,
     lines: [...lines, ...more],
-    ...(missing.length > 0 && { fix: missing[0].fix }),
+    ...(missing.length > 0 && { fix: messageOf(missing[0], "fix") }),
   };
-  if (!isCompose(subject.state.asked?.spec.template)) return all;
-  return {
-    ...all,
-    lines: all.lines.map(inComposeTerms),
-    ...(all.fix && { fix: fixInComposeTerms(all.fix) }),
-  };
+  return renderExplanation(all, subject.state);
 }
 
 /** Degrades a service whose account or server is gone. `Sources.externalNodes` provides the cause and the fix. */
@@ -197,9 +191,12 @@ async function explainUnplaced(
   const within = states.filter(({ ref }) => service === undefined || ref.service === service);
   const isPlaced = within.some(({ instances }) => instances.some((each) => each.id === id));
   if (isPlaced) return undefined;
-  for (const { ref } of within) {
+  for (const state of within) {
+    const { ref } = state;
     const placementFailure = (await placementFailures(ref)).find((each) => isAbout(each, id));
-    if (placementFailure) return explainPlacementFailure(ref, id, placementFailure);
+    if (placementFailure) {
+      return renderExplanation(explainPlacementFailure(ref, id, placementFailure), state);
+    }
   }
   return undefined;
 }

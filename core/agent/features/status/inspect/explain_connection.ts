@@ -10,7 +10,7 @@ import { templateFix, viewConnection } from "../../../services/state/view_connec
 import type { ConnectionView } from "../../../services/state/views.ts";
 import { instanceKey, type Link, wire, type Wiring } from "../../../services/state/wiring.ts";
 import { type Chain, traceCauses } from "./causes.ts";
-import type { Explanation } from "./views.ts";
+import type { Explanation, ExplanationDraft } from "./views.ts";
 
 export interface NamedConnection {
   readonly state: ServiceState;
@@ -44,7 +44,7 @@ export function matchesConnectionName(name: string, { service }: ServiceRef, id:
 export function explainConnection(
   { state, wiring, link }: NamedConnection,
   events: Explanation["events"],
-): Explanation {
+): ExplanationDraft {
   const view = viewConnection(state, wiring, link);
   const { id, phase, why, source, target } = view;
   const { lines, fix } = phaseOf(state, link.target) === "ready"

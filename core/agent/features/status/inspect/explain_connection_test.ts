@@ -99,7 +99,7 @@ Deno.test("explain() reports the failed relationship of a pending instance", () 
   const failing = state({ connection: { phase: "failed", why: "web-0 reserves no port" } });
   (failing.observed.get("a")!.items as unknown[]).shift();
   const { lines, fix } = explain(findSubject("hello/client-0", [failing]), []);
-  assert.deepEqual([lines.at(-1), fix], [
+  assert.deepEqual([lines.at(-1), String(fix)], [
     'Its requirement "connection" targets web-0: web-0 reserves no port',
     "Correct the template, and deploy it again",
   ]);

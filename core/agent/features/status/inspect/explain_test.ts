@@ -6,6 +6,7 @@ import type { ObservedItem } from "../../../../store/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { explain } from "./explain.ts";
 import { findSubject } from "./find_subject.ts";
+import { renderExplanation } from "./render_explanation.ts";
 
 const clout = jsonToClout({
   format: 1,
@@ -82,7 +83,7 @@ function service(
 }
 
 function why(name: string, state: ServiceState, refused: Parameters<typeof explain>[2] = []) {
-  return explain(findSubject(name, [state]), [], refused);
+  return renderExplanation(explain(findSubject(name, [state]), [], refused), state);
 }
 
 const moving = [

@@ -1,4 +1,4 @@
-import { formatServiceRef, type Problem } from "../../../../base/mod.ts";
+import { formatServiceRef, type Message, messageOf, type Problem } from "../../../../base/mod.ts";
 import { type Edge, edgeKey } from "../../../../clout/mod.ts";
 import { externalTargets, type Replica } from "../../../../mesh/mod.ts";
 import {
@@ -17,7 +17,7 @@ import { viewConnections } from "../../../services/state/view_connections.ts";
 import type { ConnectionView } from "../../../services/state/views.ts";
 import { describeProblem } from "./explain.ts";
 import { formatAddress, matchesConnectionName } from "./explain_connection.ts";
-import type { Explanation } from "./views.ts";
+import type { ExplanationDraft } from "./views.ts";
 
 /** Returns all connections of a service's instances. Connections to other services come last. */
 export async function readConnections(
@@ -45,7 +45,7 @@ export function viewExternalConnections(
 /** A connection, with a suggested fix if the connection is not ready. */
 interface Row {
   readonly view: ConnectionView;
-  readonly fix?: string;
+  readonly fix?: Message;
 }
 
 function rowsOf(state: ServiceState, found: ExternalNodes): Row[] {
@@ -80,7 +80,7 @@ export function explainExternalConnection(
   name: string,
   state: ServiceState,
   found: ExternalNodes,
-): Explanation | undefined {
+): ExplanationDraft | undefined {
   const row = rowsOf(state, found).find(({ view: { id } }) =>
     matchesConnectionName(name, state.ref, id)
   );
@@ -123,11 +123,16 @@ function connectionTargets(
   }
   const missing: Problem | undefined = problems.find(({ where }) => where?.subject === edge.target);
   const why = missing
-    ? describeProblem(missing)
+    ? String(describeProblem(missing))
     : `Service "${service}" has no "${node}" on ${
       known?.isHostLocal ? `host "${host}"` : "any host"
     }`;
-  return [{ target: `${service}/${node}`, phase: "pending", why, fix: missing?.fix }];
+  return [{
+    target: `${service}/${node}`,
+    phase: "pending",
+    why,
+    fix: missing && messageOf(missing, "fix"),
+  }];
 }
 
 function whyNotReady({ instance, phase, host }: Replica): string {

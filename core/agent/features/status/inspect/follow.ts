@@ -1,10 +1,12 @@
 import {
   formatServiceRef,
   isCompose,
+  message,
   type Problem,
   problem,
   problemInComposeTerms,
   type ServiceRef,
+  theTemplate,
 } from "../../../../base/mod.ts";
 import { type Instance, readUpdateRules, scheduleOf } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
@@ -251,8 +253,12 @@ function remoteFailure(
       what: `Instance "${id}" has failed on host "${host}"`,
       where: { host, subject: id },
       why: observed!.items.find((each) => each.id === id)?.why,
-      fix: `Fix the problem above, and deploy the template again if you change it. For details: ` +
+      fix: message(
+        "Fix the problem above, and deploy ",
+        theTemplate,
+        " again if you change it. For details: ",
         `khutulun why ${formatServiceRef(state.ref)}/${id}`,
+      ),
     });
   }
   return undefined;

@@ -1,9 +1,11 @@
 import {
   formatServiceRef,
   type JsonObject,
+  message,
   type Problem,
   problem,
   type ServiceRef,
+  theTemplate,
 } from "../../../../base/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { askOwned } from "../../../runtime/members/owned_resources.ts";
@@ -91,7 +93,7 @@ async function outputsOf(
       what: `Cannot evaluate output "${name}"`,
       where: { subject: state.ref.service },
       why,
-      fix: "Correct the template, then deploy again",
+      fix: message("Correct ", theTemplate, ", then deploy again"),
     })
   );
   const waiting = Object.fromEntries(known.waits);

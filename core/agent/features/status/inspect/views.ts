@@ -1,7 +1,7 @@
 /** Schemas of status, events, logs and `why`. */
 
 import * as z from "zod";
-import type { ServiceRef } from "../../../../base/mod.ts";
+import type { Message, ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import { callerContext } from "../../../runtime/api/access.ts";
 import {
@@ -95,6 +95,12 @@ export const explanation = z.strictObject({
   })),
 }).meta({ id: "Explanation" });
 export type Explanation = Infer<typeof explanation>;
+
+/** An explanation whose messages are not rendered yet. */
+export interface ExplanationDraft extends Omit<Explanation, "lines" | "fix"> {
+  readonly lines: readonly Message[];
+  readonly fix?: Message;
+}
 
 export const logLine = z.strictObject({
   instance: z.string(),

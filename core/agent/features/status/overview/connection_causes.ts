@@ -18,7 +18,7 @@ export function connectionCauses(services: readonly CheckedSummary[]): FailureCa
         id: causeId("connection", name),
         kind: "connection",
         title: `${name} cannot use another service`,
-        reason: describeProblem(brokenConnection),
+        reason: String(describeProblem(brokenConnection)),
         fix: brokenConnection.fix,
         ...{ log: [], failed: [], count: 0, waiting: [] },
         command: `khutulun why ${name}`,
