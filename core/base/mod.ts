@@ -59,6 +59,13 @@ export {
   type ServiceRef,
 } from "./names.ts";
 export { livenessText } from "./liveness.ts";
+export {
+  type InstancePhase,
+  instancePhases,
+  type ObservedPhase,
+  type ServicePhase,
+  servicePhases,
+} from "./phases.ts";
 export { lowerFirst, upperFirst } from "./lower_first.ts";
 export { didYouMean, nearest } from "./nearest.ts";
 export { isSubnet, parseIp } from "./parse_ip.ts";

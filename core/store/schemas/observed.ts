@@ -1,5 +1,5 @@
 /** The observed state of a service, which each host writes for its own instances. */
-import type { JsonObject, ProblemCode, WithParts } from "../../base/mod.ts";
+import type { JsonObject, ObservedPhase, ProblemCode, WithParts } from "../../base/mod.ts";
 import type { HeldDirectorySpec } from "./data.ts";
 
 /** The status of one service on one host. Only that host writes the document. */
@@ -60,7 +60,7 @@ export interface RolloutSpec {
 
 export interface ObservedItem extends WithParts {
   readonly id: string;
-  readonly phase: string;
+  readonly phase: ObservedPhase;
   readonly why?: string;
   /** The problem code or wait code for `why`. */
   readonly code?: ProblemCode | `WAIT_${string}`;
@@ -84,7 +84,7 @@ export interface ObservedItem extends WithParts {
   /** Set in an interim status, while a pass has not ended. Overrides `ObservedSpec.boot`, which may be an earlier boot. */
   readonly boot?: string;
   /** Set by a reader, which replaces the phase of an earlier boot with "starting". */
-  readonly phaseBeforeBoot?: string;
+  readonly phaseBeforeBoot?: ObservedPhase;
   /** The reason why the item still runs an older generation: it is waiting for its turn in the rolling update. */
   readonly outdated?: string;
   /**

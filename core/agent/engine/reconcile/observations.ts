@@ -1,4 +1,10 @@
-import { type JsonObject, sameJson, type WaitReason, type WithParts } from "../../../base/mod.ts";
+import {
+  type InstancePhase,
+  type JsonObject,
+  sameJson,
+  type WaitReason,
+  type WithParts,
+} from "../../../base/mod.ts";
 import type { Item, Phase } from "../../../plugin/mod.ts";
 import type { EndSpec, HeldDirectorySpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
@@ -28,7 +34,7 @@ export type Findings = ReadonlyMap<string, Finding>;
 /** An item whose phase has changed, or that was restarted and has returned to the same phase. */
 export interface PhaseChange extends Partial<WaitReason> {
   readonly item: string;
-  readonly from?: string;
+  readonly from?: Phase;
   readonly to: Phase;
 }
 
@@ -176,6 +182,6 @@ export function isAnotherProcess(before: JsonObject, now: JsonObject): boolean {
 }
 
 /** Whether an item in this phase is running and has been ready. */
-export function isServing(phase: string | undefined): boolean {
+export function isServing(phase: InstancePhase | undefined): boolean {
   return phase === "ready" || phase === "degraded";
 }

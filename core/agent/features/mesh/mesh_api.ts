@@ -1,4 +1,4 @@
-import type { JsonObject, ServiceRef } from "../../../base/mod.ts";
+import type { JsonObject, ServicePhase, ServiceRef } from "../../../base/mod.ts";
 import type { ChildRequest, Proposal, View } from "../../../mesh/mod.ts";
 
 /** The operations of the mesh API. The caller is a local instance, identified by its private socket. */
@@ -48,7 +48,7 @@ export interface ChildView {
   /** The instance that deployed the child. */
   readonly by: string;
   readonly generation: number;
-  readonly phase: string;
+  readonly phase: ServicePhase;
   /** The reason why the child is not ready. */
   readonly why?: string;
 }

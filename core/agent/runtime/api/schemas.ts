@@ -2,11 +2,13 @@
 
 import * as z from "zod";
 import {
+  instancePhases,
   type Json,
   type MessagePart,
   type Problem,
   type ProblemCode,
   problemCodes,
+  servicePhases,
   type ServiceRef,
   type WaitCode,
   waitCodes,
@@ -194,3 +196,6 @@ export type ServiceFilter = Infer<typeof serviceQuery>;
 
 /** The value of a secret, in base64. */
 export const secretValue = z.base64().max(128 * 1_024);
+
+/** The phase of a service or of an instance. */
+export const anyPhase = z.enum([...servicePhases, ...instancePhases]);

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type Infer, problem } from "../api/schemas.ts";
+import { anyPhase, type Infer, problem } from "../api/schemas.ts";
 
 const releaseRow = z.strictObject({
   /** Identifies the row in later events. */
@@ -25,7 +25,7 @@ export const progress = z.strictObject({
   rows: z.array(releaseRow).optional(),
   item: z.string().optional(),
   step: z.string().optional(),
-  phase: z.string().optional(),
+  phase: anyPhase.optional(),
   message: z.string(),
   problem: problem.optional(),
   done: z.number(),

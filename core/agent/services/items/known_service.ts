@@ -25,8 +25,7 @@ export function observedService(
   return {
     ...{ clout, instances, addresses, attributes },
     relatedTo: (instance) => outgoing.get(instanceKey(instance)) ?? [],
-    phaseOf: (instance) =>
-      servingPhaseOf(state, instance) as ReturnType<ObservedService["phaseOf"]>,
+    phaseOf: (instance) => servingPhaseOf(state, instance),
     isEnding: (instance) =>
       isDraining(state, instance) || isUnprovenSurge(state, instance) ||
       isOnTrial(state, instance) && isSuccessor(state, instance),

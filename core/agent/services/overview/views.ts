@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { servicePhases } from "../../../base/mod.ts";
 import { callerContext } from "../../runtime/api/access.ts";
 import { type Infer, problem, serviceRef, texts } from "../../runtime/api/schemas.ts";
 
@@ -80,7 +81,7 @@ export const clusterOverview = z.strictObject({
   services: z.array(z.strictObject({
     name: z.string(),
     namespace: z.string().optional(),
-    phase: z.string().optional(),
+    phase: z.enum(servicePhases).optional(),
     ...{ ready: copies, waits: copies, failed: copies, stopped: copies, moved: copies },
   })),
   causes: z.array(causeView),

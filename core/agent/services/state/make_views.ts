@@ -1,3 +1,4 @@
+import type { ServicePhase } from "../../../base/mod.ts";
 import {
   formatRequester,
   type Instance,
@@ -67,7 +68,7 @@ export function viewEachHost(state: ServiceState): EachHostView[] {
 }
 
 /** Returns a service's phase, or `stopped` if all of its programs were stopped. */
-export function serviceStatus(state: ServiceState): string {
+export function serviceStatus(state: ServiceState): ServicePhase {
   const { phase } = serviceProgress(state);
   const programs = state.instances.filter(({ want, vertex }) =>
     want !== "absent" && isProgram(state.graph?.spec.clout.vertexes.get(vertex))
@@ -132,7 +133,7 @@ export function whyStopped(stopped: Stopped): string {
 }
 
 /** An instance that is being removed is shown as `removing`, even if it is still ready. */
-function shownPhase(state: ServiceState, instance: Instance): string {
+function shownPhase(state: ServiceState, instance: Instance): InstanceView["phase"] {
   const phase = phaseOf(state, instance);
   return instance.want === "absent" && phase !== "failed" ? "removing" : phase;
 }

@@ -2,7 +2,15 @@
  * Read models of services. `readServiceState` loads a `ServiceState` from shared storage, and the other files in this
  * folder derive phases, relationships, health and API views from that state.
  */
-import { fail, formatServiceRef, mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  type InstancePhase,
+  mapConcurrently,
+  type ObservedPhase,
+  type ServicePhase,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import {
   type Instance,
   isDirectoryNode,
@@ -202,8 +210,7 @@ export function isRemoved(state: ServiceState, instance: Instance): boolean {
 }
 
 interface ServiceProgress {
-  /** `ready`, `working`, `held`, `degraded`, `failed` or `deleting`. */
-  readonly phase: string;
+  readonly phase: Exclude<ServicePhase, "stopped">;
   readonly done: number;
   readonly total: number;
 }
@@ -287,7 +294,7 @@ export function isStranded({ away }: ServiceState, { host, stranded }: Instance)
 export function isDegradedButUsable(
   state: ServiceState,
   instance: Instance,
-  phase: string,
+  phase: InstancePhase,
 ): boolean {
   const vertex = state.graph?.spec.clout.vertexes.get(instance.vertex);
   // A job whose last run failed is usable: it runs again on schedule or on request.
@@ -343,7 +350,7 @@ export function trialOf(
 /**
  * Returns an instance's phase: `pending` until its host reports the newest epoch, and `lost` while its host is down.
  */
-export function phaseOf(state: ServiceState, instance: Instance): string {
+export function phaseOf(state: ServiceState, instance: Instance): InstancePhase {
   if (instance.want === "absent" && isRemoved(state, instance)) return "absent";
   if (state.away.has(instance.host)) return "lost";
   const seen = observedHere(state, instance);
@@ -351,12 +358,14 @@ export function phaseOf(state: ServiceState, instance: Instance): string {
 }
 
 /** Returns the phase that matters to clients: a replica whose old version still serves after a failed update is ready. */
-export function servingPhase(status?: Pick<ObservedItem, "phase" | "serves">): string | undefined {
+export function servingPhase(
+  status?: Pick<ObservedItem, "phase" | "serves">,
+): ObservedPhase | undefined {
   return status?.serves ? "ready" : status?.phase;
 }
 
 /** Like `phaseOf`, but returns the `servingPhase`. */
-export function servingPhaseOf(state: ServiceState, instance: Instance): string {
+export function servingPhaseOf(state: ServiceState, instance: Instance): InstancePhase {
   const phase = phaseOf(state, instance);
   return phase === "failed" ? servingPhase(observedHere(state, instance))! : phase;
 }

@@ -1,4 +1,4 @@
-import { lowerFirst, message, theTemplate } from "../../../base/mod.ts";
+import { type InstancePhase, lowerFirst, message, theTemplate } from "../../../base/mod.ts";
 import { type Instance, isTrusted, stoppedBy } from "../../../plan/mod.ts";
 import { scriptsItemId } from "./edge_scripts.ts";
 import { edgeItemId } from "./evaluation.ts";
@@ -74,7 +74,11 @@ function whyUntrusted(state: ServiceState, { edge, source }: Link): string | und
   return seen?.code === "TRUST_CONNECTION" ? seen.why : undefined;
 }
 
-function describeUnreadyTarget(state: ServiceState, instance: Instance, phase: string): string {
+function describeUnreadyTarget(
+  state: ServiceState,
+  instance: Instance,
+  phase: InstancePhase,
+): string {
   const { id, host } = instance;
   const stopped = stoppedBy(instance);
   if (stopped && phase === "stopped") return `${id} on host "${host}": ${whyStopped(stopped)}`;

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { instancePhases, servicePhases } from "../../../base/mod.ts";
 import {
   type Infer,
   jsonObject,
@@ -11,7 +12,7 @@ export const serviceFields = {
   ref: serviceRef,
   template: z.string(),
   generation: z.number(),
-  phase: z.string(),
+  phase: z.enum(servicePhases),
   ready: z.number(),
   wanted: z.number(),
   changed: z.string(),
@@ -56,7 +57,7 @@ export const instanceView = z.strictObject({
   type: z.string(),
   host: z.string(),
   want: z.string(),
-  phase: z.string(),
+  phase: z.enum([...instancePhases, "removing"]),
   state: z.enum(["ready", "waits", "failed", "stopped", "moved"]),
   why: z.string().optional(),
   ...failureParts,
@@ -78,7 +79,7 @@ export const connectionView = z.strictObject({
   source: z.string(),
   target: z.string(),
   /** The target's phase, or the connection's own phase if the target is ready. */
-  phase: z.string(),
+  phase: z.enum(instancePhases),
   since: z.string().optional(),
   why: z.string().optional(),
   attributes: jsonObject,

@@ -1,3 +1,4 @@
+import type { InstancePhase } from "../../../base/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import { observedItem, phaseOf, type ServiceState } from "./service_state.ts";
 
@@ -15,7 +16,7 @@ export function whyServiceWaits(state: ServiceState): string | undefined {
   const open = state.instances.filter((each) =>
     each.want === "running" && phaseOf(state, each) !== "ready"
   );
-  const inPhase = (phase: string) => open.filter((each) => phaseOf(state, each) === phase);
+  const inPhase = (phase: InstancePhase) => open.filter((each) => phaseOf(state, each) === phase);
   const lost = inPhase("lost");
   // A lost instance with data is more informative than its lost ports.
   const byData = [...lost.filter((each) => hasData(state, each)), ...lost];

@@ -2,6 +2,7 @@ import {
   compareStrings,
   defaultNamespace,
   formatServiceRef,
+  type ServicePhase,
   type ServiceRef,
 } from "../../../base/mod.ts";
 import type {
@@ -19,7 +20,7 @@ export type TopRow =
 export interface ServiceRow {
   readonly ref: ServiceRef;
   readonly name: string;
-  readonly phase: string;
+  readonly phase: ServicePhase;
   readonly ready: number;
   readonly wanted: number;
   /** Names of the hosts that run instances of the service. */

@@ -45,7 +45,7 @@ const failures: Readonly<Record<string, SceneNode["overrides"]>> = {
     },
   },
   cart: { 0: { state: "waits", phase: "starting" } },
-  web: { 0: { state: "waits", phase: "waiting", why: "it waits for cart-0, which is starting" } },
+  web: { 0: { state: "waits", phase: "pending", why: "it waits for cart-0, which is starting" } },
 };
 
 export const mall: Scene = {

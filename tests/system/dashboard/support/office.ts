@@ -52,7 +52,7 @@ export const office: Scene = {
           on: ["charlie"],
           dependsOn: ["mailer"],
           overrides: {
-            0: { state: "waits", phase: "waiting", why: "it waits for mailer-0, which has failed" },
+            0: { state: "waits", phase: "pending", why: "it waits for mailer-0, which has failed" },
           },
         },
       },

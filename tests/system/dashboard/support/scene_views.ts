@@ -133,7 +133,7 @@ export function boardService(
   const phase = states.failed
     ? "degraded"
     : states.waits
-    ? "starting"
+    ? "working"
     : states.ready
     ? "ready"
     : "stopped";

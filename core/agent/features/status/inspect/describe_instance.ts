@@ -1,5 +1,6 @@
 import {
   formatServiceRef,
+  type InstancePhase,
   type Message,
   message,
   messageOf,
@@ -38,7 +39,7 @@ type ReportedStatus = Pick<ObservedItem, "why" | "code" | "fix" | "parts">;
 export function describeInstance(
   state: ServiceState,
   instance: Instance,
-  phase: string,
+  phase: InstancePhase,
   reported: ReportedStatus = {},
 ): { readonly line: string; readonly fix: Message } {
   const { id, host, want } = instance;
@@ -139,7 +140,7 @@ export function rollbackFix(state: ServiceState, instance: Instance): string | u
 }
 
 /** `--forget` is for a deletion that waits for a dead host. A live host removes its instances without it. */
-function removalFix(state: ServiceState, { host }: Instance, phase: string): string {
+function removalFix(state: ServiceState, { host }: Instance, phase: InstancePhase): string {
   if (state.away.has(host)) {
     const service = formatServiceRef(state.ref);
     return `If host "${host}" will not return: khutulun service delete ${service} --forget ${host}`;
@@ -151,7 +152,7 @@ function removalFix(state: ServiceState, { host }: Instance, phase: string): str
 function statusLine(
   state: ServiceState,
   instance: Instance,
-  phase: string,
+  phase: InstancePhase,
   why: string | undefined,
 ): string {
   const { id, host } = instance;
@@ -173,7 +174,7 @@ function statusLine(
 function suggestFix(
   state: ServiceState,
   instance: Instance,
-  phase: string,
+  phase: InstancePhase,
   reported: ReportedStatus,
 ): Message {
   const { id, host } = instance;

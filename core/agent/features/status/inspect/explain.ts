@@ -5,6 +5,7 @@ import {
   message,
   messageOf,
   type Problem,
+  type ServicePhase,
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { competingWriters } from "../../../../mesh/mod.ts";
@@ -16,7 +17,6 @@ import {
   stoppedBy,
 } from "../../../../plan/mod.ts";
 import type { ObservedItem, StateEvent } from "../../../../store/mod.ts";
-
 import { directorySetting } from "../../../services/state/ephemeral_volumes.ts";
 import { failurePartsOf } from "../../../services/state/failure_parts.ts";
 import { describeHold } from "../../../services/state/held_update.ts";
@@ -38,8 +38,6 @@ import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { type Chain, traceCauses } from "./causes.ts";
 import type { DataNotes } from "./data_notes.ts";
-import { explainDependencies } from "./explain_connection.ts";
-import type { Subject } from "./find_subject.ts";
 import {
   describeInstance,
   describeStopped,
@@ -47,6 +45,8 @@ import {
   rollbackFix,
   startFix,
 } from "./describe_instance.ts";
+import { explainDependencies } from "./explain_connection.ts";
+import type { Subject } from "./find_subject.ts";
 import type { Explanation, ExplanationDraft } from "./views.ts";
 
 const emptyWiring: Wiring = { byId: new Map(), outgoing: new Map(), incoming: new Map() };
@@ -305,7 +305,7 @@ function explainService(
  * Returns the phase for the headline of a settled service whose programs may have exited or been stopped by hand. Such a
  * service counts as ready elsewhere, because Khutulun does not restart the programs and a deploy must not wait for them.
  */
-function phaseWithExits(state: ServiceState): string {
+function phaseWithExits(state: ServiceState): ServicePhase {
   const programs = state.instances.filter(({ want, vertex }) =>
     want === "running" && isProgram(state.graph?.spec.clout.vertexes.get(vertex))
   );

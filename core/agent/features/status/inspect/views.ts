@@ -5,6 +5,7 @@ import type { Message, ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import { callerContext } from "../../../runtime/api/access.ts";
 import {
+  anyPhase,
   type Infer,
   json,
   jsonObject,
@@ -82,7 +83,7 @@ export type FoundService = Infer<typeof foundService>;
 
 export const explanation = z.strictObject({
   subject: z.string(),
-  phase: z.string(),
+  phase: anyPhase,
   lines: texts,
   ...failureParts,
   /** The chain of instances that the subject waits for, nearest first. */

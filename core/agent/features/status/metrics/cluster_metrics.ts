@@ -1,4 +1,4 @@
-import { compareStrings, defaultNamespace } from "../../../../base/mod.ts";
+import { compareStrings, defaultNamespace, servicePhases } from "../../../../base/mod.ts";
 import {
   gauge,
   gaugeBy,
@@ -11,7 +11,6 @@ import type { State } from "../../../services/state/views.ts";
 export type MetricsOverview = Pick<ClusterOverview, "hosts" | "services" | "causes">;
 
 const states: readonly State[] = ["ready", "waits", "failed", "stopped", "moved"];
-const phases = ["ready", "working", "held", "degraded", "failed", "stopped", "deleting"];
 const liveness = ["alive", "suspect", "dead", "left"];
 
 /**
@@ -51,7 +50,7 @@ export function clusterMetrics(overview: MetricsOverview, host: string): MetricF
     gaugeBy(
       { name: "khutulun_cluster_services", help: "Number of services in the cluster" },
       "phase",
-      countBy(services.map(({ phase = "ready" }) => phase), phases),
+      countBy(services.map(({ phase = "ready" }) => phase), servicePhases),
     ),
     gauge({
       name: "khutulun_cluster_failed_jobs",
