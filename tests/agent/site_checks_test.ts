@@ -129,7 +129,7 @@ Deno.test("why reports that the sites are not served while the cluster has no ru
     const assertNotServed = async (fix: RegExp) => {
       const answer = await web.run(web.handlers.why("shop", "default"));
       equal(answer.phase, "degraded");
-      match(answer.lines.join("\n"), /but its sites are not served\n[^]*No front runs/);
+      match(answer.lines.join("\n"), /\nSites are not served: no front runs/);
       match(answer.fix!, fix);
     };
     await deploySites(web, "shop", template);

@@ -37,10 +37,6 @@ export interface StatusNotes {
   readonly fix?: string;
   /** A fix that is shown instead of any other fix. */
   readonly preferredFix?: string;
-  /** Clients cannot use the service, even if its instances are ready. */
-  readonly isDegraded?: boolean;
-  /** Completes "Service X runs, but …", which replaces the statement that the service is up to date. */
-  readonly caveat?: string;
 }
 
 /** A feature's contributions to `why`, `doctor` and the metrics. They may read shared storage. */

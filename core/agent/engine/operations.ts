@@ -21,7 +21,6 @@ import { hostPlanRequest, ownedThere } from "../runtime/members/peers.ts";
 import { upkeepAnswer, upkeepRequest } from "../runtime/members/maintenance_requests.ts";
 import { checkPlanAccess, checkUpload } from "../services/packages/upload_access.ts";
 import type { packageHandlers } from "../services/packages/operations.ts";
-import { viewsWithDependencies } from "../services/state/dependency_phases.ts";
 import { serviceView } from "../services/state/views.ts";
 import {
   compareBody,
@@ -62,6 +61,7 @@ import { rollBackTo } from "./deploy/rollbacks.ts";
 import { renderScript } from "./deploy/script.ts";
 import type { Viewed } from "./impact/assessment.ts";
 import type { Kernel } from "./mod.ts";
+import { viewServices } from "./status/service_status.ts";
 import { lacksResources, nameHolders } from "./deploy/reservation_holders.ts";
 
 export function engineHandlers(kernel: Kernel) {
@@ -78,8 +78,7 @@ export function engineHandlers(kernel: Kernel) {
         "start",
         "continueUpdate",
       ),
-      list: async (namespace?: string) =>
-        viewsWithDependencies(kernel, await summaries.all(namespace)),
+      list: async (namespace?: string) => viewServices(kernel, await summaries.all(namespace)),
       async script(request: DeployRequest) {
         const { hosts, problems, hasSecretInputs } = await deployer.planFresh(request);
         const error = problems.find((each) => each.severity === "error");

@@ -27,6 +27,7 @@ const lateWarnings: readonly string[] = [
 export const statusAfter = {
   settled: "ready",
   waiting: "not fully ready",
+  degraded: "degraded",
   held: "held",
   stopped: "stopped",
 } as const;
@@ -97,9 +98,11 @@ export async function followChange(
   });
   if (last?.kind === "settled" && last.phase === "stopped") return "stopped";
   const isHeld = last?.phase === "held";
-  if (last?.kind !== "settled" || last.done >= last.total && !isHeld) return "settled";
+  if (last?.kind !== "settled") return "settled";
+  const isComplete = last.done >= last.total;
+  if (isComplete && !isHeld && last.phase !== "degraded") return "settled";
   env.stderr.write(`${last.message}\n`);
-  return isHeld ? "held" : "waiting";
+  return isHeld ? "held" : isComplete ? "degraded" : "waiting";
 }
 
 /** Returns the instances whose rows a release shows, or `undefined` if the user wants to see the steps. */

@@ -48,7 +48,7 @@ export class InterimStatus {
     const attributes = this.#pass.attributes.get(id) ?? {};
     // Persist the minimum-uptime check, so that it survives an agent restart.
     const trial = memory.uptimeChecks.isPending(id, request) && { trial: request };
-    const status = { id, phase: "starting", why, since, attributes, epoch, revision };
+    const status = { id, phase: "starting", why, since, attributes, epoch, revision } as const;
     this.#updates.set(id, { ...status, ...(code && { code }), ...trial });
     if (before === undefined || clock.monotonicMs() - this.#writtenMs >= writeEveryMs) {
       this.#write();

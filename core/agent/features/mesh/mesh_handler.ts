@@ -12,7 +12,7 @@ import { ChildProposals } from "../../engine/deploy/child_proposals.ts";
 import { ProposalRefused } from "../../engine/deploy/proposal_refused.ts";
 import { propose } from "../../engine/deploy/propose.ts";
 import type { DeployAnswer } from "../../engine/deploy/requests.ts";
-import type { EngineContext } from "../../engine/engine_context.ts";
+import { type StatusContext, viewServices } from "../../engine/status/service_status.ts";
 import { HarmfulProposals } from "./harmful_proposals.ts";
 import type { ChildView, InstanceRef, MeshOperations, ProposalAnswer } from "./mesh_api.ts";
 import type { Reports } from "./reports.ts";
@@ -118,14 +118,18 @@ function describeChange({ id, change, host, reasons }: InstanceChange): string {
 }
 
 async function viewChildren(
-  { store, summaries }: Pick<EngineContext, "store" | "summaries">,
+  context: StatusContext,
   parent: ServiceRef,
 ): Promise<readonly ChildView[]> {
-  const children = (await summaries.all(parent.namespace)).flatMap(({ view }) =>
-    view.parent?.service === parent.service ? [{ ...view, parent: view.parent }] : []
+  const { store, summaries } = context;
+  const all = await summaries.all(parent.namespace);
+  const children = await viewServices(
+    context,
+    all.filter(({ view }) => view.parent?.service === parent.service),
   );
   return await mapConcurrently(children, readsMax, async (view): Promise<ChildView> => {
-    const { ref, template, parent: { by }, generation, phase, why } = view;
+    const { ref, template, generation, phase, why } = view;
+    const { by } = view.parent!;
     const { inputs = {} } = (await store.asked(ref).listed())?.spec ?? {};
     const facts = { service: ref.service, template, inputs, by, generation, phase };
     return { ...facts, ...(why !== undefined && { why }) };

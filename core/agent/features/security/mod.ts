@@ -19,7 +19,6 @@ import { fallbackSettings, SiteCertificates } from "./certificates/site_certific
 import { certificateMetrics, certificateNotes } from "./certificates/certificate_status.ts";
 import { NfsGuard } from "./nfs_guard/nfs_guard.ts";
 import { securityHandlers } from "./operations.ts";
-import { outdatedPasswordNotes } from "./trust/account_clients.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
 import { holderChecker } from "./trust/holder_checker.ts";
@@ -82,11 +81,7 @@ export async function securityFeature(
     status: {
       async why(state) {
         const sites = await viewServiceSites(kernel, openSecret, state);
-        const notes = await outdatedPasswordNotes(kernel, state);
-        return {
-          ...notes,
-          lines: [...notes.lines, ...await certificateNotes(kernel, state, sites)],
-        };
+        return { lines: await certificateNotes(kernel, state, sites) };
       },
       doctor: () => nfsGuard.doctor(),
       metrics: (perService) => certificateMetrics(kernel, perService),

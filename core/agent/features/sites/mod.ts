@@ -1,8 +1,7 @@
 /** Claims the sites of a deploy, and checks that they work. `services/sites/` has the claims and the lists from which fronts are configured. */
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { answerSiteCheck, checkSites, findMissingFront } from "../../services/sites/check_sites.ts";
-import { frontWarnings } from "../../services/sites/front_warnings.ts";
+import { answerSiteCheck } from "../../services/sites/check_sites.ts";
 import { missingFrontWarnings } from "../../services/sites/fronts.ts";
 import {
   hasOtherSiteClaims,
@@ -26,21 +25,6 @@ export function sitesFeature(kernel: Kernel) {
     controllers: [kernel.siteWatcher.controller(), new SiteMonitor(kernel).controller()],
     peerRequests: {
       sites: (request) => answerSiteCheck(kernel, request),
-    },
-    status: {
-      async why(state) {
-        const missing = await findMissingFront(kernel, state);
-        if (missing) {
-          const caveat = "its sites are not served";
-          return { lines: [missing.why!], fix: missing.fix, isDegraded: true, caveat };
-        }
-        const { failure, unknown } = await checkSites(kernel, state);
-        const warnings = await frontWarnings(kernel, state);
-        const lines = [...failure ? [failure] : [], ...unknown, ...warnings].map(({ what, why }) =>
-          `${what}. ${why}`
-        );
-        return { lines, fix: failure?.fix, isDegraded: failure !== undefined };
-      },
     },
     deployHooks: {
       async validate({ clout, instances, isRequested, state }) {

@@ -13,6 +13,7 @@ import type { StatusSource } from "../../engine/feature.ts";
 import { HookChain } from "../../engine/hook_chain.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { ReconcileQueue } from "../../engine/reconcile/reconcile_queue.ts";
+import { viewServices } from "../../engine/status/service_status.ts";
 import {
   bindMethods,
   type CallContext,
@@ -32,7 +33,6 @@ import { type Progress, progress } from "../../runtime/context/progress.ts";
 import type { ExecOptions, LogOptions } from "../../runtime/members/attach.ts";
 import type { ExternalNodes } from "../../services/items/built_item.ts";
 import { clusterOverview, doctorFinding } from "../../services/overview/views.ts";
-import { viewsWithDependencies } from "../../services/state/dependency_phases.ts";
 import { closedExternalPorts } from "../../services/state/external_ports.ts";
 import { hideValues, hideValuesWithInputs } from "../../services/state/hidden_inputs.ts";
 import { readNamedServices } from "../../services/state/read_services.ts";
@@ -148,7 +148,7 @@ export function statusHandlers(
       cluster: async (namespaces?: readonly string[]) =>
         buildClusterStatus(kernel, {
           hosts: await listHosts(kernel, namespaces),
-          services: (await viewsWithDependencies(kernel, await summaries.all()))
+          services: (await viewServices(kernel, await summaries.all()))
             .filter(({ ref }) => coversNamespace({ namespaces }, ref.namespace)),
           causes: await overview.causes(namespaces),
           identities: [

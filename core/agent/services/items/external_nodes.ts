@@ -46,7 +46,12 @@ export interface Sources {
 export interface ExternalUse extends ExternalNode {
   readonly vertex: string;
   readonly account?: string;
+  /** The account's URL at the client's last deploy, with placeholders. */
+  readonly url?: string;
 }
+
+/** Whether a node has a replica that serves clients. `none`: the node has no replica. */
+export type Availability = "ready" | "unready" | "stopped" | "none";
 
 type Reason = Pick<ProblemParts, "why" | "fix">;
 
@@ -60,7 +65,8 @@ export const notGranted: Reason = {
 export function externalUsesIn(clout: Clout): ExternalUse[] {
   return [...externalNodesIn(clout)].map(([vertex, node]) => {
     const account = accountNameOf(clout.vertexes.get(vertex)!);
-    return { vertex, ...node, ...(account !== undefined && { account }) };
+    const url = String(clout.vertexes.get(vertex)!.properties.get("url"));
+    return { vertex, ...node, ...(account !== undefined && { account, url }) };
   });
 }
 
@@ -216,16 +222,32 @@ export function whyUnusable(
 
 /** The URL of an account needs the endpoint of one replica. */
 function whyUnserved(
-  { account, node }: ExternalUse,
+  use: ExternalUse,
   { graph, instances, ref }: ServiceState,
 ): Reason | undefined {
   const isReplica = ({ vertex, want }: Instance): boolean =>
-    want !== "absent" && graph?.spec.clout.vertexes.get(vertex)?.name === node;
-  if (account === undefined || instances.some(isReplica)) return undefined;
-  return {
-    why: "That node has no replica",
-    fix: `Scale it up: khutulun service scale ${formatServiceRef(ref)} ${node}=COUNT`,
+    want !== "absent" && graph?.spec.clout.vertexes.get(vertex)?.name === use.node;
+  if (use.account === undefined || instances.some(isReplica)) return undefined;
+  return whyUnavailable(ref, use, "none");
+}
+
+/** Returns why no replica of a server's node serves its clients. */
+export function whyUnavailable(
+  server: ServiceRef,
+  { node }: ExternalNode,
+  availability: Availability = "ready",
+): Reason | undefined {
+  const name = formatServiceRef(server);
+  const reasons = {
+    ready: undefined,
+    unready: { why: "That node has no ready replica", fix: `See: khutulun why ${name}` },
+    stopped: { why: "That node is stopped", fix: `Start it: khutulun service start ${name}` },
+    none: {
+      why: "That node has no replica",
+      fix: `Scale it up: khutulun service scale ${name} ${node}=COUNT`,
+    },
   };
+  return reasons[availability];
 }
 
 function whyNotConnectable(server: Clout | undefined, name: string): Reason | undefined {

@@ -2,8 +2,8 @@ import { formatServiceRef, sameJson } from "../../../base/mod.ts";
 import { changeDocument, type FailureSpec, type Store } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { instancesOf } from "../state/service_state.ts";
+import { causeId } from "../status/service_cause.ts";
 import type { CauseView } from "./views.ts";
-import { causeId } from "./view_cause.ts";
 
 /** Records or clears a maintenance failure. The cluster overview shows recorded failures as causes. */
 export async function recordMaintenanceFailure(
@@ -34,6 +34,12 @@ export async function clearMaintenanceFailures(
   });
 }
 
+/** Whether a failure of each kind leaves the cluster ready. */
+const isWarningKind: Readonly<Record<FailureSpec["kind"], boolean>> = {
+  ...{ backup: true, certificate: true, reboot: true, memory: true, tasks: true },
+  ...{ data: false, disk: false, heal: false, site: false, path: false },
+};
+
 /** A maintenance failure, with the namespace of its service, if it has one. */
 export interface FailureCause {
   readonly namespace?: string;
@@ -60,6 +66,7 @@ export async function failuresAsCauses(
         ...{ id: causeId(kind, key), kind, title, since, reason: why },
         ...(fix !== undefined && { fix }),
         ...{ log: [], failed: [], count: 0, waiting: [] },
+        ...(isWarningKind[kind] && { isWarning: true }),
         ...(of && { command: `khutulun why ${formatServiceRef(of.ref)}` }),
         ...(name && { host: name, command: `khutulun host show ${name}` }),
       };

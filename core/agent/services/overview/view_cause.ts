@@ -1,6 +1,6 @@
 import { formatServiceRef, listOf } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
-import { sha256 } from "../../../store/mod.ts";
+import { causeId } from "../status/service_cause.ts";
 import type { Cause } from "./cause.ts";
 import { describeDownHost, nodePaths, nodesOf } from "./cause_text.ts";
 import type { CauseView } from "./views.ts";
@@ -10,11 +10,6 @@ const listedMax = 24;
 
 /** A title with more hosts than this shows only their number. */
 const hostsNamedMax = 3;
-
-/** Returns an id that is stable for a kind of cause and its grouping key. */
-export function causeId(kind: CauseView["kind"], key: string): string {
-  return `${kind}-${sha256(key).slice(-12)}`;
-}
 
 export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set()): CauseView {
   const { kind, key, failed, waiting, host } = cause;
@@ -38,6 +33,7 @@ export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set(
     waiting: [...nodes.values()].slice(0, listedMax),
     ...(host && { host: host.name }),
     ...(command !== undefined && { command }),
+    ...((kind === "change" || kind === "place") && { isWarning: true }),
   };
 }
 

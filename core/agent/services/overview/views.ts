@@ -1,7 +1,8 @@
 import * as z from "zod";
 import { servicePhases } from "../../../base/mod.ts";
 import { callerContext } from "../../runtime/api/access.ts";
-import { type Infer, problem, serviceRef, texts } from "../../runtime/api/schemas.ts";
+import { type Infer, messageParts, problem, serviceRef, texts } from "../../runtime/api/schemas.ts";
+import { serviceCauseKinds } from "../status/service_cause.ts";
 
 /** A problem that needs an operator, with the instances that the problem affects. */
 export const causeView = z.strictObject({
@@ -9,28 +10,23 @@ export const causeView = z.strictObject({
   id: z.string(),
   /** `change`: an update was rolled back. `place`: instances cannot be placed. `cluster`: no change is possible. `connection`: an account or server is gone. */
   kind: z.enum([
-    "instances",
-    "host",
-    "job",
-    "change",
+    ...serviceCauseKinds,
     "place",
     "cluster",
     "backup",
     "certificate",
     "reboot",
-    "site",
-    "path",
     "disk",
     "heal",
     "memory",
     "tasks",
     "data",
-    "connection",
   ]),
   title: z.string(),
   since: z.string().optional(),
   reason: z.string(),
   fix: z.string().optional(),
+  parts: messageParts.optional(),
   log: texts,
   /** The failed instances. A long list is truncated; `count` is the total. */
   failed: z.array(
@@ -43,6 +39,8 @@ export const causeView = z.strictObject({
   host: z.string().optional(),
   /** The command that shows details. */
   command: z.string().optional(),
+  /** The cause leaves the cluster ready. */
+  isWarning: z.literal(true).optional(),
 }).meta({
   id: "Cause",
   description: "A problem that an operator must fix, and the instances that it blocks",

@@ -1,16 +1,11 @@
 /** Asks the hosts of the live fronts whether a service's sites work, for a deploy and for `why`. */
-import { formatServiceRef, formatSite, type Problem, problem } from "../../../base/mod.ts";
+import { formatServiceRef, type Problem, problem } from "../../../base/mod.ts";
 import { sitesIn } from "../../../plan/mod.ts";
 import { askHosts, isOlderAgent, unknownHostWarning } from "../../runtime/members/ask_hosts.ts";
 import type { UpkeepAnswer } from "../../runtime/members/maintenance_requests.ts";
 import type { ServicesContext } from "../services_context.ts";
-import {
-  observedHere,
-  phaseOf,
-  type ServiceState,
-  servingPhaseOf,
-} from "../state/service_state.ts";
-import { type Front, missingFrontWarnings, readFronts } from "./fronts.ts";
+import { type ServiceState, servingPhaseOf } from "../state/service_state.ts";
+import { type Front, readFronts, runningSites, updateFailureOf } from "./fronts.ts";
 import { checkLocalFronts, siteProblem } from "./local_site_check.ts";
 import { localSiteErrors, siteErrorProblem } from "./site_errors.ts";
 
@@ -67,16 +62,6 @@ export async function checkSites(
   return { failure, unknown };
 }
 
-/** Reports ready sites that no front serves. This is not part of `checkSites`, because a deploy succeeds without a front. */
-export async function findMissingFront(
-  { membership, store }: ServicesContext,
-  state: ServiceState,
-): Promise<Problem | undefined> {
-  if (runningSites(state).length === 0) return undefined;
-  const sources = { store, presence: membership };
-  return (await missingFrontWarnings(state.ref, state.graph!.spec.clout, sources)).at(0);
-}
-
 /** Returns this host's part of a check. */
 export async function answerSiteCheck(
   context: ServicesContext,
@@ -86,30 +71,6 @@ export async function answerSiteCheck(
     siteFault: await checkLocalFronts(context, request),
     warnings: await localSiteErrors(context, request),
   };
-}
-
-/** Returns the sites that have a ready replica. The status of the replicas explains the other sites. */
-function runningSites(state: ServiceState): string[] {
-  const clout = state.graph?.spec.clout;
-  const sites = sitesIn(clout);
-  if (sites.length === 0) return [];
-  const used = new Set(
-    state.instances.filter((each) =>
-      each.want === "running" && servingPhaseOf(state, each) === "ready"
-    )
-      .flatMap(({ vertex }) =>
-        clout!.vertexes.get(vertex)?.edges.map(({ target }) => target) ?? []
-      ),
-  );
-  return sites.filter(({ ports }) => ports.some((each) => used.has(each))).map(formatSite);
-}
-
-/** Returns why a front still runs with its previous configuration, as after a rejected file or a failed reload. */
-function updateFailureOf({ instance, service }: Front): string | undefined {
-  const status = observedHere(service, instance);
-  const isStale = phaseOf(service, instance) === "failed" && status?.code === "AGENT_STEP_FAILED" &&
-    status.attributes.pid !== undefined;
-  return isStale ? status.why : undefined;
 }
 
 /** Adds the front's messages. They can describe all sites, so another namespace gets only the lines that name one of its own. */

@@ -1,13 +1,22 @@
 /** Finds the fronts, which are clients of every replica that has sites: for connection draining, `open_to` and a deploy's warning. */
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  formatSite,
+  type Problem,
+  problem,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import type { Clout, Vertex } from "../../../clout/mod.ts";
 import { hasFronts, hasSites, type Instance, servesSites, sitesIn } from "../../../plan/mod.ts";
 import { isDamaged, skipDamaged, type Store } from "../../../store/mod.ts";
 import {
   isAsWanted,
+  observedHere,
+  phaseOf,
   type Presence,
   readServiceState,
   type ServiceState,
+  servingPhaseOf,
 } from "../state/service_state.ts";
 import { isSameService, readSiteHolders } from "./site_claims.ts";
 
@@ -160,17 +169,45 @@ export async function missingFrontWarnings(
   const { all, isComplete } = await readFronts(sources);
   const others = all.filter(({ service }) => !isSameService(service.ref, ref));
   if (!isComplete || others.some(({ instance }) => instance.want === "running")) return [];
-  const stopped = others.find(({ instance, service }) =>
-    instance.want === "stopped" && service.ref.namespace === ref.namespace
-  )?.service.ref;
-  return [problem("AGENT_NO_FRONT", {
+  const stopped = others.filter(({ instance }) => instance.want === "stopped");
+  return [noFrontProblem(ref, stopped.map(({ service }) => service.ref))];
+}
+
+/** Names a stopped front only if it is in the namespace of the service with the sites. */
+export function noFrontProblem(ref: ServiceRef, stoppedFronts: readonly ServiceRef[]): Problem {
+  const stopped = stoppedFronts.find(({ namespace }) => namespace === ref.namespace);
+  return problem("AGENT_NO_FRONT", {
     severity: "warning",
     what: "The service's sites are not served yet",
     why: "No front runs in this cluster",
     fix: stopped
       ? `Start the front: khutulun service start ${formatServiceRef(stopped)}`
       : "Deploy a front: khutulun service deploy front library/front",
-  })];
+  });
+}
+
+/** Returns the sites that have a ready replica. The status of the replicas explains the other sites. */
+export function runningSites(state: ServiceState): string[] {
+  const clout = state.graph?.spec.clout;
+  const sites = sitesIn(clout);
+  if (sites.length === 0) return [];
+  const used = new Set(
+    state.instances.filter((each) =>
+      each.want === "running" && servingPhaseOf(state, each) === "ready"
+    )
+      .flatMap(({ vertex }) =>
+        clout!.vertexes.get(vertex)?.edges.map(({ target }) => target) ?? []
+      ),
+  );
+  return sites.filter(({ ports }) => ports.some((each) => used.has(each))).map(formatSite);
+}
+
+/** Returns why a front still runs with its previous configuration, as after a rejected file or a failed reload. */
+export function updateFailureOf({ instance, service }: Front): string | undefined {
+  const status = observedHere(service, instance);
+  const isStale = phaseOf(service, instance) === "failed" && status?.code === "AGENT_STEP_FAILED" &&
+    status.attributes.pid !== undefined;
+  return isStale ? status.why : undefined;
 }
 
 function vertexesWithSites(clout: Clout): Set<string> {

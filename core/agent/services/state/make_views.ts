@@ -1,4 +1,3 @@
-import type { ServicePhase } from "../../../base/mod.ts";
 import {
   formatRequester,
   type Instance,
@@ -19,11 +18,11 @@ import {
   serviceProgress,
   type ServiceState,
 } from "./service_state.ts";
-import type { EachHostView, InstanceView, ServiceView, State } from "./views.ts";
-import { whyNotReady, whyServiceWaits } from "./why_not_ready.ts";
+import type { EachHostView, InstanceView, ServiceFacts, State } from "./views.ts";
+import { whyNotReady } from "./why_not_ready.ts";
 import { imageTraitOf } from "../../../plugin/mod.ts";
 
-export function viewService(state: ServiceState): ServiceView {
+export function describeService(state: ServiceState): ServiceFacts {
   const { done } = serviceProgress(state);
   const asked = state.asked?.spec;
   const stopped = state.instances.flatMap((each) => {
@@ -33,14 +32,13 @@ export function viewService(state: ServiceState): ServiceView {
   const wanted = state.instances.filter((each) => each.want !== "absent" && !each.surge);
   const held = viewHold(state);
   const eachHost = viewEachHost(state);
-  const why = whyServiceWaits(state) ?? describeHold(state);
+  const why = describeHold(state);
   const urls = asked?.deleting ? [] : siteUrlsIn(state.graph?.spec.clout);
   const { parent } = asked?.asked ?? {};
   return {
     ref: state.ref,
     template: asked ? asked.template.name : "",
     generation: state.graph?.generation ?? 0,
-    phase: serviceStatus(state),
     ready: wanted.filter((each) => phaseOf(state, each) === "ready").length,
     wanted: asked?.deleting ? done : wanted.length,
     changed: asked?.asked.at ?? "",
@@ -65,16 +63,6 @@ export function viewEachHost(state: ServiceState): EachHostView[] {
     const ready = replicas.filter((each) => phaseOf(state, each) === "ready").length;
     return { node, ready, wanted: replicas.length };
   });
-}
-
-/** Returns a service's phase, or `stopped` if all of its programs were stopped. */
-export function serviceStatus(state: ServiceState): ServicePhase {
-  const { phase } = serviceProgress(state);
-  const programs = state.instances.filter(({ want, vertex }) =>
-    want !== "absent" && isProgram(state.graph?.spec.clout.vertexes.get(vertex))
-  );
-  const isStopped = programs.length > 0 && programs.every(({ want }) => want === "stopped");
-  return phase === "ready" && isStopped ? "stopped" : phase;
 }
 
 /** Returns the views of a service's instances in id order, without removed instances. */

@@ -1,11 +1,12 @@
-import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
+import { formatServiceRef, mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
 import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
-import { activeUsesOf } from "../items/broken_connections.ts";
+import { dependenciesOf } from "../status/dependencies.ts";
+import { ownStatusOf } from "../status/own_status.ts";
 import { isEarlierBoot } from "./current_status.ts";
 import type { CachedSummary, ServiceSummary, SummaryCache } from "./summary_cache.ts";
-import { viewService } from "./make_views.ts";
+import { describeService } from "./make_views.ts";
 import { metricsPorts } from "./metrics_ports.ts";
 import {
   awayAmong,
@@ -45,6 +46,18 @@ export class ServiceSummaries {
   async all(namespace?: string): Promise<ServiceSummary[]> {
     const known = await (this.#summaries ??= this.cache.read());
     const refs = await this.store.services(namespace);
+    if (namespace === undefined) {
+      const keys = new Set(refs.map(formatServiceRef));
+      for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
+    }
+    const found = await this.of(refs);
+    await this.#persist(known);
+    return found;
+  }
+
+  /** Returns the summaries of the given services that exist. */
+  async of(refs: readonly ServiceRef[]): Promise<ServiceSummary[]> {
+    const known = await (this.#summaries ??= this.cache.read());
     // Take the stamps before reading the documents, so that a concurrent write invalidates the summary.
     const stamps = await this.store.stamps(refs);
     const found = refs.map((ref, index) => {
@@ -58,11 +71,6 @@ export class ServiceSummaries {
       const [state] = await readServiceStates(this.store, [ref], this.presence);
       return state && this.#summarize(known, state, stamp);
     });
-    if (namespace === undefined) {
-      const keys = new Set(refs.map(formatServiceRef));
-      for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
-    }
-    await this.#persist(known);
     const fresh = read.values();
     return found.flatMap(({ summary }) => summary ?? fresh.next().value ?? []);
   }
@@ -133,19 +141,19 @@ export class ServiceSummaries {
   }
 }
 
-function summaryOf(state: ServiceState): ServiceSummary {
+export function summaryOf(state: ServiceState): ServiceSummary {
   const { graph, instances } = state;
   const hosts = usageByHost(graph?.spec.clout, instances, (each) => isRemoved(state, each));
   const metrics = metricsPorts(state);
   const certificates = certificatesIn(graph?.spec.clout);
-  const uses = activeUsesOf(state);
   return {
-    view: viewService(state),
+    view: describeService(state),
+    own: ownStatusOf(state),
     hosts,
     standing: serviceHealthOf(state),
     ...(metrics.length > 0 && { metrics }),
     ...(certificates.length > 0 && { certificates }),
-    ...(uses.length > 0 && { uses }),
+    ...dependenciesOf(state),
   };
 }
 

@@ -5,10 +5,9 @@ import { jsonToClout } from "../../../clout/mod.ts";
 import type { Files } from "../../../ports/mod.ts";
 import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";
 import { openStore, type Store } from "../../../store/mod.ts";
-import { viewService } from "./make_views.ts";
 import { readServiceStates } from "./service_state.ts";
 import { type CachedSummary, SummaryCache } from "./summary_cache.ts";
-import { ServiceSummaries } from "./summaries.ts";
+import { ServiceSummaries, summaryOf } from "./summaries.ts";
 
 const clout = jsonToClout({ format: 1, policies: [], outputs: {}, vertexes: [] });
 const refOf = (service: string) => ({ namespace: "default", service });
@@ -78,7 +77,7 @@ Deno.test("all() rereads only the services that have changed", async () => {
     assert.ok(listing <= 8, `${listing} looks for names and stamps`);
     await observe(store, "s7", "ready");
     assert.equal(
-      (await list.all()).find(({ view }) => view.ref.service === "s7")?.view.phase,
+      (await list.all()).find(({ view }) => view.ref.service === "s7")?.own.phase,
       "ready",
     );
     assert.ok(counted.reads - before <= 30, "one service was read again");
@@ -126,11 +125,11 @@ Deno.test("all() immediately reflects that a host is down", async () => {
     await ask(store, "shop", "noon");
     await observe(store, "shop", "ready");
     await state.clock.sleep(20_000);
-    assert.equal((await list.all())[0].view.phase, "ready");
+    assert.equal((await list.all())[0].own.phase, "ready");
     isDead = true;
-    assert.equal((await list.all())[0].view.phase, "degraded");
+    assert.equal((await list.all())[0].own.phase, "degraded");
     isDead = false;
-    assert.equal((await list.all())[0].view.phase, "ready");
+    assert.equal((await list.all())[0].own.phase, "ready");
   })());
 });
 
@@ -161,7 +160,7 @@ Deno.test("all() matches a full read after any sequence of writes", async () => 
             await other.removeService(ref, await other.graph(ref).listed());
           } else await state.clock.sleep(each.ms);
           const fresh = await readServiceStates(store, await store.services(), everybody);
-          assert.deepEqual((await list.all()).map(({ view }) => view), fresh.map(viewService));
+          assert.deepEqual(await list.all(), fresh.map(summaryOf));
         }
       })());
     }),

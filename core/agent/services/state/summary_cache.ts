@@ -1,10 +1,11 @@
 import type { NamedCertificate, ServiceHostUsage } from "../../../plan/mod.ts";
 import type { Files } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
-import type { ExternalUse } from "../items/external_nodes.ts";
+import type { Dependencies } from "../status/dependencies.ts";
+import type { ServiceStatus } from "../status/service_cause.ts";
 import type { MetricsPort } from "./metrics_ports.ts";
 import type { ServiceHealth } from "./service_health.ts";
-import type { ServiceView } from "./views.ts";
+import type { ServiceFacts } from "./views.ts";
 
 /** A cached service summary, with the data that is needed to invalidate it. */
 export interface CachedSummary {
@@ -19,7 +20,7 @@ export interface CachedSummary {
 }
 
 /** Increment this when the summary format changes, because all agents that run from a checkout have the same version. */
-const formatVersion = 6;
+const formatVersion = 7;
 
 /**
  * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that
@@ -67,12 +68,12 @@ export class SummaryCache {
 }
 
 /** The facts about a service that service lists and cluster totals need. */
-export interface ServiceSummary {
-  readonly view: ServiceView;
+export interface ServiceSummary extends Dependencies {
+  readonly view: ServiceFacts;
+  /** See `ownStatusOf`. */
+  readonly own: ServiceStatus;
   readonly hosts: readonly ServiceHostUsage[];
   readonly standing: ServiceHealth;
   readonly metrics?: readonly MetricsPort[];
   readonly certificates?: readonly NamedCertificate[];
-  /** The nodes and accounts of other services that running instances use. */
-  readonly uses?: readonly ExternalUse[];
 }

@@ -7,6 +7,7 @@ import {
   serviceRef,
   texts,
 } from "../../runtime/api/schemas.ts";
+import { serviceCause } from "../status/service_cause.ts";
 
 export const serviceFields = {
   ref: serviceRef,
@@ -28,11 +29,14 @@ export const serviceFields = {
   held: z.strictObject({ canaries: texts, waiting: texts }).optional(),
   /** The reason that the service is not ready. */
   why: z.string().optional(),
+  causes: z.array(serviceCause).optional(),
 };
 
 export const serviceView = z.strictObject(serviceFields)
   .meta({ id: "Service" });
 export type ServiceView = Infer<typeof serviceView>;
+/** A view without the status, which `viewService` adds. `why` describes only a held update. */
+export type ServiceFacts = Omit<ServiceView, "phase" | "causes">;
 
 export const failureParts = {
   reason: z.string().optional(),

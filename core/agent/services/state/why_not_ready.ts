@@ -1,4 +1,3 @@
-import type { InstancePhase } from "../../../base/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import { observedItem, phaseOf, type ServiceState } from "./service_state.ts";
 
@@ -9,21 +8,6 @@ export function whyNotReady(state: ServiceState, instance: Instance): string | u
   return hasData(state, instance)
     ? `${id} waits for host "${host}", which has its data and is down`
     : `Host "${host}" is down`;
-}
-
-/** Returns one line on why a service is not ready. Prefers failed instances, then lost ones, then degraded ones. */
-export function whyServiceWaits(state: ServiceState): string | undefined {
-  const open = state.instances.filter((each) =>
-    each.want === "running" && phaseOf(state, each) !== "ready"
-  );
-  const inPhase = (phase: InstancePhase) => open.filter((each) => phaseOf(state, each) === phase);
-  const lost = inPhase("lost");
-  // A lost instance with data is more informative than its lost ports.
-  const byData = [...lost.filter((each) => hasData(state, each)), ...lost];
-  const reasons = [...inPhase("failed"), ...byData, ...inPhase("degraded")]
-    .map((each) => whyNotReady(state, each));
-  // A last sentence with a colon introduces the omitted lines.
-  return reasons.find((each) => each !== undefined)?.split("\n")[0].replace(/\. [^.]*:$/, "");
 }
 
 /** Whether an instance has data on its host. */

@@ -134,6 +134,7 @@ function formatDetail(env: CliEnvironment, detail: ServiceDetail, isWide: boolea
     `${style ? paint(style, detail.phase) : detail.phase}, `,
     `${detail.ready} of ${detail.wanted} instances ready, generation ${detail.generation}\n`,
     `from template ${detail.template}\n`,
+    ...(detail.causes ?? []).map(({ title, why }) => `${title}${why ? `. ${why}` : ""}\n`),
     ...(detail.parent
       ? [`child service of ${detail.parent.service}, deployed by ${detail.parent.by}\n`]
       : []),

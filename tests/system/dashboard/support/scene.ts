@@ -7,7 +7,7 @@ import type {
   State,
 } from "../../../../core/api/mod.ts";
 import type { DoctorFinding } from "../../../../core/api/mod.ts";
-import type { Json, Problem, InstancePhase } from "../../../../core/base/mod.ts";
+import type { Json, Problem } from "../../../../core/base/mod.ts";
 
 /** The fixed current time of all scenes. The dashboard computes ages from the agent's clock. */
 export const now = Date.parse("2026-12-24T03:07:12Z");
@@ -56,7 +56,7 @@ export interface Scene {
 /** The default time at which an instance entered its state. */
 export const defaultSince = minutesAgo(130);
 
-export const phases: Readonly<Record<State, InstancePhase>> = {
+export const phases: Readonly<Record<State, InstanceView["phase"]>> = {
   ready: "ready",
   waits: "starting",
   failed: "failed",

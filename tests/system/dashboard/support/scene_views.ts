@@ -59,7 +59,11 @@ function program(scene: Scene, service: SceneService, { node, spec, index, host 
 }
 
 function heldBy(service: SceneService, { node, spec, index, host }: Replica): InstanceView[] {
-  const held = (id: string, type: string, attributes: InstanceView["attributes"]) => ({
+  const held = (
+    id: string,
+    type: string,
+    attributes: InstanceView["attributes"],
+  ): InstanceView => ({
     ref: refOf(service),
     id: `${id}-${index}`,
     node: id,
@@ -67,7 +71,7 @@ function heldBy(service: SceneService, { node, spec, index, host }: Replica): In
     host,
     want: "running",
     phase: "ready",
-    state: "ready" as const,
+    state: "ready",
     since: defaultSince,
     plugin: "tcp",
     claims: [],

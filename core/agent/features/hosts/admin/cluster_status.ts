@@ -32,7 +32,7 @@ export async function buildClusterStatus(
     );
   const identityNotes = identities.map(({ message, fix }) => `${message}. ${fix}`);
   const stopped = services.flatMap(describeStopped);
-  const held = services.filter(({ phase }) => phase === "held").map(({ ref }) =>
+  const held = services.filter(({ held }) => held).map(({ ref }) =>
     `The update of service "${formatServiceRef(ref)}" is held`
   );
   const notes = [
@@ -59,7 +59,7 @@ export async function buildClusterStatus(
     hosts.every(({ liveness }) => liveness === "alive") &&
     services.every(isHealthy) &&
     identities.every(({ status }) => status !== "failed") &&
-    !causes.some(({ kind }) => ["data", "disk", "heal", "site"].includes(kind));
+    causes.every(({ isWarning }) => isWarning);
   return {
     ...{ id, name, mode, created },
     phase: isReady ? "ready" : "degraded",

@@ -78,7 +78,7 @@ async function eachHostServices(
   { store, summaries }: EngineContext,
 ): Promise<readonly ServiceRef[]> {
   const all = await summaries.all().catch(ignoreUnlessUnreachable);
-  return all?.filter(({ view: { phase, eachHost } }) => eachHost && phase !== "deleting")
+  return all?.filter(({ own: { phase }, view: { eachHost } }) => eachHost && phase !== "deleting")
     .map(({ view }) => view.ref) ?? await store.services();
 }
 

@@ -21,7 +21,9 @@ Deno.test("an each_host service that does not fit on this host is replanned with
     host: "alpha",
     options: { hostName: "alpha" },
     store: { graph: () => ({ listed: () => Promise.resolve({ spec: { clout, instances: [] } }) }) },
-    summaries: { all: () => Promise.resolve([{ view: { ref, phase: "ready", eachHost: [{}] } }]) },
+    summaries: {
+      all: () => Promise.resolve([{ view: { ref, eachHost: [{}] }, own: { phase: "ready" } }]),
+    },
   } as unknown as EngineContext;
   const minutes: number[] = [];
   const replicas = new EachHostReplicas(context, {

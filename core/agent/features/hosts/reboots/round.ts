@@ -27,12 +27,12 @@ export function hostsNearTurn(round: RebootSpec): string[] {
 export async function findUnhealthy(
   { membership, store, summaries }: EngineContext,
 ): Promise<string[]> {
-  const services = (await summaries.all()).map(({ view }) => view)
-    .filter(({ phase }) => phase !== "ready" && phase !== "stopped");
+  const services = (await summaries.all())
+    .filter(({ own: { phase } }) => phase !== "ready" && phase !== "stopped");
   const hosts = (await store.hosts()).filter((id) => membership.liveness(id) !== "alive");
   return [
     ...hosts.map((id) => `host ${id}`),
-    ...services.map(({ ref }) => `service ${formatServiceRef(ref)}`),
+    ...services.map(({ view: { ref } }) => `service ${formatServiceRef(ref)}`),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** Reports the clients that have copied an account's password, for `secret set`, `secret show` and `why`. */
+/** Reports the clients that have copied an account's password, for `secret set` and `secret show`. */
 import {
   coversNamespace,
   formatServiceRef,
@@ -9,7 +9,6 @@ import { offeredAccounts } from "../../../../plan/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
 import { comparePasswords } from "../../../engine/deploy/accounts.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import type { StatusNotes } from "../../../engine/feature.ts";
 import { readConsumerServices } from "../../../services/items/find_callers.ts";
 import { possibleReferrers, secretKey } from "../../../services/references/find_referrers.ts";
 import { allAlive, type ServiceState } from "../../../services/state/service_state.ts";
@@ -72,20 +71,4 @@ async function findClients(
     }
   }
   return bySecret;
-}
-
-/** Returns the notes for `why` if a server's password has changed since the client's last deploy. */
-export async function outdatedPasswordNotes(
-  context: Context,
-  { graph, ref }: ServiceState,
-): Promise<StatusNotes> {
-  const passwords = await comparePasswords(context, ref, graph?.spec.clout);
-  const fix = `khutulun service deploy ${formatServiceRef(ref)}`;
-  const lines = passwords.filter(({ isOutdated }) => isOutdated).map(({ account, server }) =>
-    `The account "${account}" of service "${formatServiceRef(server)}" has a new password. ` +
-    `To copy it: ${fix}`
-  );
-  return lines.length > 0
-    ? { lines, fix, caveat: "its copy of a password is outdated" }
-    : { lines };
 }

@@ -45,7 +45,7 @@ export class EventSummaryHandler {
   async #ready(namespace: string | undefined): Promise<ReadonlySet<string>> {
     const all = await this.context.summaries.all(namespace);
     return new Set(
-      all.filter(({ view }) => view.phase === "ready" || view.phase === "stopped")
+      all.filter(({ own }) => own.phase === "ready" || own.phase === "stopped")
         .map(({ view }) => formatServiceRef(view.ref)),
     );
   }

@@ -5,22 +5,15 @@ import {
   message,
   messageOf,
   type Problem,
-  type ServicePhase,
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { competingWriters } from "../../../../mesh/mod.ts";
-import {
-  type Instance,
-  isAbout,
-  isProgram,
-  partsOfInstanceId,
-  stoppedBy,
-} from "../../../../plan/mod.ts";
+import { type Instance, isAbout, partsOfInstanceId, stoppedBy } from "../../../../plan/mod.ts";
 import type { ObservedItem, StateEvent } from "../../../../store/mod.ts";
 import { directorySetting } from "../../../services/state/ephemeral_volumes.ts";
 import { failurePartsOf } from "../../../services/state/failure_parts.ts";
 import { describeHold } from "../../../services/state/held_update.ts";
-import { serviceStatus, viewEachHost } from "../../../services/state/make_views.ts";
+import { viewEachHost } from "../../../services/state/make_views.ts";
 import { noticesOf } from "../../../services/state/notices.ts";
 import { rolledBackProblem } from "../../../services/state/rolled_back.ts";
 import { secretsOf } from "../../../services/state/secrets_read.ts";
@@ -31,11 +24,14 @@ import {
   isRemoved,
   observedItem,
   phaseOf,
+  serviceProgress,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import { valueToJson } from "../../../services/state/values.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
+import { ownStatusOf } from "../../../services/status/own_status.ts";
+import type { ServiceStatus } from "../../../services/status/service_cause.ts";
 import { type Chain, traceCauses } from "./causes.ts";
 import type { DataNotes } from "./data_notes.ts";
 import {
@@ -58,11 +54,11 @@ export function explain(
   /** The service's placement failures. */
   refused: readonly Problem[] = [],
   data: DataNotes = { isMissed: false, lines: [] },
-  /** See `StatusNotes.caveat`. */
-  caveat?: string,
+  /** The status of a subject that is a service. */
+  status: ServiceStatus = ownStatusOf(subject.state),
 ): ExplanationDraft {
   const explained = subject.kind === "service"
-    ? explainService(subject.state, events, data, caveat)
+    ? explainService(subject.state, events, data, status)
     : explainInstance(subject, events);
   const { isLost = false, ...rest } = explained;
   const failures = refused.filter((each) =>
@@ -220,16 +216,16 @@ function explainService(
   state: ServiceState,
   events: readonly StateEvent[],
   data: DataNotes,
-  caveat: string | undefined,
+  status: ServiceStatus,
 ): ExplanationDraft & { readonly isLost?: boolean } {
-  const phase = serviceStatus(state);
+  const { phase } = status;
   const subject = formatServiceRef(state.ref);
   const wiring = state.graph ? wire(state.graph.spec.clout, state.instances) : emptyWiring;
   const unsettled = state.instances.filter((each) =>
     (!isAsWanted(state, each) || isOnTrial(state, each)) && !isLeftBehind(state, each)
   );
   const hold = describeHold(state);
-  if (phase === "held") {
+  if (serviceProgress(state).phase === "held") {
     const fix = `To finish the update: khutulun service deploy ${subject} --continue. ` +
       `To undo it: khutulun service rollback ${subject}`;
     return { subject, phase, lines: [hold!], fix, events };
@@ -246,8 +242,8 @@ function explainService(
       ? `The deploy of service "${subject}" was interrupted before anything started`
       : phase === "working"
       ? `All instances of "${subject}" are in their desired state, but ${describeBusyHosts(state)}`
-      : caveat !== undefined
-      ? `Service "${subject}" runs, but ${caveat}`
+      : phase === "degraded"
+      ? `Service "${subject}" runs, but does not work as intended`
       : data.isMissed
       ? `Service "${subject}" is ready, but does not use all of its data`
       : `Service "${subject}" is up to date: ${
@@ -292,26 +288,13 @@ function explainService(
   const before = rolledBack ? [rolledBackProblem(state.ref, rolledBack).what] : [];
   return {
     subject,
-    phase: phase === "ready" ? phaseWithExits(state) : phase,
+    phase,
     ...failureFields(state, unsettled[worst], chains[worst]),
     lines: [...before, head, ...lines, ...hold ? [hold] : []],
     ...(fix && { fix }),
     events,
     isLost,
   };
-}
-
-/**
- * Returns the phase for the headline of a settled service whose programs may have exited or been stopped by hand. Such a
- * service counts as ready elsewhere, because Khutulun does not restart the programs and a deploy must not wait for them.
- */
-function phaseWithExits(state: ServiceState): ServicePhase {
-  const programs = state.instances.filter(({ want, vertex }) =>
-    want === "running" && isProgram(state.graph?.spec.clout.vertexes.get(vertex))
-  );
-  const exited = programs.filter((each) => phaseOf(state, each) === "stopped");
-  if (exited.length === 0) return "ready";
-  return exited.length === programs.length ? "stopped" : "degraded";
 }
 
 /**

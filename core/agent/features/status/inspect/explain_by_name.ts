@@ -1,11 +1,21 @@
 /** The entry point of `why`. This folder also implements `doctor`, logs, exec, event queries and deploy progress. */
-import { messageOf, type Problem, Redactor, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  messageOf,
+  type Problem,
+  Redactor,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import { isAbout, resolvePart } from "../../../../plan/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
+import { readServiceStatus } from "../../../engine/status/service_status.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import { activeUsesOf, findBrokenConnections } from "../../../services/items/broken_connections.ts";
 import type { ExternalNodes } from "../../../services/items/built_item.ts";
+import { checkSites } from "../../../services/sites/check_sites.ts";
+import { frontWarnings } from "../../../services/sites/front_warnings.ts";
 import { explainOutdatedSecrets } from "../../../services/state/outdated_secrets.ts";
 import { readServices } from "../../../services/state/read_services.ts";
 import { readSecretInputs } from "../../../services/state/secret_inputs.ts";
@@ -14,11 +24,18 @@ import {
   readServiceStates,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import {
+  causeOf,
+  describeCause,
+  isTraced,
+  mainCause,
+  type ServiceStatus,
+} from "../../../services/status/service_cause.ts";
 import type { DataView } from "../../data/moves/requests.ts";
-import { explainExternalConnection, viewExternalConnections } from "./external_connections.ts";
 import { dataNotes } from "./data_notes.ts";
 import { describeProblem, explain, explainPlacementFailure } from "./explain.ts";
 import { explainConnection, findConnection } from "./explain_connection.ts";
+import { explainExternalConnection, viewExternalConnections } from "./external_connections.ts";
 import { findSubject, type Subject } from "./find_subject.ts";
 import { mergeDuplicateEvents } from "./merge_events.ts";
 import { renderExplanation } from "./render_explanation.ts";
@@ -39,7 +56,7 @@ interface Sources {
 
 /** Implements `why`: explains the service, instance or connection with the given name. */
 export async function explainByName(
-  context: MembersContext,
+  context: EngineContext,
   name: string,
   namespace: string,
   sources: Sources,
@@ -50,7 +67,7 @@ export async function explainByName(
 }
 
 async function explainAmong(
-  context: MembersContext,
+  context: EngineContext,
   name: string,
   states: readonly ServiceState[],
   { placementFailures, data, externalNodes, features }: Sources,
@@ -77,22 +94,31 @@ async function explainAmong(
     ? await placementFailures(ref)
     : [];
   const notes = dataNotes(subject.state, await data(subject.state), item);
-  const added = subject.kind === "service"
-    ? await new HookChain([connectionNotes(context), ...features]).run("why", subject.state)
-    : [];
-  const caveat = added.find((each) => each.caveat)?.caveat;
-  const base = explain(subject, events, placementFailure, notes, caveat);
+  const checked = subject.kind === "service"
+    ? await checkedStatus(context, subject.state)
+    : undefined;
+  const added = checked ? await new HookChain(features).run("why", subject.state) : [];
+  const base = explain(subject, events, placementFailure, notes, checked?.status);
+  const causes = checked?.status.causes.filter((each) => !isTraced(each)) ?? [];
   const secrets = await explainOutdatedSecrets(subject.state, context.store, item);
-  const fix = added.find((each) => each.preferredFix)?.preferredFix ?? base.fix ??
-    added.find((each) => each.fix)?.fix ?? secrets.fix;
-  const lines = [...base.lines, ...secrets.lines, ...added.flatMap((each) => each.lines)];
+  const main = checked && mainCause(checked.status);
+  const fix = added.find((each) => each.preferredFix)?.preferredFix ??
+    (main && messageOf(main, "fix")) ?? base.fix ??
+    added.find((each) => each.fix)?.fix ?? secrets.fix ??
+    (causes[0] && messageOf(causes[0], "fix"));
+  const lines = [
+    ...base.lines,
+    ...causes.map(describeCause),
+    ...secrets.lines,
+    ...checked?.lines ?? [],
+    ...added.flatMap((each) => each.lines),
+  ];
   const others = await externalNodes(subject.state);
   const waitsFor = [...base.waitsFor ?? [], ...externalDependencies(subject, others)];
   const { problems } = others;
   const missing = problems.filter((each) => concerns(each, subject));
   const explained = {
     ...base,
-    ...(base.phase === "ready" && added.some((each) => each.isDegraded) && { phase: "degraded" }),
     lines,
     ...(fix !== undefined && { fix }),
     ...(waitsFor.length > 0 && { waitsFor }),
@@ -109,18 +135,16 @@ async function explainAmong(
   return renderExplanation(all, subject.state);
 }
 
-/** Degrades a service whose account or server is gone. `Sources.externalNodes` provides the cause and the fix. */
-function connectionNotes({ store }: MembersContext): StatusSource {
-  return {
-    async why(state) {
-      const [broken] = await findBrokenConnections(store, [{
-        ref: state.ref,
-        uses: activeUsesOf(state),
-      }]);
-      const caveat = "a connection to another service is broken";
-      return { lines: [], ...(broken && { isDegraded: true, caveat }) };
-    },
-  };
+/** Returns a service's status after a current check of its sites, with the lines about checks that had no result. */
+async function checkedStatus(
+  context: EngineContext,
+  state: ServiceState,
+): Promise<{ readonly status: ServiceStatus; readonly lines: readonly Message[] }> {
+  const { failure, unknown } = await checkSites(context, state);
+  const checked = failure && [causeOf("site", formatServiceRef(state.ref), failure)];
+  const { status } = await readServiceStatus(context, state, checked);
+  const warnings = [...unknown, ...await frontWarnings(context, state)];
+  return { status, lines: warnings.map(describeProblem) };
 }
 
 /** Returns the instances of other services that an unready instance depends on and that are not ready either. */

@@ -10,6 +10,7 @@ import {
 } from "../../../../base/mod.ts";
 import { type Instance, readUpdateRules, scheduleOf } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
+import { readServiceStatus } from "../../../engine/status/service_status.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../../services/state/rolled_back.ts";
@@ -30,11 +31,11 @@ import { blockedInstances } from "../../../services/state/blocked_instances.ts";
 import { describeHold } from "../../../services/state/held_update.ts";
 import { statusDelayMs } from "../../../services/state/local_state.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
+import { describeCause, mainCause } from "../../../services/status/service_cause.ts";
 import { awaitSites } from "./await_sites.ts";
 import { ReleaseRows } from "./release_rows.ts";
 import { remoteFingerprints, remoteProgress } from "./remote_progress.ts";
 import { supersededProblem } from "./superseded.ts";
-import { serviceStatus } from "../../../services/state/make_views.ts";
 
 /** Progress on other hosts is polled from shared storage. Local progress arrives immediately through the bus. */
 const pollIntervalMs = 2_000;
@@ -84,16 +85,32 @@ export async function* follow(
         yield { ...progress, kind: "phase", message: each.what, problem: each };
       }
     }
-    if (progress.kind === "settled" && serviceStatus(state) === "stopped") {
-      return yield { ...progress, phase: "stopped", message: "The service is stopped" };
-    }
-    const end = progress.kind === "settled" && progress.phase !== "held"
-      ? yield* awaitSites(context, state, progress, signal)
+    const end = progress.kind === "settled"
+      ? yield* settle(context, state, progress, signal)
       : progress;
     yield end.problem && isCompose(state.asked?.spec.template)
       ? { ...end, problem: problemInComposeTerms(end.problem) }
       : end;
   }
+}
+
+/** Waits for the sites, and adds the service's status to the last event. No other cause fails a change, because the change is complete. */
+async function* settle(
+  context: EngineContext,
+  state: ServiceState,
+  settled: Progress,
+  signal: AbortSignal,
+): AsyncGenerator<Progress, Progress> {
+  if (state.graph === undefined || settled.phase === "held") return settled;
+  const end = yield* awaitSites(context, state, settled, signal);
+  if (end.kind === "failed") return end;
+  const { own, status } = await readServiceStatus(context, state, []);
+  const { phase } = status;
+  if (phase === "stopped") return { ...end, phase, message: "The service is stopped" };
+  if (phase !== "degraded") return end;
+  // The message of an incomplete change already names the instances.
+  const text = own.phase === "ready" ? String(describeCause(mainCause(status)!)) : end.message;
+  return { ...end, phase, message: text };
 }
 
 async function rowsProgress(

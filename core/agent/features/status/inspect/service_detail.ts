@@ -8,13 +8,12 @@ import {
   theTemplate,
 } from "../../../../base/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
+import { readServiceStatus, viewService } from "../../../engine/status/service_status.ts";
 import { askOwned } from "../../../runtime/members/owned_resources.ts";
 import type { OwnedWanted } from "../../../runtime/members/peers.ts";
-import { activeUsesOf } from "../../../services/items/broken_connections.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { checkFilters } from "../../../services/items/run_time_filters.ts";
-import { viewsWithDependencies } from "../../../services/state/dependency_phases.ts";
-import { viewInstances, viewService } from "../../../services/state/make_views.ts";
+import { viewInstances } from "../../../services/state/make_views.ts";
 import {
   hideSecretInputs,
   inputRedactor,
@@ -39,10 +38,8 @@ export async function showService(context: EngineContext, ref: ServiceRef): Prom
     history.push({ generation, at, by });
   }
   const { outputs, waiting, problems } = await outputsOf(context, state);
-  const summary = { view: viewService(state), uses: activeUsesOf(state) };
-  const [view] = await viewsWithDependencies(context, [summary]);
   return await hideSecretInputs(store, state, {
-    ...view,
+    ...viewService(await readServiceStatus(context, state)),
     inputs: maskInputs(state.asked?.spec.inputs ?? {}, secretInputsOf(state)),
     outputs,
     ...(Object.keys(waiting).length > 0 ? { waitingOutputs: waiting } : {}),

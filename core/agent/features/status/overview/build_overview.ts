@@ -1,16 +1,16 @@
 import { defaultNamespace } from "../../../../base/mod.ts";
+import type { ServiceWithStatus } from "../../../engine/status/service_status.ts";
 import type {
   ClusterOverview,
   OverviewHost,
   OverviewReplicas,
   OverviewService,
 } from "../../../services/overview/views.ts";
-import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
 import type { State } from "../../../services/state/views.ts";
 
 /** Builds the overview's rows: failed services first, then waiting services, each ordered by most recent change. */
 export function buildOverview(
-  summaries: readonly ServiceSummary[],
+  summaries: readonly ServiceWithStatus[],
   hosts: readonly OverviewHost[],
 ): Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "services"> {
   const hostIndexes = new Map(hosts.map(({ name, id = name }, index) => [id, index]));
@@ -29,13 +29,13 @@ export function buildOverview(
   return { ready, wanted: ready + count("waits") + count("failed"), hosts, services };
 }
 
-function severityOf({ view: { phase }, standing: { copies } }: ServiceSummary): number {
+function severityOf({ status: { phase }, standing: { copies } }: ServiceWithStatus): number {
   if (copies.failed || phase === "failed") return 2;
   return copies.waits || phase !== "ready" && phase !== "stopped" ? 1 : 0;
 }
 
 function rowOf(
-  { view: { ref, phase }, standing: { copies } }: ServiceSummary,
+  { view: { ref }, status: { phase }, standing: { copies } }: ServiceWithStatus,
   hostIndexes: ReadonlyMap<string, number>,
 ): OverviewService {
   const placed = Object.entries(copies).map(([state, nodes]): [string, OverviewReplicas] => [

@@ -1,17 +1,19 @@
 import assert from "node:assert/strict";
 import { largeCluster } from "../../../../../tests/support/fixtures/large_cluster.ts";
+import type { ServiceWithStatus } from "../../../engine/status/service_status.ts";
 import { findCauses } from "../../../services/overview/find_causes.ts";
-import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
 import { buildOverview } from "./build_overview.ts";
 
 function summary(
   service: string,
-  copies: ServiceSummary["standing"]["copies"],
+  copies: ServiceWithStatus["standing"]["copies"],
   { phase = "ready", changed = "noon", namespace = "default" } = {},
-): ServiceSummary {
-  const view = { ref: { namespace, service }, template: "t", generation: 1, phase, changed };
+): ServiceWithStatus {
+  const view = { ref: { namespace, service }, template: "t", generation: 1, changed };
   return {
     view: { ...view, ready: 0, wanted: 0 },
+    own: { phase, causes: [] },
+    status: { phase, causes: [] },
     hosts: [],
     standing: { copies, troubles: [] },
   };

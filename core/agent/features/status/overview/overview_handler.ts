@@ -1,22 +1,23 @@
 /** The cluster overview: all hosts, services and root causes. The dashboard, metrics and alerts read it. */
 import { formatServiceRef, mapConcurrently, type Problem, sameJson } from "../../../../base/mod.ts";
 import { type FailureSpec, skipDamaged } from "../../../../store/mod.ts";
+import {
+  readServiceStatuses,
+  type ServiceWithStatus,
+  type StatusContext,
+} from "../../../engine/status/service_status.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 import type { HostFacts } from "../../../services/overview/cause.ts";
 import { type FailureCause, failuresAsCauses } from "../../../services/overview/failures.ts";
 import { findCauses, type Symptoms } from "../../../services/overview/find_causes.ts";
 import type { CauseView, ClusterOverview, OverviewHost } from "../../../services/overview/views.ts";
-import { withDependencyPhases } from "../../../services/state/dependency_phases.ts";
 import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
-import type { ServiceSummaries } from "../../../services/state/summaries.ts";
 import { buildOverview } from "./build_overview.ts";
-import { type CheckedSummary, connectionCauses } from "./connection_causes.ts";
 import { type FindPlacementFailures, PlacementFailureCache } from "./placement_failures.ts";
+import { viewServiceCauses } from "./service_causes.ts";
 
-interface OverviewContext extends AgentContext {
-  readonly summaries: Pick<ServiceSummaries, "all">;
-}
+type OverviewContext = AgentContext & StatusContext;
 
 export interface OverviewOptions {
   /** Runs work that needs shared storage, and rejects if storage is unreachable. */
@@ -35,7 +36,7 @@ type CachedOverview = Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "serv
 
 interface OverviewInputs {
   readonly hosts: readonly OverviewHost[];
-  readonly services: readonly ServiceSummary[];
+  readonly services: readonly ServiceWithStatus[];
   readonly unwritten: Problem | undefined;
 }
 
@@ -93,19 +94,18 @@ export class OverviewHandler {
   }
 
   async #build(): Promise<Snapshot> {
-    const [hosts, services] = await Promise.all([this.#hosts(), this.#services()]);
+    const [hosts, all] = await Promise.all([this.#hosts(), this.context.summaries.all()]);
+    const services = await readServiceStatuses(this.context, all);
     const facts = { hosts, services, unwritten: this.parts.unwritten() };
     const same = this.#last && isSame(this.#last.facts, facts) ? this.#last : undefined;
     const symptoms = same?.symptoms ?? await this.#symptomsOf(facts);
-    const overview = same
-      ? { ...same.overview, hosts }
-      : { ...buildOverview(services, hosts), causes: findCauses(symptoms) };
+    const overview = same ? { ...same.overview, hosts } : {
+      ...buildOverview(services, hosts),
+      causes: [...findCauses(symptoms), ...viewServiceCauses(services, hosts)],
+    };
     const live = hosts.filter(({ liveness }) => liveness === undefined || liveness === "suspect");
     const names = new Map(live.map(({ name, id = name }) => [id, name]));
-    const failures = [
-      ...await failuresAsCauses(this.context.store, names, this.parts.pressure?.()),
-      ...connectionCauses(services),
-    ];
+    const failures = await failuresAsCauses(this.context.store, names, this.parts.pressure?.());
     const withFailures = failures.length > 0
       ? {
         ...overview,
@@ -113,10 +113,6 @@ export class OverviewHandler {
       }
       : overview;
     return this.#last = { facts, symptoms, failures, overview, withFailures };
-  }
-
-  async #services(): Promise<CheckedSummary[]> {
-    return await withDependencyPhases(this.context, await this.context.summaries.all());
   }
 
   async #symptomsOf({ hosts, services, unwritten }: OverviewInputs): Promise<Symptoms> {
@@ -192,10 +188,11 @@ function overviewOf(
     services: symptoms.services.filter(({ ref }) => isVisible(ref)),
     refusals: symptoms.refusals?.filter(({ ref }) => isVisible(ref)),
   });
+  const services = facts.services.filter(({ view }) => isVisible(view.ref));
   return {
-    ...buildOverview(facts.services.filter(({ view }) => isVisible(view.ref)), facts.hosts),
+    ...buildOverview(services, facts.hosts),
     causes: withFailureCauses(
-      causes,
+      [...causes, ...viewServiceCauses(services, facts.hosts)],
       failures.flatMap((each) => isVisible(each) ? each.cause : each.forAll ?? []),
     ),
   };
@@ -204,19 +201,24 @@ function overviewOf(
 /** A lack of disk space or memory comes first, because it often explains the other causes. */
 function withFailureCauses(
   causes: readonly CauseView[],
-  failures: readonly CauseView[],
+  recorded: readonly CauseView[],
 ): CauseView[] {
+  // The status of a service includes the failures of its sites and paths.
+  const ids = new Set(causes.map(({ id }) => id));
+  const failures = recorded.filter(({ id }) => !ids.has(id));
   const isFirst = ({ kind }: CauseView): boolean => ["disk", "memory", "tasks"].includes(kind);
   return [...failures.filter(isFirst), ...causes, ...failures.filter((each) => !isFirst(each))];
 }
 
 /**
- * Whether only host load has changed. Summaries are compared by identity, because an unchanged service keeps its
- * summary object.
+ * Whether only host load has changed. Views are compared by identity, because an unchanged service keeps its
+ * summary.
  */
 function isSame(before: OverviewInputs, now: OverviewInputs): boolean {
   return before.services.length === now.services.length &&
-    before.services.every((each, at) => each === now.services[at]) &&
+    before.services.every(({ status, view }, at) =>
+      view === now.services[at].view && sameJson(status, now.services[at].status)
+    ) &&
     before.unwritten?.what === now.unwritten?.what &&
     sameJson(before.hosts.map(withoutLoad), now.hosts.map(withoutLoad));
 }

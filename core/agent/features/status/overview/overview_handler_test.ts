@@ -5,7 +5,8 @@ import { OverviewHandler, type OverviewOptions } from "./overview_handler.ts";
 
 const summary = (service: string) =>
   ({
-    view: { ref: { namespace: "default", service }, phase: "ready", changed: "" },
+    view: { ref: { namespace: "default", service }, changed: "" },
+    own: { phase: "ready", causes: [] },
     standing: { copies: { ready: { web: ["a"] } }, troubles: [] },
   }) as unknown as ServiceSummary;
 

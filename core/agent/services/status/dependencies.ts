@@ -1,0 +1,57 @@
+/** The part of a service's summary from which the causes between services are computed. */
+import type { Vertex } from "../../../clout/mod.ts";
+import { hasFronts, isOpenToServices, servesSites, targetsAllReplicas } from "../../../plan/mod.ts";
+import { type Availability, type ExternalUse, externalUsesIn } from "../items/external_nodes.ts";
+import { runningSites, updateFailureOf } from "../sites/fronts.ts";
+import { type ServiceState, servingPhaseOf } from "../state/service_state.ts";
+
+export interface Dependencies {
+  /** The nodes and accounts of other services that running instances use. */
+  readonly uses?: readonly ExternalUse[];
+  /** A site of the service has a ready replica. */
+  readonly needsFront?: true;
+  /** The nodes that other services may connect to, by name. */
+  readonly servers?: Readonly<Record<string, Availability>>;
+  /** Set if the service has a front. */
+  readonly front?: Availability;
+}
+
+export function dependenciesOf(state: ServiceState): Dependencies {
+  const clout = state.graph?.spec.clout;
+  if (clout === undefined) return {};
+  // A relationship to all replicas does not count: a proxy that many services share works with an empty list.
+  const uses = externalUsesIn(clout).filter((use) =>
+    state.instances.some(({ vertex, want }) =>
+      want === "running" &&
+      clout.vertexes.get(vertex)?.edges.some((edge) =>
+        edge.target === use.vertex && !targetsAllReplicas(edge)
+      )
+    )
+  );
+  const open = new Set(clout.vertexes.values().filter(isOpenToServices).map(({ name }) => name));
+  const servers = [...open].map((name) =>
+    [name, availabilityOf(state, (node) => node?.name === name)] as const
+  );
+  return {
+    ...(uses.length > 0 && { uses }),
+    ...(runningSites(state).length > 0 && { needsFront: true }),
+    ...(servers.length > 0 && { servers: Object.fromEntries(servers) }),
+    ...(hasFronts(clout) && { front: availabilityOf(state, servesSites) }),
+  };
+}
+
+function availabilityOf(
+  service: ServiceState,
+  matches: (node: Vertex | undefined) => boolean,
+): Availability {
+  const replicas = service.instances.filter(({ vertex, want }) =>
+    want !== "absent" && matches(service.graph!.spec.clout.vertexes.get(vertex))
+  );
+  const running = replicas.filter(({ want }) => want === "running");
+  if (running.length === 0) return replicas.length === 0 ? "none" : "stopped";
+  const isServing = running.some((instance) =>
+    servingPhaseOf(service, instance) === "ready" ||
+    updateFailureOf({ instance, service }) !== undefined
+  );
+  return isServing ? "ready" : "unready";
+}
