@@ -1,5 +1,5 @@
 /** Start-first updates on a simulated cluster: a surge replica serves the new version before any old replica stops. */
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { testSize } from "../support/test_size.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import {
@@ -89,7 +89,8 @@ Deno.test("a version that is unhealthy or does not stay up gets no request, and 
   const [pids, requests] = [track(web, () => pidsOf(web, "web-0")), track(web, () => served(web))];
   const { problem } = await endOf(web, await requestVersion(web, "bad"));
   equal(problem?.code, "AGENT_ROLLED_BACK");
-  match(problem.why!, /web-1.*health check/s);
+  match(problem.why!, /The new version of "web-0" is not ready.*health check/s);
+  doesNotMatch(JSON.stringify(problem), /web-1/);
   await web.cluster.clock.advance(5_000);
   deepEqual([versions(web), await phaseOf(web)], [["web-0 old"], "ready"]);
 

@@ -16,6 +16,7 @@ import { hostOfScripts, isOfScripts } from "../../services/state/edge_scripts.ts
 import { isOpenToConnections, whyClosed } from "../../services/state/open_ports.ts";
 import { checkExternalPort } from "../../services/state/external_ports.ts";
 import { isOnceJob } from "../../services/state/pending_changes.ts";
+import { describeFailed } from "../../services/state/rolled_back.ts";
 import {
   isDegradedButUsable,
   observedItem,
@@ -225,6 +226,7 @@ export class ItemWatch {
     return {
       clock: this.#context.clock,
       host: this.#context.options.hostName,
+      describe: (item) => describeFailed(this.#state, item),
       observe: (ids) => this.observe(ids),
       // An instance that has moved away is checked by its new host. Here, the check would reach the removed instance.
       check: (item, signal) =>

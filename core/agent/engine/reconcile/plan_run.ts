@@ -11,6 +11,7 @@ import {
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
+import { replicaIdOf } from "../../services/state/rolled_back.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type ExecutionResult, isStillRunning } from "../execute/execute.ts";
@@ -160,7 +161,7 @@ async function followsRollback(pass: PassState, { gate, item }: Step): Promise<b
   const { previous } = graph!.spec;
   if (gate !== "start" || previous === undefined || pass.isKnown(item)) return false;
   const request = await pass.context.store.asked(ref).at(previous).catch(skipDamaged);
-  return request?.spec.rolledBack?.item === item;
+  return request?.spec.rolledBack?.item === replicaIdOf(pass.subject.state, item);
 }
 
 /**

@@ -39,6 +39,8 @@ export interface Observation {
 export interface ReadinessOptions {
   readonly clock: Clock;
   readonly host: string;
+  /** Returns the subject of a message about the item's failure. */
+  readonly describe?: (item: string) => string;
   /** Observes items. Unknown items are missing from the result. */
   readonly observe: (items: readonly string[]) => Promise<ReadonlyMap<string, Observation>>;
   /** Runs the item's health check. Returns `undefined` if the item has no check. */
@@ -212,7 +214,10 @@ export async function failedProblem(
   observation:
     & Pick<Observation, "why" | "fix" | "ended" | "runs">
     & Partial<Pick<Observation, "phase">>,
-  options: Pick<ReadinessOptions, "host" | "lastLines" | "describeExits" | "fixOf" | "onExit">,
+  options: Pick<
+    ReadinessOptions,
+    "host" | "describe" | "lastLines" | "describeExits" | "fixOf" | "onExit"
+  >,
 ): Promise<Problem> {
   let refused: Problem | undefined;
   const lines = await options.lastLines(item).catch((error) => {
@@ -228,7 +233,7 @@ export async function failedProblem(
     : `${how}; it wrote nothing to its log`;
   const hasStopped = observation.phase === "stopped";
   return problem("AGENT_PROCESS_DIED", {
-    what: `Instance "${item}" has ${hasStopped ? "stopped" : "failed"}`,
+    what: `${subjectOf(item, options)} has ${hasStopped ? "stopped" : "failed"}`,
     where: { host: options.host, subject: item },
     why,
     fix: observation.fix ?? options.fixOf?.(item) ?? refused?.fix ??
@@ -238,6 +243,10 @@ export async function failedProblem(
   });
 }
 
+function subjectOf(item: string, { describe }: Pick<ReadinessOptions, "describe">): string {
+  return describe?.(item) ?? `Instance "${item}"`;
+}
+
 function lateProblem(
   gate: "start" | "stop",
   late: Verdict,
@@ -245,9 +254,9 @@ function lateProblem(
   options: ReadinessOptions,
 ): Problem {
   return problem("AGENT_NOT_READY", {
-    what: `Instance "${late.item}" is not ${gate === "start" ? "ready" : "stopped"} after ${
-      formatDurationMs(waitedMs)
-    }`,
+    what: `${subjectOf(late.item, options)} is not ${
+      gate === "start" ? "ready" : "stopped"
+    } after ${formatDurationMs(waitedMs)}`,
     where: { host: options.host, subject: late.item },
     why: late.why,
     fix: late.fix ??

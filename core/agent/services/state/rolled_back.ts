@@ -96,6 +96,17 @@ export function notRestarted(state: ServiceState): ReadonlyMap<string, number> {
   }));
 }
 
+/** Returns the id under which users know an instance. A surge replica has the id of the replica that it replaces, as in a release's progress. */
+export function replicaIdOf({ instances }: ServiceState, id: string): string {
+  return instances.find((each) => each.id === id && each.want === "running")?.replaces ?? id;
+}
+
+/** Returns the subject of a message about an instance's failure. A surge replica's own id ends with the rollback. */
+export function describeFailed(state: ServiceState, id: string): string {
+  const replica = replicaIdOf(state, id);
+  return replica === id ? `Instance "${id}"` : `The new version of "${replica}"`;
+}
+
 /** Returns the problem for a command that exits while its change is still being rolled back. */
 export function rollingBackProblem(...facts: Parameters<typeof rolledBackProblem>): Problem {
   const [ref, { isRestart, keptSecrets = [], secrets = [] }] = facts;

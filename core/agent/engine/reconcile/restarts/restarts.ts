@@ -14,6 +14,7 @@ import {
 } from "../../../../base/mod.ts";
 import { readRunningRules } from "../../../../plan/mod.ts";
 import type { BuiltItem } from "../../../services/items/built_item.ts";
+import { describeFailed } from "../../../services/state/rolled_back.ts";
 import type { PassState } from "../pass_state.ts";
 import type { RestartPace } from "./restart_backoff.ts";
 
@@ -80,7 +81,9 @@ export function recordFailure(pass: PassState, id: string, failure: Problem): vo
   const record = pass.records.of(id);
   const service = formatServiceRef(pass.subject.state.ref);
   record.problem = record.givenUp === undefined ? failure : problem("AGENT_RESTART_LIMIT", {
-    what: `Instance "${id}" has failed and will not be restarted: ${record.givenUp.why}`,
+    what: `${
+      describeFailed(pass.subject.state, id)
+    } has failed and will not be restarted: ${record.givenUp.why}`,
     where: failure.where,
     why: failure.why,
     fix: `Fix the error in its log, then run: khutulun service restart ${service} ${id}`,

@@ -1,4 +1,5 @@
 import { type Problem, problem } from "../../../../base/mod.ts";
+import { describeFailed, replicaIdOf } from "../../../services/state/rolled_back.ts";
 import type { Findings } from "../observations.ts";
 import type { PassState } from "../pass_state.ts";
 
@@ -28,7 +29,11 @@ export async function rollBackIfFailed(
   if (item === undefined || problem === undefined) return undefined;
   const hasPrevious = subject.state.graph!.spec.previous !== undefined;
   if (!hasPrevious && !rollingUpdate.hasOthersWaiting(item, outdated)) return undefined;
-  return await memory.rollBack(pass.generation, { item, problem: pass.redact(problem) });
+  const replica = replicaIdOf(subject.state, item);
+  const where = problem.where?.subject === item &&
+    { where: { ...problem.where, subject: replica } };
+  const failed = { item: replica, problem: pass.redact({ ...problem, ...where }) };
+  return await memory.rollBack(pass.generation, failed);
 }
 
 /**
@@ -62,9 +67,10 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
     if (waitMs < (first?.waitMs ?? Infinity)) first = { item, why, waitMs };
   }
   if (first === undefined || first.waitMs > 0) return void pass.requeueAfter(first?.waitMs);
+  const subject = describeFailed(pass.subject.state, first.item);
   const what = pass.records.has(first.item, "failsChangedCheck")
-    ? `Instance "${first.item}" passes only its previous health check`
-    : `Instance "${first.item}" was ready after the update, but did not stay ready`;
+    ? `${subject} passes only its previous health check`
+    : `${subject} was ready after the update, but did not stay ready`;
   const where = { host: context.options.hostName, subject: first.item };
   return [first.item, problem("AGENT_NOT_READY", { what, where, why: first.why })];
 }
