@@ -104,6 +104,8 @@ export interface FailureSpec {
     | "tasks";
   /** The host that has observed the failure. The failure applies only while that host is up. */
   readonly host?: string;
+  /** For `heal`: the name of the host whose brick is behind, if that is known. */
+  readonly subjectHost?: string;
   /** A sentence about services of any namespace, which a caller with limited namespaces may not read. */
   readonly details?: string;
   /** The failure applies only while the service still has this policy or node, and this instance. */

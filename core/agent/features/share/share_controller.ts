@@ -5,11 +5,7 @@ import {
   clearMaintenanceFailures,
   recordMaintenanceFailure,
 } from "../../services/overview/failures.ts";
-import {
-  describePendingHeals,
-  readVolumes,
-  stateVolumeName,
-} from "../../services/state/gluster.ts";
+import { findPendingHeals, readVolumes, stateVolumeName } from "../../services/state/gluster.ts";
 
 const healthyDelay = { ms: 60_000 };
 const healingDelay = { ms: 10_000 };
@@ -48,11 +44,13 @@ export function shareController(context: AgentContext): Controller {
         .then((all) => all.find((each) => each.name === name), () => stateLocation.bricks);
       if (name === undefined) return await clear();
       const reporter = stateLocation.hosts.find((each) => membership.liveness(each) === "alive");
-      const why = reporter === host ? await describePendingHeals(context) : undefined;
-      if (why === undefined) await clear();
+      const heals = reporter === host ? await findPendingHeals(context) : undefined;
+      if (heals === undefined) await clear();
       else if (wasPending) {
+        const behind = heals.machine && stateLocation.hostOf(heals.machine);
+        const subjectHost = behind ? (await store.host(behind).read())?.name : undefined;
         await recordMaintenanceFailure(context, "gluster", {
-          ...{ kind: "heal", host, why },
+          ...{ kind: "heal", host, subjectHost, why: heals.why },
           title: "GlusterFS is not fully replicated",
           fix:
             "Start the hosts that are down, and stop no other host until the heal has finished. " +
@@ -60,7 +58,7 @@ export function shareController(context: AgentContext): Controller {
             "full, repair the brick: see operate/three-hosts.md in the manual",
         });
       }
-      wasPending = why !== undefined;
+      wasPending = heals !== undefined;
       return wasPending ? healingDelay : healthyDelay;
     },
   };

@@ -38,7 +38,7 @@ export class StateLocation {
   set bricks(bricks: StateServers | undefined) {
     const { host, membership } = this.parts;
     this.#bricks = bricks;
-    const isServer = bricks?.machines.some((each) => this.#hostOf(each) === host);
+    const isServer = bricks?.machines.some((each) => this.hostOf(each) === host);
     membership.announceState({ lossesMax: isServer ? bricks!.lossesMax : undefined });
   }
 
@@ -58,7 +58,7 @@ export class StateLocation {
   /** The ids of the cluster's hosts that store the state. Empty for a separate file server. */
   get hosts(): string[] {
     const machines = this.bricks?.machines ?? this.#nfsServer();
-    const named = new Set(machines.flatMap((each) => this.#hostOf(each) ?? []));
+    const named = new Set(machines.flatMap((each) => this.hostOf(each) ?? []));
     return named.size > 0 ? [...named] : this.#diskOwner();
   }
 
@@ -79,7 +79,8 @@ export class StateLocation {
     return address === undefined ? [] : [address, source.slice(0, source.indexOf(":/"))];
   }
 
-  #hostOf(machine: string): string | undefined {
+  /** Returns the id of the host with this name or address. */
+  hostOf(machine: string): string | undefined {
     const { host, membership } = this.parts;
     if (/^(127\.|::1$)/.test(machine)) return host;
     return membership.list().find(({ id }) =>

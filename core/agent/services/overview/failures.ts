@@ -60,8 +60,9 @@ export async function failuresAsCauses(
   const { failures = {} } = (await store.maintenance.failures().listed())?.spec ?? {};
   const all = await relevantFailures(store, { ...unrecorded, ...failures });
   return all.filter(([, { host }]) => host === undefined || liveHosts.has(host)).map(
-    ([key, { kind, of, host, title, why, details, fix, since }]) => {
-      const name = of ? undefined : liveHosts.get(host ?? "");
+    ([key, { kind, of, host, subjectHost, title, why, details, fix, since }]) => {
+      const reporter = of ? undefined : liveHosts.get(host ?? "");
+      const name = kind === "heal" ? subjectHost : reporter;
       const cause: CauseView = {
         ...{ id: causeId(kind, key), kind, title, since, reason: why },
         ...(fix !== undefined && { fix }),
@@ -73,7 +74,7 @@ export async function failuresAsCauses(
       return {
         namespace: of?.ref.namespace,
         cause: details ? { ...cause, reason: `${why}. ${details}` } : cause,
-        ...(name && { forAll: cause }),
+        ...(reporter && { forAll: cause }),
       };
     },
   );

@@ -28,7 +28,7 @@ export async function readVolumes(context: Context): Promise<GlusterVolume[]> {
   return sections(await gluster(context, "info"), "Volume Name: ")
     .filter(({ fields }) => fields.get("Status") === "Started").map(({ name, fields }) => {
       const bricks = [...fields].filter(([key]) => /^Brick\d+$/.test(key))
-        .map(([, brick]) => brick.slice(0, brick.indexOf(":/")));
+        .map(([, brick]) => machineOf(brick));
       // A replica set needs a majority. The volume needs all of its sets.
       const sets = Number.parseInt(fields.get("Number of Bricks") ?? "1");
       const replicas = isReplicated({ fields })
@@ -42,23 +42,41 @@ export function isReplicated({ fields }: Pick<GlusterVolume, "fields">): boolean
   return fields.get("Type")?.includes("Replicate") ?? false;
 }
 
+export interface PendingHeals {
+  readonly why: string;
+  /** The machine whose brick is behind, if that is known. */
+  readonly machine?: string;
+}
+
 /** Describes the first volume that lacks a replica of any file, or why that is unknown. */
-export async function describePendingHeals(context: Context): Promise<string | undefined> {
+export async function findPendingHeals(context: Context): Promise<PendingHeals | undefined> {
   try {
     for (const { name } of (await readVolumes(context)).filter(isReplicated)) {
       const bricks = sections(await gluster(context, "heal", name, "info", "summary"), "Brick ");
       const offline = bricks.find(({ fields }) => fields.get("Status") !== "Connected");
-      if (offline) return `The brick ${offline.name} of volume "${name}" is offline`;
-      const count = Math.max(
-        ...bricks.map(({ fields }) => Number(fields.get("Total Number of entries"))),
-      );
-      if (count > 0) return `Volume "${name}" has files to heal`;
-      if (count !== 0) return `The heal status of volume "${name}" is unknown`;
+      if (offline) {
+        const why = `The brick ${offline.name} of volume "${name}" is offline`;
+        return { why, machine: machineOf(offline.name) };
+      }
+      const counts = bricks.map(({ fields }) => Number(fields.get("Total Number of entries")));
+      const count = Math.max(...counts);
+      if (count > 0) {
+        const why = `Volume "${name}" has files to heal`;
+        // A brick lists the files that other bricks lack, so the only brick without entries is behind.
+        const behind = bricks.filter((_, at) => counts[at] === 0).map(({ name }) => name);
+        if (behind.length !== 1) return { why };
+        return { why: `${why} on the brick ${behind[0]}`, machine: machineOf(behind[0]) };
+      }
+      if (count !== 0) return { why: `The heal status of volume "${name}" is unknown` };
     }
   } catch (error) {
     const { what, why } = toProblem(error, "read the status of GlusterFS");
-    return `${what}: ${why}`;
+    return { why: `${what}: ${why}` };
   }
+}
+
+function machineOf(brick: string): string {
+  return brick.slice(0, brick.indexOf(":/"));
 }
 
 async function gluster({ processes }: Context, ...args: string[]): Promise<string> {

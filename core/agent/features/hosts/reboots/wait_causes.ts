@@ -2,7 +2,7 @@
 import { formatServiceRef, listOf, lowerFirst } from "../../../../base/mod.ts";
 import { type Instance, isProgram } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { describePendingHeals } from "../../../services/state/gluster.ts";
+import { findPendingHeals } from "../../../services/state/gluster.ts";
 import {
   isAsWanted,
   isOnTrial,
@@ -57,7 +57,7 @@ export async function describeUnhealthy(
 
 /** A second host must not go down before the replicated file system has repaired the files that the first host missed. */
 export async function describeHeals(context: EngineContext): Promise<string | undefined> {
-  const why = await describePendingHeals(context);
+  const why = (await findPendingHeals(context))?.why;
   return why && `waits for GlusterFS: ${lowerFirst(why)}`;
 }
 
