@@ -115,6 +115,7 @@ export {
   configureSite,
   isOptionalFeature,
   missingFeatures,
+  restrictionsOf,
   siteSettingNames,
   type SiteSettings,
 } from "./site_settings.ts";

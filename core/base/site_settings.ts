@@ -22,6 +22,13 @@ export interface ConfiguredSite extends Site {
   readonly settings?: SiteSettings;
 }
 
+/** Returns the settings of a site that keep some clients out. */
+export function restrictionsOf(
+  { settings }: Pick<ConfiguredSite, "settings">,
+): ("allow" | "login")[] {
+  return (["allow", "login"] as const).filter((name) => settings?.[name] !== undefined);
+}
+
 const siteNetworksMax = 1_000;
 
 /** Returns the expected form if the value is invalid. */

@@ -1,5 +1,5 @@
 /** Warns if a template lets clients get past its own allow list or login. */
-import { formatSite, type Problem, problem } from "../../../base/mod.ts";
+import { formatSite, type Problem, problem, restrictionsOf } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { coversPath, type ServiceSite, sitesIn } from "../../../plan/mod.ts";
 
@@ -44,8 +44,8 @@ function aliasOf(site: ServiceSite, other: ServiceSite): string | undefined {
   return coversPath(other, received) ? formatSite(received) : undefined;
 }
 
-function isRestricted({ settings }: ServiceSite): boolean {
-  return settings?.allow !== undefined || settings?.login !== undefined;
+function isRestricted(site: ServiceSite): boolean {
+  return restrictionsOf(site).length > 0;
 }
 
 function isPublic(site: ServiceSite): boolean {

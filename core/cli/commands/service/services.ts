@@ -129,6 +129,10 @@ function formatDetail(env: CliEnvironment, detail: ServiceDetail, isWide: boolea
     );
     return lines.length === 0 ? "" : `\n${paint("bold", title)}\n${lines.join("")}`;
   };
+  const siteLine = (url: string): string => {
+    const settings = detail.restricted?.find((each) => each.url === url)?.by;
+    return `  ${url}${settings ? `  (restricted: ${settings.join(", ")})` : ""}\n`;
+  };
   return [
     `${paint("bold", formatServiceRef(detail.ref))} is `,
     `${style ? paint(style, detail.phase) : detail.phase}, `,
@@ -141,9 +145,7 @@ function formatDetail(env: CliEnvironment, detail: ServiceDetail, isWide: boolea
     ...(detail.eachHost ?? []).map(({ node, ready, wanted }) =>
       `${node}, one on each host: ${ready} of ${wanted} ready\n`
     ),
-    ...(detail.urls
-      ? [`\n${paint("bold", "Sites")}\n`, ...detail.urls.map((url) => `  ${url}\n`)]
-      : []),
+    ...(detail.urls ? [`\n${paint("bold", "Sites")}\n`, ...detail.urls.map(siteLine)] : []),
     pairs("Outputs", detail.outputs),
     pairs("Inputs", detail.inputs),
     shown("Instances", detail.instances, instanceListing(env)),

@@ -4,9 +4,12 @@ import {
   message,
   type Problem,
   problem,
+  restrictionsOf,
   type ServiceRef,
+  siteUrl,
   theTemplate,
 } from "../../../../base/mod.ts";
+import { sitesIn } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { readServiceStatus, viewService } from "../../../engine/status/service_status.ts";
 import { askOwned } from "../../../runtime/members/owned_resources.ts";
@@ -38,8 +41,12 @@ export async function showService(context: EngineContext, ref: ServiceRef): Prom
     history.push({ generation, at, by });
   }
   const { outputs, waiting, problems } = await outputsOf(context, state);
+  const restricted = sitesIn(state.graph?.spec.clout)
+    .map((site) => ({ url: siteUrl(site), by: restrictionsOf(site) }))
+    .filter(({ by }) => by.length > 0);
   return await hideSecretInputs(store, state, {
     ...viewService(await readServiceStatus(context, state)),
+    ...(restricted.length > 0 && { restricted }),
     inputs: maskInputs(state.asked?.spec.inputs ?? {}, secretInputsOf(state)),
     outputs,
     ...(Object.keys(waiting).length > 0 ? { waitingOutputs: waiting } : {}),

@@ -43,6 +43,9 @@ export type ServiceOptions = Infer<typeof serviceOptions>;
 
 export const serviceDetail = z.strictObject({
   ...serviceFields,
+  /** The restricted sites among `urls`, with the settings that keep some clients out. */
+  restricted: z.array(z.strictObject({ url: z.string(), by: z.array(z.enum(["allow", "login"])) }))
+    .optional(),
   inputs: jsonObject,
   outputs: jsonObject,
   /** For each output without a value, the reason. */
