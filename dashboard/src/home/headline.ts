@@ -9,11 +9,9 @@ export function headline({ causes }: Pick<ClusterOverview, "causes">): string {
 }
 
 /** Returns the line below the heading: the number of hosts and of ready workloads, which include jobs that are not running. */
-export function summary({ causes, ready, wanted, hosts }: ClusterOverview): string {
+export function summary({ ready, wanted, hosts }: ClusterOverview): string {
   const part = ready < wanted ? `${formatNumber(ready)} of ` : "";
-  const run = `${part}${formatCount(wanted, "workload")} ready`;
-  const status = causes.length > 0 && ready < wanted ? `Everything else is healthy: ${run}` : run;
-  return `${status} on ${hostsText(hosts)}.`;
+  return `${part}${formatCount(wanted, "workload")} ready on ${hostsText(hosts)}.`;
 }
 
 function hostsText(hosts: ClusterOverview["hosts"]): string {
