@@ -68,9 +68,13 @@ export function StatusExplanation({ instance, port, dependencies }: {
           : "The instance failed without reporting a reason."}
       </p>
       {fix && <p dir="auto">{sentence(fix)}</p>}
-      <ActionButton press={() => setParams({ do: "restart", one: instance.id })}>
-        Restart {instance.id}…
-      </ActionButton>
+      {instance.phase === "lost"
+        ? <a href={hostUrl(host)}>View {host}</a>
+        : (
+          <ActionButton press={() => setParams({ do: "restart", one: instance.id })}>
+            Restart {instance.id}…
+          </ActionButton>
+        )}
     </div>
   );
 }

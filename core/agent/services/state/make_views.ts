@@ -132,7 +132,7 @@ export function shortType(type: string | undefined): string {
 }
 
 /**
- * Returns an instance's display state. An instance that awaits a rolling update is `ready`; a degraded one is `failed`.
+ * Returns an instance's display state. An instance that awaits a rolling update is `ready`; a degraded or lost instance is `failed`.
  */
 export function stateOf(state: ServiceState, instance: Instance): State {
   if (instance.want === "absent") {
@@ -143,6 +143,6 @@ export function stateOf(state: ServiceState, instance: Instance): State {
   }
   const phase = phaseOf(state, instance);
   if (phase === "ready") return "ready";
-  if (phase === "failed" || phase === "degraded") return "failed";
+  if (phase === "failed" || phase === "degraded" || phase === "lost") return "failed";
   return phase === "stopped" && instance.want === "stopped" ? "stopped" : "waits";
 }

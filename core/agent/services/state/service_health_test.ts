@@ -71,7 +71,7 @@ Deno.test("serviceHealthOf() reports the details of a failure, and the instances
 
 Deno.test("serviceHealthOf() reports instances on a down host as lost", () => {
   const { copies, troubles } = standing({}, { phase: "pending" }, { away: ["b"] });
-  assert.deepEqual(copies, { waits: { client: ["a"], web: ["b"] } });
+  assert.deepEqual(copies, { waits: { client: ["a"] }, failed: { web: ["b"] } });
   assert.deepEqual(troubles.map(({ id, how, needs }) => [id, how, needs]), [
     ["client-0", "waits", ["web-0"]],
     ["web-0", "lost", undefined],
