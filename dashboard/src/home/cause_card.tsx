@@ -40,7 +40,7 @@ export function CauseCard({ cause }: { cause: CauseView }) {
           )}
         </p>
         {log.length > 0 && <pre dir="auto">{log.join("\n")}</pre>}
-        {fix && <p class="fix">{sentence(fix)}</p>}
+        {fix && <Fix text={fix} />}
         <div class="actions">
           {cause.kind === "instances" && (
             <ActionButton
@@ -68,6 +68,19 @@ export function CauseCard({ cause }: { cause: CauseView }) {
         </div>
       </div>
     </section>
+  );
+}
+
+/** Shows each line of a fix separately, and a line that is a command with a copy button. */
+function Fix({ text }: { text: string }) {
+  return (
+    <div class="fix">
+      {text.split("\n").map((line) => line.trim()).map((line) =>
+        line.startsWith("khutulun ")
+          ? <CopyCommand key={line} text={line} />
+          : <p key={line}>{sentence(line)}</p>
+      )}
+    </div>
   );
 }
 

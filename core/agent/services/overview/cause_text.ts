@@ -35,7 +35,7 @@ export function describeDownHost(
     title: liveness === "left" ? `${name} has left` : `${name} is down`,
     reason: sentences.length > 0 ? sentences.join(". ") : rest,
     fix: bound.length > 0
-      ? `Start ${name}. If it will not return, restore its data on another host: ${
+      ? `Start ${name}. If it will not return, restore its data on another host:\n${
         restoreCommands(lost, backedUp)
       }`
       : isLost || liveness === "left"
@@ -44,7 +44,7 @@ export function describeDownHost(
   };
 }
 
-/** Returns a `data restore` command for each directory of the instances. */
+/** Returns a `data restore` command for each directory of the instances, one on each line. */
 function restoreCommands(lost: Cause["failed"], backedUp: ReadonlySet<string>): string {
   const all = new Set(
     lost.flatMap(({ ref, directories = [], replicated = {} }) =>
@@ -58,7 +58,7 @@ function restoreCommands(lost: Cause["failed"], backedUp: ReadonlySet<string>): 
   );
   const commands = [...all].slice(0, namedMax);
   const rest = all.size - commands.length;
-  return `${commands.join("; ")}${rest > 0 ? `; for ${rest} more, see: khutulun data list` : ""}`;
+  return `${commands.join("\n")}${rest > 0 ? `\nFor ${rest} more, see: khutulun data list` : ""}`;
 }
 
 function agree(verb: string, subjects: readonly string[]): string {

@@ -143,7 +143,7 @@ Deno.test("findCauses() puts a host with stranded data above failing health chec
   const backedUp = new Set(["shop rows-0"]);
   const causes = findCauses({ services: [service("shop", unhealthy, db)], hosts, backedUp });
   assert.deepEqual(causes.map(({ kind }) => kind), ["host", "instances"]);
-  assert.deepEqual(causes[0].fix!.match(/khutulun [^;]*/g), [
+  assert.deepEqual(causes[0].fix!.split("\n").slice(1), [
     "khutulun data restore shop rows-0 --backup latest --to HOST --confirm",
     "khutulun data restore shop wal-0 --from BACKUP --to HOST --confirm",
   ]);
