@@ -12,10 +12,11 @@ import { formatDay, formatTime } from "../format/times.ts";
 import { CauseCard } from "./cause_card.tsx";
 import { EmptyCluster } from "./empty_cluster.tsx";
 import { headline, summary } from "./headline.ts";
+import { SiteList } from "./site_list.tsx";
 
 const causesMax = 3;
 
-/** The home page: a health summary, problem cards, the cluster overview and recent events. */
+/** The home page: a health summary, problem cards, the sites, the cluster overview and recent events. */
 export function HomePage({ board }: { board: ClusterOverview }) {
   const isEmpty = board.services.length === 0 && board.causes.length === 0;
   return isEmpty ? <EmptyCluster hosts={board.hosts} /> : <ClusterHome board={board} />;
@@ -46,6 +47,7 @@ function ClusterHome({ board }: { board: ClusterOverview }) {
               Show {formatNumber(causes.length - shown.length)} more
             </button>
           )}
+          {board.sites && <SiteList groups={board.sites} />}
           <Overview board={board} />
         </div>
         {selected ? <RestartFailedPanel cause={selected} /> : <RecentEvents isWall={isWall} />}

@@ -12,6 +12,13 @@ import { odd } from "./support/odd.ts";
 import { office } from "./support/office.ts";
 import { type SceneOptions, type ServedScene, serveScene } from "./support/served_scene.ts";
 import type { Scene } from "./support/scene.ts";
+import {
+  lostHost,
+  manySites,
+  missingFront,
+  pathFault,
+  servedSites,
+} from "./support/site_scenes.ts";
 
 interface Screenshot {
   readonly name: string;
@@ -49,6 +56,11 @@ const dozen: Scene = {
 
 const screenshots: readonly Screenshot[] = [
   { name: "home", scene: office, path: "/" },
+  { name: "sites", scene: servedSites, path: "/" },
+  { name: "path", scene: pathFault, path: "/" },
+  { name: "front", scene: missingFront, path: "/" },
+  { name: "down", scene: lostHost, path: "/" },
+  { name: "many", scene: manySites, path: "/" },
   { name: "wall", scene: office, path: "/wall" },
   { name: "service", scene: office, path: "/service/default/shop" },
   { name: "log", scene: office, path: "/service/default/shop?log=one" },

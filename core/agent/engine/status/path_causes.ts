@@ -19,14 +19,25 @@ export async function recordedCauses(
   checkedSites?: readonly ServiceCause[],
 ): Promise<FoundCause[]> {
   const recorded = await store.maintenance.failures().listed().catch(skipDamaged);
-  const names = new Set(services.map(({ view }) => formatServiceRef(view.ref)));
-  const found = Object.entries(recorded?.spec.failures ?? {}).flatMap(([key, failure]) => {
+  const refs = new Map(services.map(({ view: { ref } }) => [formatServiceRef(ref), ref]));
+  const withSites = new Set(
+    services.filter(({ needsFront }) => needsFront).map(({ view }) => formatServiceRef(view.ref)),
+  );
+  const failures = Object.entries(recorded?.spec.failures ?? {});
+  const hasPathFault = failures.some(([, { kind }]) => kind === "path");
+  const holders = hasPathFault ? await readSiteHolders(store).catch(skipDamaged) : [];
+  const fronts = new Set(holders?.filter(({ isFront }) => isFront).map(formatServiceRef));
+  const found = failures.flatMap(([key, failure]) => {
     const { kind, host, of, title, since } = failure;
     if (kind !== "path" && (kind !== "site" || checkedSites)) return [];
     if (host === undefined || isAway(membership.liveness(host))) return [];
     const cause = { ...causeOf(kind, key, { ...failure, what: title }), host, since };
-    const refs = failure.services ?? (of ? [of.ref] : []);
-    return refs.filter((ref) => names.has(formatServiceRef(ref))).map((ref) => ({ ref, cause }));
+    const named = new Set((failure.services ?? (of ? [of.ref] : [])).map(formatServiceRef));
+    // The clients of every site pass through the fronts.
+    const cutsOffFront = kind === "path" && !named.isDisjointFrom(fronts);
+    return [...cutsOffFront ? named.union(withSites) : named].flatMap((name) =>
+      refs.has(name) ? [{ ref: refs.get(name)!, cause }] : []
+    );
   });
   const checked = checkedSites?.flatMap((cause) =>
     services.map(({ view: { ref } }) => ({ ref, cause }))

@@ -82,6 +82,13 @@ export const clusterOverview = z.strictObject({
     phase: z.enum(servicePhases).optional(),
     ...{ ready: copies, waits: copies, failed: copies, stopped: copies, moved: copies },
   })),
+  /** Sites of one service that have the same verdict. Only sites in the state `ready` are served, and the others have a `cause`. */
+  sites: z.array(z.strictObject({
+    ref: serviceRef,
+    urls: texts,
+    state: z.enum(["ready", "waits", "failed", "stopped"]),
+    cause: z.string().optional(),
+  })).optional(),
   causes: z.array(causeView),
 }).meta({ id: "Board" });
 export type ClusterOverview = Infer<typeof clusterOverview>;
@@ -96,4 +103,5 @@ export type DoctorFinding = Infer<typeof doctorFinding>;
 
 export type OverviewHost = ClusterOverview["hosts"][number];
 export type OverviewReplicas = NonNullable<Infer<typeof copies>>;
+export type OverviewSites = NonNullable<ClusterOverview["sites"]>[number];
 export type OverviewService = ClusterOverview["services"][number];

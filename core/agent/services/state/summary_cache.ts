@@ -20,7 +20,7 @@ export interface CachedSummary {
 }
 
 /** Increment this when the summary format changes, because all agents that run from a checkout have the same version. */
-const formatVersion = 7;
+const formatVersion = 8;
 
 /**
  * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that

@@ -1,6 +1,13 @@
 /** The part of a service's summary from which the causes between services are computed. */
+import { formatSite, siteUrl } from "../../../base/mod.ts";
 import type { Vertex } from "../../../clout/mod.ts";
-import { hasFronts, isOpenToServices, servesSites, targetsAllReplicas } from "../../../plan/mod.ts";
+import {
+  hasFronts,
+  isOpenToServices,
+  servesSites,
+  sitesIn,
+  targetsAllReplicas,
+} from "../../../plan/mod.ts";
 import { type Availability, type ExternalUse, externalUsesIn } from "../items/external_nodes.ts";
 import { runningSites, updateFailureOf } from "../sites/fronts.ts";
 import { type ServiceState, servingPhaseOf } from "../state/service_state.ts";
@@ -10,6 +17,8 @@ export interface Dependencies {
   readonly uses?: readonly ExternalUse[];
   /** A site of the service has a ready replica. */
   readonly needsFront?: true;
+  /** The URLs of the sites that have no ready replica. */
+  readonly idleSites?: readonly string[];
   /** The nodes that other services may connect to, by name. */
   readonly servers?: Readonly<Record<string, Availability>>;
   /** Set if the service has a front. */
@@ -32,12 +41,34 @@ export function dependenciesOf(state: ServiceState): Dependencies {
   const servers = [...open].map((name) =>
     [name, availabilityOf(state, (node) => node?.name === name)] as const
   );
+  const idleSites = idleSitesOf(state);
   return {
     ...(uses.length > 0 && { uses }),
-    ...(runningSites(state).length > 0 && { needsFront: true }),
+    ...(idleSites.length < sitesIn(clout).length && { needsFront: true }),
+    ...(idleSites.length > 0 && { idleSites }),
     ...(servers.length > 0 && { servers: Object.fromEntries(servers) }),
     ...(hasFronts(clout) && { front: availabilityOf(state, servesSites) }),
   };
+}
+
+/** A replica that has moved or was renamed serves its sites until its successor is ready. */
+function idleSitesOf(state: ServiceState): string[] {
+  const { clout } = state.graph!.spec;
+  const leaving = state.instances.filter((each) =>
+    each.handsOver && servingPhaseOf(state, each) === "ready"
+  );
+  const served = new Set([
+    ...runningSites(state),
+    ...leaving.flatMap(({ handover }) => handover?.ports.flatMap(({ sites }) => sites) ?? []),
+  ]);
+  const used = new Set(
+    leaving.flatMap(({ vertex }) =>
+      clout.vertexes.get(vertex)?.edges.map(({ target }) => target) ?? []
+    ),
+  );
+  return sitesIn(clout).filter((site) =>
+    !served.has(formatSite(site)) && !site.ports.some((each) => used.has(each))
+  ).map(siteUrl);
 }
 
 function availabilityOf(

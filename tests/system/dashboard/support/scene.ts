@@ -36,6 +36,8 @@ export interface SceneService {
   readonly nodes: Readonly<Record<string, SceneNode>>;
   readonly changed?: string;
   readonly urls?: string[];
+  /** The reason that the sites in `urls` are not served, which also degrades the service. */
+  readonly unserved?: string;
   readonly outputs?: Readonly<Record<string, Json>>;
   readonly inputs?: Readonly<Record<string, string>>;
 }

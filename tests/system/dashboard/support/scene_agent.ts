@@ -5,7 +5,7 @@ import { fail, type ServiceRef } from "../../../../core/base/mod.ts";
 import { fakeAgent, type FakeAnswers } from "../../../support/fake_agent.ts";
 import { planChange } from "./plan_change.ts";
 import { now, type Scene, type SceneService } from "./scene.ts";
-import { boardService, connectionsOf, instancesOf, serviceDetail } from "./scene_views.ts";
+import { boardService, connectionsOf, instancesOf, refOf, serviceDetail } from "./scene_views.ts";
 
 export type Event = Awaited<ReturnType<ApiHandlers["events"]>>[number];
 
@@ -121,6 +121,12 @@ function boardOf({ scene, version }: SceneStage) {
   const programs = scene.services.flatMap((each) =>
     instancesOf(scene, each).filter(({ runs }) => runs)
   );
+  const sites = scene.services.filter(({ urls }) => urls).map((each) => ({
+    ref: refOf(each),
+    urls: each.urls!,
+    state: each.unserved ? "failed" as const : "ready" as const,
+    cause: each.unserved,
+  }));
   return {
     cluster: { id: "c1", name: scene.cluster, mode: "system" as const },
     agent: { host: scene.hosts[0].name, version },
@@ -129,6 +135,7 @@ function boardOf({ scene, version }: SceneStage) {
     wanted: programs.filter(({ state }) => state !== "stopped" && state !== "moved").length,
     hosts: scene.hosts,
     services: scene.services.map((each) => boardService(scene.hosts, each)),
+    ...sites.length > 0 && { sites },
     causes: scene.causes,
     ...scene.isolated && { isolated: scene.isolated },
   };

@@ -7,12 +7,13 @@ import type {
   OverviewService,
 } from "../../../services/overview/views.ts";
 import type { State } from "../../../services/state/views.ts";
+import { viewSites } from "./overview_sites.ts";
 
 /** Builds the overview's rows: failed services first, then waiting services, each ordered by most recent change. */
 export function buildOverview(
   summaries: readonly ServiceWithStatus[],
   hosts: readonly OverviewHost[],
-): Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "services"> {
+): Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "services" | "sites"> {
   const hostIndexes = new Map(hosts.map(({ name, id = name }, index) => [id, index]));
   const ordered = summaries.map((each) => ({ each, severity: severityOf(each) }))
     .sort((a, b) =>
@@ -26,7 +27,9 @@ export function buildOverview(
       0,
     );
   const ready = count("ready");
-  return { ready, wanted: ready + count("waits") + count("failed"), hosts, services };
+  const wanted = ready + count("waits") + count("failed");
+  const sites = summaries.flatMap(viewSites);
+  return { ready, wanted, hosts, services, ...(sites.length > 0 && { sites }) };
 }
 
 function severityOf({ status: { phase }, standing: { copies } }: ServiceWithStatus): number {

@@ -32,7 +32,10 @@ export interface OverviewOptions {
 }
 
 /** The part of the overview that is cached until a host or service changes. */
-type CachedOverview = Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "services" | "causes">;
+type CachedOverview = Pick<
+  ClusterOverview,
+  "ready" | "wanted" | "hosts" | "services" | "sites" | "causes"
+>;
 
 interface OverviewInputs {
   readonly hosts: readonly OverviewHost[];

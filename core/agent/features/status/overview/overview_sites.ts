@@ -1,0 +1,34 @@
+/** Formats the status of services as the overview's list of sites. */
+import { lowerFirst } from "../../../../base/mod.ts";
+import type { ServiceWithStatus } from "../../../engine/status/service_status.ts";
+import type { OverviewSites } from "../../../services/overview/views.ts";
+import type { ServiceCause } from "../../../services/status/service_cause.ts";
+
+type Verdict = Pick<OverviewSites, "state" | "cause">;
+
+/** The causes that keep clients from a ready replica. */
+const pathKinds: readonly ServiceCause["kind"][] = ["front", "site", "path"];
+
+/** Returns up to two groups for a service: its sites with a ready replica, and its other sites. */
+export function viewSites(service: ServiceWithStatus): OverviewSites[] {
+  const { idleSites = [], view: { ref, urls = [] } } = service;
+  const idle = new Set(idleSites);
+  return [...Map.groupBy(urls, (url) => idle.has(url))].map(([isIdle, urls]) => ({
+    ...{ ref, urls },
+    ...isIdle ? withoutReplica(service) : withReplica(service),
+  }));
+}
+
+function withReplica({ status: { causes } }: ServiceWithStatus): Verdict {
+  const found = causes.find(({ isWarning, kind }) => !isWarning && pathKinds.includes(kind));
+  if (found === undefined) return { state: "ready" };
+  // The title of a missing front only repeats that the sites are not served.
+  const text = found.kind === "front" ? found.why ?? found.title : found.title;
+  return { state: "failed", cause: lowerFirst(text) };
+}
+
+function withoutReplica({ status: { phase } }: ServiceWithStatus): Verdict {
+  if (phase === "stopped") return { state: "stopped", cause: "the service is stopped" };
+  if (phase === "working") return { state: "waits", cause: "no replica is ready yet" };
+  return { state: "failed", cause: "no replica is ready" };
+}

@@ -1,0 +1,42 @@
+/** Tests the home page's list of sites. `tests/agent/overview_sites_test.ts` tests the verdicts. */
+import { deepEqual, equal, ok } from "node:assert/strict";
+import { openPage, testInBrowser } from "./support/browser.ts";
+import { serveScene } from "./support/served_scene.ts";
+import { lostHost, manySites, pathFault } from "./support/site_scenes.ts";
+
+testInBrowser("the home page lists the sites", {
+  async "sites that are not served come first, with their cause"(browser) {
+    await using served = await serveScene(pathFault);
+    await using open = await openPage(browser, served.address);
+    const sites = open.page.getByRole("region", { name: "Sites" });
+    await sites.getByText("4 sites, 2 not served").waitFor();
+    const cause = "Not served: bravo does not forward packets to its containers";
+    deepEqual((await sites.getByRole("listitem").allInnerTexts()).map((row) => row.split("\n")), [
+      ["example.org/api", "shop", cause],
+      ["shop.example.org", "shop", cause],
+      ["*.blog.example.org", "marketing/blog", "Served"],
+      ["wiki.example.org", "wiki", "Served"],
+    ]);
+    equal(await sites.getByRole("link", { name: "*.blog" }).count(), 0);
+    deepEqual(open.console, []);
+  },
+
+  async "hundreds of sites fit a phone, and render few rows even with the list expanded"(browser) {
+    await using served = await serveScene(manySites);
+    await using open = await openPage(browser, served.address, {
+      viewport: { width: 390, height: 844 },
+    });
+    const sites = open.page.getByRole("region", { name: "Sites" });
+    await sites.getByRole("button", { name: "898 more, all served" }).click();
+    await sites.getByText("customer-10.pages.example.org").waitFor();
+    ok(await sites.getByRole("listitem").count() <= 200);
+    equal(await open.page.evaluate<number>("document.documentElement.scrollWidth"), 390);
+  },
+
+  async "each recovery command has its own copy button"(browser) {
+    await using served = await serveScene(lostHost);
+    await using open = await openPage(browser, served.address);
+    await open.page.getByText("charlie is down", { exact: true }).waitFor();
+    equal(await open.page.getByRole("button", { name: /^khutulun data restore/ }).count(), 2);
+  },
+});
