@@ -37,7 +37,7 @@ const freeFormFields = new Set(["attributes", "env", "inputs", "outputs", "waiti
 type Range = readonly [start: number, end: number];
 
 export class Redactor {
-  static readonly none: Redactor = new Redactor([]);
+  static readonly none: Redactor = /* @__PURE__ */ new Redactor([]);
   readonly #values: readonly (string | Uint8Array)[];
   #patterns?: readonly string[];
 

@@ -67,7 +67,7 @@ const checks: Readonly<Record<keyof SiteSettings, Check>> = {
   http2: flag,
 };
 
-export const siteSettingNames: readonly string[] = Object.keys(checks);
+export const siteSettingNames: readonly string[] = /* @__PURE__ */ Object.keys(checks);
 
 /** Validates a site's settings. An unknown setting is invalid, because it may be a restriction of a newer version. */
 export function configureSite(
