@@ -31,6 +31,7 @@ export type {
 } from "./http_client.ts";
 export type { HeldLock, Locks } from "./locks.ts";
 export type { Logger, LogLevel } from "./logger.ts";
+export type { PacketPath, PathOutcome, PathProbe, PathResult } from "./packet_path.ts";
 export type {
   HostFunction,
   PluginCallLimits,

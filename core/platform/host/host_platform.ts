@@ -8,6 +8,7 @@ import type {
   HttpClient,
   Locks,
   Logger,
+  PacketPath,
   PluginRuntime,
   Probes,
   Processes,
@@ -26,6 +27,7 @@ import { IsolatedFiles } from "../files/isolated_files.ts";
 import { LocalLocks } from "../files/local_locks.ts";
 import { PidFileWatch } from "../processes/pid_file_watch.ts";
 import { networkHttp } from "../network/http_client.ts";
+import { SystemPacketPath } from "../network/path/system_packet_path.ts";
 import { NetworkProbes } from "../network/probes.ts";
 import { SystemProcesses } from "../processes/system_processes.ts";
 import { systemRandom } from "../random.ts";
@@ -61,6 +63,7 @@ export interface HostPlatform {
     readonly processes: Processes;
     readonly background: BackgroundCommands;
     readonly probes: Probes;
+    readonly packetPath: PacketPath;
     readonly gauges: Gauges;
     readonly http: HttpClient;
     readonly transports: Transports;
@@ -112,6 +115,7 @@ export async function openHostPlatform(options: HostPlatformOptions): Promise<Ho
         environment,
       }),
       probes: new NetworkProbes(),
+      packetPath: new SystemPacketPath(systemClock, processes),
       gauges: systemGauges,
       http: networkHttp,
       transports: networkTransports,

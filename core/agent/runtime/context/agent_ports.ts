@@ -10,6 +10,7 @@ import type {
   HttpClient,
   Locks,
   Logger,
+  PacketPath,
   PluginRuntime,
   Probes,
   Processes,
@@ -36,6 +37,8 @@ export interface AgentPorts {
   readonly processes: Processes;
   readonly background: BackgroundCommands;
   readonly probes: Probes;
+  /** If absent, the packet path is not probed. */
+  readonly packetPath?: PacketPath;
   /** Measures host load. If absent, no load is reported. */
   readonly gauges?: Gauges;
   /** The client for the `http` requests of plugins. */

@@ -1,0 +1,36 @@
+import type { Endpoint } from "./transport.ts";
+
+/**
+ * `open`: a socket has answered. `closed`: the answer was a TCP reset. `rejected`: the answer was an ICMP error, or there is no
+ * route. `silent`: no answer came. `unknown`: the probe could not be sent.
+ */
+export type PathOutcome = "open" | "closed" | "rejected" | "silent" | "unknown";
+
+export interface PathProbe {
+  readonly to: Endpoint;
+  /** `tcp` sends a SYN, and never completes the handshake, so the program notices nothing. `dns` sends a query over UDP. */
+  readonly protocol: "tcp" | "dns";
+  /**
+   * The network namespace of the sender, if it is not the host's. A number is the main process of a container's unit. `outside` is a
+   * namespace from which packets enter the host like those of another machine. Both need root.
+   */
+  readonly from?: number | "outside";
+}
+
+export interface PathResult {
+  readonly outcome: PathOutcome;
+  /** The sender's address and port, if the outcome is `open`. */
+  readonly source?: Endpoint;
+}
+
+/** Access to the kernel's packet path. */
+export interface PacketPath {
+  /** Sends all probes at once, and returns their results in the same order. */
+  probe(probes: readonly PathProbe[], timeoutMs: number): Promise<PathResult[]>;
+  /** Whether the kernel has redirected a recent TCP connection (DNAT). Returns `undefined` if connection tracking cannot be read. */
+  isRedirected(source: Endpoint, to: Endpoint): boolean | undefined;
+  /** Deletes the tracked UDP flows to these ports of this host: all flows, or those that were neither redirected nor answered. */
+  deleteUdpFlows(ports: readonly number[], which: "all" | "unanswered"): number;
+  /** Releases the namespaces that no probe has used since the last call. */
+  releaseUnused(): void;
+}
