@@ -68,7 +68,7 @@ export {
 } from "./phases.ts";
 export { lowerFirst, upperFirst } from "./lower_first.ts";
 export { didYouMean, nearest } from "./nearest.ts";
-export { isSubnet, parseIp } from "./parse_ip.ts";
+export { containsAddress, isSubnet, parseIp } from "./parse_ip.ts";
 export { absoluteParentOf, joinPath, normalPath, parentOf, relativePath } from "./paths.ts";
 export {
   fail,

@@ -46,3 +46,14 @@ function parseGroups(text: string): number[] | undefined {
   }
   return bytes.length <= 16 ? bytes : undefined;
 }
+
+/** Whether an address is in a subnet. A subnet without a prefix length is one address. */
+export function containsAddress(subnet: string, address: string): boolean {
+  const [first, length] = subnet.split("/");
+  const [wanted, found] = [parseIp(first), parseIp(address)];
+  const bits = length === undefined ? wanted.length * 8 : Number(length);
+  return wanted.length > 0 && wanted.length === found.length &&
+    wanted.every((byte, at) =>
+      (byte ^ found[at]) >> Math.max(0, 8 - Math.max(0, bits - 8 * at)) === 0
+    );
+}

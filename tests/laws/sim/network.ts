@@ -1,4 +1,5 @@
 /** Routes the requests of simulated witnesses: names, published ports and packet filter rules. */
+import type { PathOutcome } from "../../../core/ports/mod.ts";
 import { resolveName } from "./container_names.ts";
 import type { Namespace } from "./launch.ts";
 import type { HostPrograms } from "./programs.ts";
@@ -35,6 +36,19 @@ export class WitnessNetwork {
       );
     return answers.find((each) => each.startsWith("!")) ?? answers[0] ??
       `! ${endpoint}: unknown name`;
+  }
+
+  /** Returns the answer to a SYN, which no witness sees. */
+  probe(from: NetworkHost, address: string, port: number, namespace?: Namespace): PathOutcome {
+    const to = this.hosts.find((each) => each.address === address);
+    if (to) {
+      return isAllowed(from, to, `${port}`) && listenerOn(to, `tcp/${port}`) ? "open" : "closed";
+    }
+    const [container] =
+      namespace?.networks.some((each) => prefixOf(each.address) === prefixOf(address))
+        ? this.#resolve(from, address, namespace)
+        : [];
+    return container ? "closed" : "silent";
   }
 
   #resolve(from: NetworkHost, name: string, namespace: Namespace | undefined): Destination[] {

@@ -32,6 +32,7 @@ import { frontFiles, requestAddresses, requestSite } from "./front.ts";
 import { hostCommands } from "./host_commands.ts";
 import { unitFolder } from "./launch.ts";
 import { type NetworkHost, WitnessNetwork } from "./network.ts";
+import { SimPacketPaths } from "./packet_path.ts";
 import { HostPrograms } from "./programs.ts";
 import { resourcesOn } from "./resources.ts";
 import { createTrust, equip, renderer, showBoot } from "./sim_host.ts";
@@ -63,7 +64,11 @@ export class SimWorld implements World {
   #tokens = 0;
   #boots = 1;
 
-  private constructor(readonly cluster: TestCluster) {}
+  readonly packetPaths: SimPacketPaths;
+
+  private constructor(readonly cluster: TestCluster) {
+    this.packetPaths = new SimPacketPaths(cluster.clock, this.#network);
+  }
 
   /** Runs `work` on a new cluster. */
   static async with<T>(work: (world: SimWorld) => Promise<T>): Promise<T> {
@@ -112,6 +117,7 @@ export class SimWorld implements World {
       host.surroundings = {
         ...host.surroundings,
         renderer,
+        packetPath: this.packetPaths.of(entry),
         commands: hostCommands({ programs, nas: this.#nas, borg, answers }),
         probes: {
           tcp: (to, port) => probe(`${to}:${port}`),

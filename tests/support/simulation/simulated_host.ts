@@ -69,6 +69,7 @@ export interface HostDependencies {
   readonly peers?: AgentPorts["peers"];
   /** Replaces the default health probes, which check the machine's listening sockets. */
   readonly probes?: AgentPorts["probes"];
+  readonly packetPath?: AgentPorts["packetPath"];
   /** Additional fake commands for the machine. */
   readonly commands?: Readonly<Record<string, FakeCommand>>;
   /** Renders Jinja templates. If absent, templates are copied unchanged. */
@@ -194,6 +195,7 @@ export class SimulatedHost {
       processes,
       background: new FakeBackgroundCommands(machine, faults, processes),
       probes: this.surroundings.probes ?? machineProbes(machine),
+      packetPath: this.surroundings.packetPath,
       http: { request: () => Promise.resolve({ failure: "a simulated host has no network" }) },
       transports: this.surroundings.transports?.(faults) ?? loneTransports,
       peers,

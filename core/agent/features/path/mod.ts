@@ -1,17 +1,34 @@
-/** Checks that clients can reach this host's programs. */
+/** Probes the paths that clients take to this host's programs, and from them to their servers. */
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { failed } from "../../services/overview/finding.ts";
+import { failed, warning } from "../../services/overview/finding.ts";
+import type { DoctorFinding } from "../../services/overview/views.ts";
+import { describeFailures } from "./fault_messages.ts";
+import { PathMonitor } from "./path_monitor.ts";
 
-export function pathFeature(kernel: Kernel) {
+const check = "packet path";
+
+export function pathFeature(kernel: Kernel): Omit<Feature, "handlers" | "peerHandlers"> {
+  const { bus, host, pathFaults, ports: { packetPath } } = kernel;
+  const monitor = packetPath && new PathMonitor(kernel, packetPath);
+  const doctor = (): Promise<DoctorFinding[]> =>
+    Promise.resolve([
+      ...pathFaults.list().map(({ fix, title, why }) => failed(check, `${title}: ${why}`, fix)),
+      ...describeFailures(host, monitor?.neverOpen ?? []).map(({ fix, title, why }) =>
+        warning(check, `${title}: ${why}`, fix)
+      ),
+    ]);
+  if (monitor === undefined) return { status: { doctor } };
+  const { paths, prober } = monitor;
   return {
-    status: {
-      doctor: () =>
-        Promise.resolve(
-          kernel.pathFaults.list().map(({ fix, title, why }) =>
-            failed("packet path", `${title}: ${why}`, fix)
-          ),
-        ),
+    controllers: [monitor.controller()],
+    status: { doctor },
+    peerRequests: {
+      probe: async ({ host, ports }) => ({ probes: await prober.sendToHost(host, ports) }),
     },
-  } satisfies Feature;
+    subscribe: () => [bus.listen((signal) => {
+      if (signal.kind === "reported") paths.invalidate(signal.ref);
+      if (signal.kind === "graph" || signal.kind === "observed") paths.invalidateKnown(signal.ref);
+    })],
+  };
 }

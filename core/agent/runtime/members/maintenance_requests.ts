@@ -32,6 +32,14 @@ const backupTask = z.strictObject({
   newRepository: z.boolean().optional(),
 });
 
+/** The limit on the probes that a host sends at once. Each probe needs a socket. */
+export const probesMax = 512;
+
+const pathResult = z.strictObject({
+  outcome: z.enum(["open", "closed", "rejected", "silent", "unknown"]),
+  source: z.strictObject({ host: z.string(), port: z.number() }).optional(),
+});
+
 const challenges = z.strictObject({
   port: z.number().int().min(1).max(65_535),
   /** ACME responses by token; `null` removes one. */
@@ -40,6 +48,7 @@ const challenges = z.strictObject({
 
 /**
  * `look`: reread the maintenance documents. `reboot`: fail if the host cannot reboot. `authority`: install a new CA (PEM).
+ * `probe`: probe these TCP ports of `host`, which is the sender or the receiver.
  * `duplicate`: the sender is a copy of `host`; with `relay`, the receiver forwards the request to that host.
  */
 export const upkeepRequest = z.discriminatedUnion("ask", [
@@ -50,6 +59,11 @@ export const upkeepRequest = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("move-pause"), generation: z.number() }),
   z.strictObject({ ask: z.literal("move-status") }),
   z.strictObject({ ask: z.literal("sites"), service: z.string(), sites: z.array(z.string()) }),
+  z.strictObject({
+    ask: z.literal("probe"),
+    host: shortText,
+    ports: z.array(z.number().int().min(1).max(65_535)).max(probesMax),
+  }),
   z.strictObject({ ask: z.literal("reboot"), withData: z.literal(true).optional() }),
   z.strictObject({ ask: z.literal("challenges"), challenges }),
   z.strictObject({
@@ -95,6 +109,7 @@ export const upkeepAnswer = z.strictObject({
   lateWriteMs: z.number().optional(),
   warnings: z.array(z.string()).optional(),
   siteFault: siteFault.optional(),
+  probes: z.array(pathResult).optional(),
   needsReboot: z.boolean().optional(),
   backups: z.array(backupResult).optional(),
 }).meta({ id: "UpkeepAnswer" });

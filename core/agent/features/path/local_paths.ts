@@ -1,0 +1,87 @@
+/** The paths of all services on this host. A service is read again only after a change, so an idle host reads nothing. */
+import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { externalNodesIn } from "../../../plan/mod.ts";
+import { currentSnapshot } from "../../services/items/current_snapshot.ts";
+import type { ServicesContext } from "../../services/services_context.ts";
+import { readLocalState } from "../../services/state/local_state.ts";
+import type { ClientCheck, PathCheck } from "./path_check.ts";
+import { type LocalHost, ServicePaths, type UdpPort } from "./service_paths.ts";
+
+type Paths = Pick<ServicePaths, "checks" | "hasFront" | "udpPorts">;
+
+export class LocalPaths {
+  readonly #services = new Map<string, Paths>();
+  readonly #changed = new Map<string, ServiceRef>();
+  #hasListed = false;
+
+  constructor(private readonly context: ServicesContext, private readonly host: LocalHost) {}
+
+  invalidate(ref: ServiceRef): void {
+    this.#changed.set(formatServiceRef(ref), ref);
+  }
+
+  /** Like `invalidate`, but ignores the services that have no path on this host. */
+  invalidateKnown(ref: ServiceRef): void {
+    if (this.#services.has(formatServiceRef(ref))) this.invalidate(ref);
+  }
+
+  async refresh(): Promise<void> {
+    if (!this.#hasListed) {
+      (await this.context.own.ledger.services()).forEach((it) => this.invalidate(it));
+    }
+    this.#hasListed = true;
+    for (const [name, ref] of [...this.#changed]) {
+      this.#changed.delete(name);
+      // The service's reconcile pass reports why its state cannot be read.
+      const paths = await this.#read(ref).catch(() => this.invalidate(ref));
+      if (paths?.awaitsServer) this.invalidate(ref);
+      if (paths && (paths.checks.length + paths.udpPorts.length > 0 || paths.hasFront)) {
+        const { checks, hasFront, udpPorts } = paths;
+        this.#services.set(name, { checks, hasFront, udpPorts });
+      } else this.#services.delete(name);
+    }
+  }
+
+  /** Returns one check for each key. */
+  checks(): PathCheck[] {
+    const routes = this.#routes();
+    const sites = routes.flatMap(({ services }) => services);
+    const all = this.#services.values().flatMap(({ checks, hasFront }) =>
+      checks.map((each) =>
+        hasFront && each.kind === "port"
+          ? { ...each, services: [...each.services, ...sites] }
+          : each
+      )
+    );
+    const remote = routes.filter(({ host }) => host !== this.host.id);
+    return [...new Map([...all, ...remote].map((each) => [each.key, each])).values()];
+  }
+
+  udpPorts(): UdpPort[] {
+    return [...this.#services.values()].flatMap(({ udpPorts }) => udpPorts);
+  }
+
+  /** A front is a client of each ready replica of its sites. */
+  #routes(): ClientCheck[] {
+    return this.context.siteWatcher.loaded.flat().flatMap(({ namespace, service, to }) =>
+      to.filter(({ phase, port }) => phase === "ready" && port !== undefined).map((replica) => ({
+        kind: "connection",
+        key: `${namespace}/${service} site ${replica.host} ${replica.port}`,
+        services: [{ namespace, service }],
+        isRequired: true,
+        to: { host: replica.address, port: replica.port! },
+        host: replica.host,
+      }))
+    );
+  }
+
+  async #read(ref: ServiceRef): Promise<ServicePaths | undefined> {
+    const state = await readLocalState(this.context, ref);
+    if (state.graph === undefined || !state.instances.some(({ host }) => host === this.host.id)) {
+      return undefined;
+    }
+    const hasExternal = externalNodesIn(state.graph.spec.clout).size > 0;
+    const snapshot = hasExternal ? await currentSnapshot(this.context, state) : undefined;
+    return new ServicePaths(state, this.host, snapshot);
+  }
+}

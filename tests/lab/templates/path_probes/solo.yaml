@@ -1,0 +1,4 @@
+services:
+  web:
+    image: localhost/web:one
+    ports: ["8070:80"]
