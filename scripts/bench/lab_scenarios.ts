@@ -60,6 +60,10 @@ export const rows: readonly Benchmark[] = [
   }),
   // 600 ms are 1 % of a core.
   release("idle CPU per minute", "idle CPU per minute, without child processes", { atMost: 600 }),
+  medianOf("path_cost", "CPU per minute with 50 applications", {
+    floor: "CPU per minute, with the last release",
+    target: { overFloorAtMost: 300 },
+  }),
   versus("start processes (1)", "by hand", { rounds: 5 }),
   ...["start", "update", "delete"].flatMap((step) => [
     versus(`${step} processes (100)`, "by hand", {
