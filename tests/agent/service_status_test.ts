@@ -180,6 +180,14 @@ const cases: Readonly<Record<string, Case>> = {
     ...{ kind: "path", phase: "degraded", text: /Host "bravo" forwards no packets/ },
     scenario: withSite((web) => reportPathFault(web, ["shop"])),
   },
+  "replicas that share a host": {
+    ...{ kind: "replicas", phase: "ready", text: /All 2 replicas of "web" run on host "bravo"/ },
+    scenario: withSite(async (web) => {
+      await web.run(web.handlers.hosts.change("alpha", { cordoned: true }));
+      await deploySites(web, "shop", siteTemplate(["example.org"], { replicas: 2 }), 30_000);
+      await web.run(web.handlers.hosts.change("alpha", { cordoned: false }));
+    }),
+  },
 };
 
 Deno.test("each kind of cause has a case", () => {

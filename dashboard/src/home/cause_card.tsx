@@ -18,7 +18,7 @@ export function CauseCard({ cause }: { cause: CauseView }) {
   const waits = [...new Set(waiting.map(({ node }) => node))];
   const isOpen = route.query.get("cause") === cause.id;
   return (
-    <section class="cause" aria-label={title}>
+    <section class={`cause ${cause.isWarning ? "warning" : ""}`} aria-label={title}>
       <StatusIcon state="failed" size={20} isNamed={false} />
       <div>
         <h2>

@@ -13,6 +13,7 @@ import { office } from "./support/office.ts";
 import { type SceneOptions, type ServedScene, serveScene } from "./support/served_scene.ts";
 import type { Scene } from "./support/scene.ts";
 import {
+  crowdedReplicas,
   lostHost,
   manySites,
   missingFront,
@@ -59,6 +60,7 @@ const screenshots: readonly Screenshot[] = [
   { name: "sites", scene: servedSites, path: "/" },
   { name: "path", scene: pathFault, path: "/" },
   { name: "front", scene: missingFront, path: "/" },
+  { name: "crowded", scene: crowdedReplicas, path: "/" },
   { name: "down", scene: lostHost, path: "/" },
   { name: "many", scene: manySites, path: "/" },
   { name: "wall", scene: office, path: "/wall" },

@@ -17,9 +17,14 @@ import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { readShares } from "../../services/data/host_shares.ts";
 
+export type InventoryContext = Pick<
+  EngineContext,
+  "cluster" | "files" | "host" | "listeners" | "membership" | "store" | "summaries"
+>;
+
 export interface InventoryOptions {
-  /** Report the resource requests of all other services. This reads every service. */
-  readonly requests?: { readonly except: ServiceRef };
+  /** Report the resource requests of all services but `except`. This reads every service. */
+  readonly requests?: { readonly except?: ServiceRef };
   /** Report if a host's agent is too old for one of these plugins. */
   readonly plugins?: readonly PinnedPlugin[];
   /** Report the ports of unmanaged programs. This may scan every local process. */
@@ -46,7 +51,7 @@ const claimViews = new WeakMap<ClaimList, ClaimView>();
  * storage.
  */
 export async function takeInventory(
-  context: EngineContext,
+  context: InventoryContext,
   options: InventoryOptions = {},
 ): Promise<HostInventory[]> {
   const { requests } = options;
@@ -64,7 +69,7 @@ export async function takeInventory(
 
 /** Returns `undefined` if the host's record was removed. */
 async function readHost(
-  context: EngineContext,
+  context: InventoryContext,
   id: string,
   { plugins = [], listeners: hasListeners, shares: hasShares }: InventoryOptions,
 ): Promise<HostInventory | undefined> {
@@ -144,8 +149,8 @@ function capacityOf({ facts }: Pick<HostSpec, "facts">): Resources {
 
 /** Sums the resource requests of other services by host, including instances that are still being removed. */
 async function requestsOfOthers(
-  { summaries }: EngineContext,
-  { except }: { readonly except: ServiceRef },
+  { summaries }: InventoryContext,
+  { except }: { readonly except?: ServiceRef },
 ): Promise<Map<string, Resources>> {
   const others = (await summaries.all()).filter(({ view }) => !sameJson(view.ref, except));
   return sumUsage(others.map(({ hosts }) => hosts));

@@ -13,11 +13,13 @@ import {
   type ServiceCause,
   type ServiceStatus,
 } from "../../services/status/service_cause.ts";
+import type { InventoryContext } from "../deploy/inventory.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { connectionCauses } from "./connection_causes.ts";
 import { frontCauses, recordedCauses } from "./path_causes.ts";
+import { spreadingCauses } from "./spreading_causes.ts";
 
-export type StatusContext = Pick<EngineContext, "hooks" | "membership" | "store" | "summaries">;
+export type StatusContext = InventoryContext & Pick<EngineContext, "hooks">;
 
 export interface ServiceWithStatus extends ServiceSummary {
   readonly status: ServiceStatus;
@@ -38,6 +40,7 @@ export async function readServiceStatuses(
     recordedCauses(context, active, checkedSites),
     frontCauses(context, active),
     connectionCauses(context, active),
+    spreadingCauses(context, active),
   ]);
   const byService = Map.groupBy(found.flat(), ({ ref }) => formatServiceRef(ref));
   return services.map((service) => {

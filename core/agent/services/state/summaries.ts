@@ -2,6 +2,7 @@ import { formatServiceRef, mapConcurrently, type ServiceRef } from "../../../bas
 import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
+import { crowdedNodesOf } from "../status/crowded_nodes.ts";
 import { dependenciesOf } from "../status/dependencies.ts";
 import { ownStatusOf } from "../status/own_status.ts";
 import { isEarlierBoot } from "./current_status.ts";
@@ -146,6 +147,7 @@ export function summaryOf(state: ServiceState): ServiceSummary {
   const hosts = usageByHost(graph?.spec.clout, instances, (each) => isRemoved(state, each));
   const metrics = metricsPorts(state);
   const certificates = certificatesIn(graph?.spec.clout);
+  const crowded = crowdedNodesOf(state);
   return {
     view: describeService(state),
     own: ownStatusOf(state),
@@ -153,6 +155,7 @@ export function summaryOf(state: ServiceState): ServiceSummary {
     standing: serviceHealthOf(state),
     ...(metrics.length > 0 && { metrics }),
     ...(certificates.length > 0 && { certificates }),
+    ...(crowded.length > 0 && { crowded }),
     ...dependenciesOf(state),
   };
 }

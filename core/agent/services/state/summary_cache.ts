@@ -1,6 +1,7 @@
 import type { NamedCertificate, ServiceHostUsage } from "../../../plan/mod.ts";
 import type { Files } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
+import type { CrowdedNode } from "../status/crowded_nodes.ts";
 import type { Dependencies } from "../status/dependencies.ts";
 import type { ServiceStatus } from "../status/service_cause.ts";
 import type { MetricsPort } from "./metrics_ports.ts";
@@ -20,7 +21,7 @@ export interface CachedSummary {
 }
 
 /** Increment this when the summary format changes, because all agents that run from a checkout have the same version. */
-const formatVersion = 8;
+const formatVersion = 9;
 
 /**
  * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that
@@ -76,4 +77,5 @@ export interface ServiceSummary extends Dependencies {
   readonly standing: ServiceHealth;
   readonly metrics?: readonly MetricsPort[];
   readonly certificates?: readonly NamedCertificate[];
+  readonly crowded?: readonly CrowdedNode[];
 }

@@ -26,6 +26,7 @@ export const serviceCauseKinds = [
   "front",
   "site",
   "path",
+  "replicas",
 ] as const;
 
 export const serviceCause = z.strictObject({

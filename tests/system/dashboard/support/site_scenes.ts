@@ -1,4 +1,4 @@
-/** Fixtures of a cluster with sites: healthy, with a fault of the packet path, without a front, with a lost host, and with hundreds of sites. */
+/** Fixtures of a cluster with sites: healthy, with a fault of the packet path, without a front, with replicas on one host, with a lost host, and with hundreds of sites. */
 import type { CauseView } from "../../../../core/api/mod.ts";
 import { office } from "./office.ts";
 import { minutesAgo, type Scene, type SceneService } from "./scene.ts";
@@ -61,6 +61,22 @@ export const missingFront: Scene = {
     reason: "No front runs in this cluster. This affects marketing/blog, shop and wiki",
     fix: "Deploy a front: khutulun service deploy front library/front",
     command: "khutulun why shop",
+    ...noInstances,
+  }],
+};
+
+export const crowdedReplicas: Scene = {
+  ...servedSites,
+  services: [front, { ...shop, nodes: { web: { on: ["bravo", "bravo"] } } }, blog, wiki],
+  causes: [{
+    id: "replicas-1",
+    kind: "replicas",
+    title: 'All 2 replicas of "web" run on host "bravo"',
+    reason: "If that host fails, all of them stop. This affects shop",
+    fix: "Move a replica: khutulun service move shop web-1 --to alpha",
+    host: "bravo",
+    command: "khutulun why shop",
+    isWarning: true,
     ...noInstances,
   }],
 };
