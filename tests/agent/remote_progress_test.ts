@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { openStore } from "../../core/store/mod.ts";
 import {
   deployAndFollow,
   follow,
@@ -52,6 +53,45 @@ Deno.test("follow() reports that another host rolled back an update, as well as 
   assert.equal(end?.problem?.code, "AGENT_ROLLED_BACK");
   await cluster.close();
 });
+
+const announcements = [
+  { rollsBack: false, ends: [true, true], name: "at once if its host will not roll back" },
+  { rollsBack: true, ends: [false, false], name: "never if its host will roll back" },
+  { rollsBack: undefined, ends: [false, true], name: "after a delay if its agent is older" },
+];
+
+for (const { rollsBack, ends, name } of announcements) {
+  Deno.test(`follow() ends with a remote failure ${name}`, async () => {
+    const cluster = await TestCluster.started(2, {}, () => ({ exitsAfterMs: 50, exitCode: 1 }));
+    const { clock } = cluster;
+    const alpha = cluster.agent("alpha");
+    await clock.run(deployAndFollow(alpha, { isAlone: true, policies: onHost("bravo") }));
+    await cluster.stopAgent("bravo", { isRestart: true });
+    const { random, stateFiles: files, stateLocks: locks } = cluster.of("bravo").host.ports().ports;
+    const writer = { host: "bravo", boot: "test" };
+    const store = await clock.run(
+      openStore({ clock, random, files, locks, root: "/state", writer }),
+    );
+    const document = store.observed(helloRef, "bravo");
+    const status = (await clock.run(document.read()))!;
+    const items = status.items.map(({ rollsBack: _, ...item }) =>
+      rollsBack === undefined ? item : { ...item, rollsBack }
+    );
+    await clock.run(document.write({ ...status, items }));
+
+    const stop = new AbortController();
+    let hasFailed = false;
+    const following = Array.fromAsync(alpha.handlers.services.follow(helloRef, 1, stop.signal))
+      .then((all) => hasFailed = all.at(-1)?.problem?.code === "AGENT_INSTANCE_FAILED");
+    for (const [at, waitMs] of [3_000, 12_000].entries()) {
+      await clock.advance(waitMs);
+      assert.equal(hasFailed, ends[at]);
+    }
+    stop.abort();
+    await clock.run(following);
+    await cluster.close();
+  });
+}
 
 Deno.test("follow() reports the progress of instances on other hosts", async () => {
   const cluster: TestCluster = await TestCluster.started(2, {}, (argv, env) => {

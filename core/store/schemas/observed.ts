@@ -78,6 +78,8 @@ export interface ObservedItem extends WithParts {
   readonly failedSince?: string;
   /** Set in the phase "failed" if only the update has failed: the old version is still healthy, and keeps its traffic. */
   readonly serves?: true;
+  /** In the phase "failed": whether the host will roll back the change if the failure lasts. Older agents omit the field. */
+  readonly rollsBack?: boolean;
   readonly attributes: JsonObject;
   readonly epoch: number;
   readonly revision: number;

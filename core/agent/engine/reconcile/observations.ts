@@ -18,6 +18,7 @@ export interface Finding extends WithParts {
   readonly fix?: string;
   readonly end?: EndSpec;
   readonly serves?: true;
+  readonly rollsBack?: boolean;
   readonly restarts?: number;
   readonly attributes: JsonObject;
   /** Why the item still runs an older generation. */
@@ -88,6 +89,7 @@ export function buildStatus(
       phase: found.phase,
       ...((found.phase !== "ready" || found.code === "PLUGIN_CANNOT_CHECK") && reasonOf(found)),
       ...(found.serves && { serves: true }),
+      ...(found.phase === "failed" && { rollsBack: found.rollsBack ?? false }),
       ...(found.restarts && { restarts: found.restarts }),
       ...sinceWhen(found, item, isSame ? previous.since : now.at, previous),
       attributes: found.attributes,

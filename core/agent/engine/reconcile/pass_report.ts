@@ -14,7 +14,7 @@ import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
 import type { Observation } from "./readiness.ts";
 import { rememberPass } from "./remember_pass.ts";
-import { rollBackIfFailed } from "./rolling_update/rollback_trigger.ts";
+import { markRollbacks, rollBackIfFailed } from "./rolling_update/rollback_trigger.ts";
 import { finishTombstones } from "./tombstones.ts";
 import { offeredSites } from "../../../mesh/mod.ts";
 import { awaitedSite } from "../host_plan/rendered_files.ts";
@@ -36,7 +36,7 @@ export async function reportPass(
   const { context, generation: acted, items, records, signal } = pass;
   const { bus, clock, host, membership, store } = context;
   const { state, previousStatus } = pass.subject;
-  const findings = await collectFindings(pass);
+  const findings = await markRollbacks(pass, await collectFindings(pass));
   // The result of an interrupted health check is meaningless. The next pass writes the status.
   if (signal.aborted) return { problems: [] };
   const { released, removed, tornDown, finish } = await finishTombstones(pass, pending);

@@ -41,6 +41,8 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
     generation: number,
     failed: { readonly item: string; readonly problem: Problem },
   ) => Promise<Problem | undefined>;
+  /** The generation for which `rollBack` has found nothing to restore. */
+  declinedRollback?: number;
   /** Ends the complete start-first updates. Returns the error that prevents this, if any. */
   readonly finishUpdate: (generation: number) => Promise<Problem | undefined>;
   /** Removes the deleted service's items from the last-applied record. */

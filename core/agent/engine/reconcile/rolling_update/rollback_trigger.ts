@@ -6,34 +6,61 @@ import type { PassState } from "../pass_state.ts";
 /** How long an updated instance without a health check may be unready before the update is rolled back. */
 const defaultUnreadyTimeoutMs = 60_000;
 
-/**
- * Rolls back an update if a changed instance fails or does not stay ready. Returns the problem that reports the rollback.
- * The failure of an instance on hold says nothing about the new version.
- */
+/** Marks the failed and retried items whose failure will cause a rollback, so that a waiting command reports the rollback instead. */
+export async function markRollbacks(pass: PassState, findings: Findings): Promise<Findings> {
+  const failed = [...findings].filter(([id, { code, phase }]) =>
+    phase === "failed" && code !== "PLUGIN_CANNOT_CHECK" ||
+    phase === "starting" && pass.previous(id)?.phase === "failed"
+  );
+  if (failed.length === 0 || pass.memory.declinedRollback === pass.generation) return findings;
+  await pass.rollingUpdate.readAllStatuses();
+  const marked = failed.filter(([id]) => isGuarded(pass, id) && hasRollbackTarget(pass, id))
+    .map(([id, finding]) => [id, { ...finding, rollsBack: true }] as const);
+  return new Map([...findings, ...marked]);
+}
+
+/** Rolls back an update if a changed instance fails or does not stay ready. Returns the problem that reports the rollback. */
 export async function rollBackIfFailed(
   pass: PassState,
   findings: Findings,
 ): Promise<Problem | undefined> {
-  const { memory, records, subject, rollingUpdate } = pass;
+  const { generation, memory, records, rollingUpdate } = pass;
   const isHealthy = !records.hasAny("problem", "failsChangedCheck") &&
     findings.values().every(({ phase }) => phase !== "degraded" && phase !== "starting");
   if (!isHealthy) await rollingUpdate.readAllStatuses();
-  const outdated = records.all("outdated");
   const unready = findUnready(pass, findings);
-  const [item, problem] =
-    [...records.all("problem")].find(([id]) =>
-      (memory.uptimeChecks.isPending(id, rollingUpdate.request) ||
-        rollingUpdate.hasOthersWaiting(id, outdated)) &&
-      rollingUpdate.ruleOf(id)?.rollback && !rollingUpdate.isOnHold(id)
-    ) ?? unready ?? [];
-  if (item === undefined || problem === undefined) return undefined;
-  const hasPrevious = subject.state.graph!.spec.previous !== undefined;
-  if (!hasPrevious && !rollingUpdate.hasOthersWaiting(item, outdated)) return undefined;
-  const replica = replicaIdOf(subject.state, item);
+  const [item, problem] = [...records.all("problem")].find(([id]) => isGuarded(pass, id)) ??
+    unready ?? [];
+  if (item === undefined || problem === undefined || !hasRollbackTarget(pass, item)) {
+    return undefined;
+  }
+  const replica = replicaIdOf(pass.subject.state, item);
   const where = problem.where?.subject === item &&
     { where: { ...problem.where, subject: replica } };
   const failed = { item: replica, problem: pass.redact({ ...problem, ...where }) };
-  return await memory.rollBack(pass.generation, failed);
+  const rollback = await memory.rollBack(generation, failed);
+  if (rollback === undefined) memory.declinedRollback = generation;
+  return rollback;
+}
+
+/**
+ * Whether an item's failure counts against the update. The failure of an instance on hold says nothing about the new version.
+ * See `hasOthersWaiting` for `isLikely`.
+ */
+function isGuarded(
+  { memory, records, rollingUpdate }: PassState,
+  id: string,
+  isLikely = false,
+): boolean {
+  return (memory.uptimeChecks.isPending(id, rollingUpdate.request) ||
+    rollingUpdate.hasOthersWaiting(id, records.all("outdated"), isLikely)) &&
+    rollingUpdate.ruleOf(id)?.rollback === true && !rollingUpdate.isOnHold(id);
+}
+
+/** Without a previous request, a rollback only stops a restart that other replicas wait for. */
+function hasRollbackTarget({ records, rollingUpdate, subject }: PassState, id: string): boolean {
+  return subject.state.graph!.spec.previous !== undefined ||
+    rollingUpdate.hasOthersWaiting(id, records.all("outdated"));
 }
 
 /**
@@ -41,8 +68,7 @@ export async function rollBackIfFailed(
  * forever. If no timeout has expired yet, requests a pass for the time when the first one does.
  */
 function findUnready(pass: PassState, findings: Findings): [string, Problem] | undefined {
-  const { context, generation, memory: { unreadySince, uptimeChecks }, rollingUpdate } = pass;
-  const outdated = pass.records.all("outdated");
+  const { context, generation, memory: { unreadySince } } = pass;
   const nowMs = context.clock.monotonicMs();
   let first: { item: string; why?: string; waitMs: number } | undefined;
   for (const [item, finding] of findings) {
@@ -53,9 +79,7 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
     // An item with a running background command has not been updated yet.
     const isUnready = busy === undefined &&
       (phase === "degraded" || phase === "starting" || failsCheck) &&
-      (uptimeChecks.isPending(item, rollingUpdate.request) ||
-        rollingUpdate.hasOthersWaiting(item, outdated, true)) &&
-      rollingUpdate.ruleOf(item)?.rollback && !rollingUpdate.isOnHold(item);
+      isGuarded(pass, item, true);
     if (!isUnready) {
       unreadySince.delete(key);
       continue;

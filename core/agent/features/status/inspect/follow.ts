@@ -8,23 +8,21 @@ import {
   type ServiceRef,
   theTemplate,
 } from "../../../../base/mod.ts";
-import { type Instance, readUpdateRules, scheduleOf } from "../../../../plan/mod.ts";
+import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { readServiceStatus } from "../../../engine/status/service_status.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
-import { notRestarted, rollingBackProblem } from "../../../services/state/rolled_back.ts";
+import { rollingBackProblem } from "../../../services/state/rolled_back.ts";
 import {
   haveActed,
   isDegradedButUsable,
-  isOnTrial,
   isStranded,
   observedHere,
   phaseOf,
   readServiceState,
   serviceProgress,
   type ServiceState,
-  whyOutdated,
 } from "../../../services/state/service_state.ts";
 import { ephemeralVolumeWarnings } from "../../../services/state/ephemeral_volumes.ts";
 import { blockedInstances } from "../../../services/state/blocked_instances.ts";
@@ -39,6 +37,8 @@ import { supersededProblem } from "./superseded.ts";
 
 /** Progress on other hosts is polled from shared storage. Local progress arrives immediately through the bus. */
 const pollIntervalMs = 2_000;
+/** An older agent does not announce a rollback, so its failure ends a wait only after this time without progress. */
+const olderRollbackWaitMs = 10_000;
 
 interface Reconciler {
   hasReconciled(ref: ServiceRef): boolean;
@@ -175,7 +175,7 @@ async function* untilSettled(
       seen = remoteFingerprints(state, context.host);
       const isStale = state.instances.some(({ host }) => host === context.host) &&
         !loop.hasReconciled(ref);
-      const end = isStale ? undefined : finalProgress(context, state, generation);
+      const end = isStale ? undefined : finalProgress(context, state, generation, quietMs);
       if (end) return yield end;
       if (rows) yield await rowsProgress(rows, state, { at, done, total });
       if (quietMs > pollIntervalMs) {
@@ -210,6 +210,7 @@ function finalProgress(
   context: EngineContext,
   state: ServiceState,
   generation: number,
+  quietMs: number,
 ): Progress | undefined {
   const at = formatRfc3339(context.clock.nowMs());
   if (state.graph === undefined) {
@@ -220,7 +221,7 @@ function finalProgress(
   const { rolledBack } = state.asked?.spec ?? {};
   const failed = rolledBack !== undefined && rolledBack.from >= generation
     ? rollingBackProblem(state.ref, rolledBack)
-    : remoteFailure(state, generation, context.host);
+    : remoteFailure(state, generation, context.host, quietMs);
   if (failed) return { at, kind: "failed", message: failed.what, problem: failed, done, total };
   if (!haveActed(state, generation)) return undefined;
   if (phase === "ready") return settled("Everything is ready");
@@ -251,25 +252,19 @@ function remoteFailure(
   state: ServiceState,
   generation: number,
   self: string,
+  quietMs: number,
 ): Problem | undefined {
-  const rules = readUpdateRules(state.graph!.spec.clout, state.asked?.spec.update);
   for (const instance of state.instances) {
-    const { id, host, want, vertex } = instance;
-    const observed = state.observed.get(host);
-    // A lasting failure of a check is no problem of the local pass, and never causes a rollback.
-    const isUnchecked = observedHere(state, instance)?.code === "PLUGIN_CANNOT_CHECK";
-    if (want === "absent" || host === self && !isUnchecked || (observed?.acted ?? 0) < generation) {
-      continue;
-    }
-    if (phaseOf(state, instance) !== "failed") continue;
-    const rule = rules.get(state.graph!.spec.clout.vertexes.get(vertex)?.name ?? "");
-    if (rule?.rollback && !isUnchecked && !instance.onHold && triggersRollback(state, instance)) {
-      continue;
-    }
+    const { id, host, want } = instance;
+    const acted = state.observed.get(host)?.acted ?? 0;
+    if (want === "absent" || acted < generation || phaseOf(state, instance) !== "failed") continue;
+    const { code, why, rollsBack = quietMs < olderRollbackWaitMs } = observedHere(state, instance)!;
+    // A lasting failure of a check is no problem of the local pass.
+    if (rollsBack || host === self && code !== "PLUGIN_CANNOT_CHECK") continue;
     return problem("AGENT_INSTANCE_FAILED", {
       what: `Instance "${id}" has failed on host "${host}"`,
       where: { host, subject: id },
-      why: observed!.items.find((each) => each.id === id)?.why,
+      why,
       fix: message(
         "Fix the problem above, and deploy ",
         theTemplate,
@@ -279,18 +274,6 @@ function remoteFailure(
     });
   }
   return undefined;
-}
-
-/** Whether the failure of this instance makes its host roll back the change. */
-function triggersRollback(state: ServiceState, instance: Instance): boolean {
-  const { clout } = state.graph!.spec;
-  const nodeOf = ({ vertex }: Instance) => clout.vertexes.get(vertex)?.name;
-  const isOneWaiting = state.instances.some((each) =>
-    nodeOf(each) === nodeOf(instance) && whyOutdated(state, each) !== undefined
-  );
-  return state.graph!.spec.previous === undefined
-    ? isOneWaiting && notRestarted(state).size > 0
-    : isOneWaiting || isOnTrial(state, instance);
 }
 
 const pendingChanges = { running: "updated", stopped: "stopped", absent: "removed" } as const;
