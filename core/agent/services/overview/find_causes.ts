@@ -2,6 +2,7 @@ import { formatServiceRef, type Problem, type ServiceRef } from "../../../base/m
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import type { ServiceHealth } from "../state/service_health.ts";
 import { withoutNumbers } from "../state/log_excerpt.ts";
+import type { ServiceCause } from "../status/service_cause.ts";
 import type { Cause, HostFacts, ServiceIssue } from "./cause.ts";
 import { viewCause } from "./view_cause.ts";
 import type { CauseView } from "./views.ts";
@@ -20,7 +21,10 @@ const genericCodes: ReadonlySet<string | undefined> = new Set([
 ]);
 /** The problems in a cluster, before they are grouped by cause. */
 export interface Symptoms {
-  readonly services: readonly ({ readonly ref: ServiceRef } & ServiceHealth)[];
+  readonly services: readonly (
+    & { readonly ref: ServiceRef; readonly causes?: readonly ServiceCause[] }
+    & ServiceHealth
+  )[];
   readonly hosts: readonly HostFacts[];
   /** Instances that cannot be placed, or cannot leave their current host. */
   readonly refusals?: readonly PlacementFailure[];
@@ -91,9 +95,10 @@ export function findCauses(symptoms: Symptoms): CauseView[] {
       failed.push(...instances.map((id) => ({ ref, id, host })));
     }
   }
-  for (const { ref, takenBack } of services) {
-    if (takenBack === undefined) continue;
-    const { what: title, why = title, fix, at: since } = takenBack;
+  for (const { ref, causes } of services) {
+    const rollback = causes?.find(({ kind }) => kind === "change");
+    if (rollback === undefined) continue;
+    const { title, why = title, fix, since } = rollback;
     const words = `${ref.namespace}/${ref.service}`;
     open({ kind: "change", key: words, message: { title, why, fix }, since });
   }

@@ -175,9 +175,9 @@ Deno.test("findCauses() sorts by severity, then by time, and keeps cause ids sta
     log: [`day ${"x".repeat(day)}`],
     since: `2026-01-0${day}T00:00:00.000Z`,
   });
-  const takenBack = { what: "The update failed", why: "It ended", at: "2026-01-09T00:00:00.000Z" };
+  const rollback = { id: "a", kind: "change", title: "The update failed" } as const;
   const causes = find(
-    { ...service("a", { id: "backup-0", how: "job", ...ended(2) }), takenBack },
+    { ...service("a", { id: "backup-0", how: "job", ...ended(2) }), causes: [rollback] },
     service("b", { id: "old-0", ...say(1) }, { id: "new-0", ...say(2) }),
   );
   assert.deepEqual(causes.map(({ title }) => title), [

@@ -1,4 +1,4 @@
-import { lowerFirst, type Problem, withParts } from "../../../base/mod.ts";
+import { lowerFirst, withParts } from "../../../base/mod.ts";
 import {
   type Copies,
   copiesOf,
@@ -11,7 +11,6 @@ import {
 } from "../../../plan/mod.ts";
 import { failurePartsOf } from "./failure_parts.ts";
 import { stateOf } from "./make_views.ts";
-import { rolledBackProblem } from "./rolled_back.ts";
 import {
   isRemoved,
   isStranded,
@@ -30,8 +29,6 @@ export interface ServiceHealth {
   /** The hosts of the programs, by state and node. */
   readonly copies: Readonly<Partial<Record<State, Readonly<Record<string, readonly string[]>>>>>;
   readonly troubles: readonly InstanceIssue[];
-  /** Set if the last change failed and was rolled back. */
-  readonly takenBack?: Pick<Problem, "what" | "why" | "fix"> & { readonly at: string };
 }
 
 /** An instance that has failed or is waiting. */
@@ -69,18 +66,7 @@ export function serviceHealthOf(state: ServiceState): ServiceHealth {
     (nodes[partsOfInstanceId(each.id).node] ??= []).push(each.host);
   }
   const unready = present.filter((each) => ["failed", "waits"].includes(stateOf(state, each)));
-  const takenBack = rollbackOf(state);
-  return {
-    copies,
-    troubles: unready.length === 0 ? [] : issuesOf(state, unready),
-    ...(takenBack && { takenBack }),
-  };
-}
-
-function rollbackOf({ ref, asked }: ServiceState): ServiceHealth["takenBack"] {
-  if (asked?.spec.rolledBack === undefined) return undefined;
-  const { what, why, fix } = rolledBackProblem(ref, asked.spec.rolledBack);
-  return { what, why, fix, at: asked.spec.asked.at };
+  return { copies, troubles: unready.length === 0 ? [] : issuesOf(state, unready) };
 }
 
 function replicatedOf(state: ServiceState, instance: Instance): Pick<InstanceIssue, "replicated"> {

@@ -128,7 +128,11 @@ export class OverviewHandler {
       return { id, name, liveness, isLost, since };
     });
     return {
-      services: services.map(({ view: { ref }, standing }) => ({ ref, ...standing })),
+      services: services.map(({ view: { ref }, standing, status: { causes } }) => ({
+        ref,
+        causes,
+        ...standing,
+      })),
       hosts: await Promise.all(facts),
       refusals,
       backedUp: await this.#backedUp(services),
