@@ -45,6 +45,8 @@ Deno.test("follow() reports that another host rolled back an update, as well as 
   const { handlers } = cluster.agent("alpha");
   const hello = { isAlone: true, policies: onHost("bravo") };
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), hello));
+  // The failure is visible long before the rollback is.
+  cluster.of("bravo").life!.faults.add({ operations: ["link"], fault: { delayMs: 12_000 } });
   const end = await cluster.clock.run((async () => {
     const request = helloRequest({ ...hello, greeting: "bad" });
     const { generation } = await handlers.services.deploy({ ...request, update: {} });
