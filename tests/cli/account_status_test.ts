@@ -28,6 +28,7 @@ Deno.test("secret set, secret show and why name the clients with an outdated pas
     await cli.succeed(clientDeploy(cli, "shop"));
     await cli.succeed(clientDeploy(cli, "team/wiki", { account: "default/db/wiki" }));
     await cli.succeed(clientDeploy(cli, "other", { account: "db/cache" }));
+    deepEqual(await phasesOf(cli, "default", "shop"), ["ready"]);
     match((await cli.succeed("secret show pw")).stderr, /current copy.*: shop, team\/wiki\n$/);
     for (const command of ["secret set pw --file second --restart", "secret show pw"]) {
       match(
@@ -39,7 +40,11 @@ Deno.test("secret set, secret show and why name the clients with an outdated pas
     doesNotMatch(stdout, /up to date/);
     match(stdout, /account "shop" of service "db".*\nfix: khutulun service deploy shop\n/);
 
+    deepEqual(await phasesOf(cli, "default", "shop"), ["degraded"]);
+    deepEqual(await phasesOf(cli, "default", "other"), ["ready"]);
+
     await cli.succeed("service deploy shop");
+    deepEqual(await phasesOf(cli, "default", "shop"), ["ready"]);
     match((await cli.succeed("why shop")).stdout, /is up to date/);
     deepEqual(JSON.parse((await cli.succeed("secret show pw -o json")).stdout).clients, [
       { ref: { namespace: "default", service: "shop" } },
