@@ -155,7 +155,7 @@ async function holdReplaced(pass: PassState, items: readonly BuiltItem[]): Promi
  */
 function keepsOldVersion({ records, rollingUpdate }: PassState, id: string): boolean {
   return rollingUpdate.isOnHold(id) && !records.has(id, "failedChecks") &&
-    runningPhases.has(records.of(id).observation?.phase ?? "");
+    runningPhases.has(records.of(id).observation?.phase ?? "pending");
 }
 
 function scheduleFencePoll(pass: PassState, isFenced: boolean): void {

@@ -1,4 +1,10 @@
-import { formatBytes, formatDurationMs, formatServiceRef, lowerFirst } from "../../../base/mod.ts";
+import {
+  formatBytes,
+  formatDurationMs,
+  formatServiceRef,
+  type InstancePhase,
+  lowerFirst,
+} from "../../../base/mod.ts";
 import type {
   AgentEvent,
   EventType,
@@ -24,7 +30,7 @@ export function formatEvent({ type, data, ref, item = "" }: AgentEvent): string 
 /** Describes an instance's current phase. */
 export function phaseText(
   item: string,
-  phase: string,
+  phase: InstancePhase,
   { isAgain = false, host }: { readonly isAgain?: boolean; readonly host?: string } = {},
 ): string {
   const restarted = isAgain && phase !== "failed" ? "restarted and " : "";
@@ -175,7 +181,7 @@ export function endText(state: string): string {
   return state === "failed" ? state : `${state === "cancelled" ? "was" : "is"} ${state}`;
 }
 
-function phaseFormatter(phase: string): (data: PhaseValues, subject: Subject) => string {
+function phaseFormatter(phase: InstancePhase): (data: PhaseValues, subject: Subject) => string {
   return ({ isAgain, why }, { item }) => `${phaseText(item, phase, { isAgain })}${because(why)}`;
 }
 

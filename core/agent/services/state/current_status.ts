@@ -1,8 +1,8 @@
 /** Adapts a stored status to the graph and the boot that its reader knows, so that no reader needs its own check. */
-import { SlotMap } from "../../../base/mod.ts";
+import { type InstancePhase, SlotMap } from "../../../base/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 
-export const runningPhases: ReadonlySet<string> = new Set(["starting", "ready", "degraded"]);
+export const runningPhases: ReadonlySet<InstancePhase> = new Set(["starting", "ready", "degraded"]);
 
 /** Returns the instance id in an entry of `ObservedSpec.ending`. */
 export function instanceOfDrainEntry(ending: string): string {
