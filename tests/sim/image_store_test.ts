@@ -92,6 +92,19 @@ for (const pull of ["missing", "always", "never"].slice(0, testSize({ sample: 1,
   });
 }
 
+Deno.test("after a host has joined, rehearse finds an image that was built once for two nodes", async () => {
+  await ContainerCluster.with(["x86_64"], async (hosts) => {
+    await hosts.deploy({ source: "one", hasWorker: true });
+    await hosts.add("x86_64");
+    await hosts.untilStored(1);
+    await hosts.pass(10_000);
+    const { instances, problems } = await hosts.call((api) =>
+      api.hosts.rehearse({ lose: ["alpha"] })
+    );
+    assert.deepEqual([instances.length, problems], [2, []]);
+  });
+});
+
 Deno.test("if shared storage is too full, hosts pull and build as before, and why and rehearse report it", async () => {
   await ContainerCluster.with(pair, async (hosts) => {
     hosts.freeBytes = 1_000_000;

@@ -24,6 +24,8 @@ export interface WebOptions {
   readonly properties?: JsonObject;
   /** The text of a Containerfile, if the image is built. */
   readonly source?: string;
+  /** Adds the node `worker`, with the same image. */
+  readonly hasWorker?: boolean;
 }
 
 export class ContainerCluster {
@@ -95,7 +97,7 @@ export class ContainerCluster {
   }
 
   /** Requests a deploy, and returns its generation. */
-  async request({ replicas = 1, properties = {}, source }: WebOptions): Promise<number> {
+  async request({ replicas = 1, properties = {}, source, hasWorker }: WebOptions): Promise<number> {
     const artifacts = source === undefined
       ? {}
       : { containerfile: { types: [type("File")], file: "Containerfile" } };
@@ -108,6 +110,7 @@ export class ContainerCluster {
       properties,
       artifacts,
     }));
+    if (hasWorker) vertexes.push({ ...vertexes[0], id: "worker", name: "worker", count: 1 });
     const policies = [{
       name: "apart",
       types: [type("Scattering")],

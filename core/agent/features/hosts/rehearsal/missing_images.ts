@@ -1,19 +1,24 @@
 import { formatServiceRef, type Problem, problem, sameJson } from "../../../../base/mod.ts";
 import { type HostInventory, partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { Outcome } from "../../../../rehearse/mod.ts";
-import type { Store } from "../../../../store/mod.ts";
-import { imageKindOf } from "../../../services/images/image_need.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { imageKindOf, imageNeedOf } from "../../../services/images/image_need.ts";
+import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
+import { buildItems } from "../../../services/items/items.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { PreparedService } from "./service_preparer.ts";
 
 /** Returns a warning for each instance that would move to a host for which the cluster does not store its image. */
 export async function findMissingImages(
-  store: Pick<Store, "host" | "images">,
+  context: EngineContext,
   services: readonly PreparedService[],
   outcomes: readonly Outcome[],
   hosts: readonly HostInventory[],
 ): Promise<Problem[]> {
+  const { store } = context;
   const problems: Problem[] = [];
-  for (const { state: { graph, ref }, rehearsed } of services) {
+  for (const { state, rehearsed } of services) {
+    const { graph, ref } = state;
     if (graph === undefined || rehearsed.isDeployed) continue;
     const moving = outcomes.flatMap((outcome) => {
       const vertex = graph.spec.clout.vertexes.get(outcome.instance.vertex);
@@ -26,12 +31,15 @@ export async function findMissingImages(
     const current = images.filter(({ requests }) =>
       requests.includes(graph.spec.serviceGeneration)
     );
+    const built = moving.filter(({ kind }) => kind === "built").map(({ instance }) => instance.id);
+    const builds = await buildSources(context, state, built);
     for (const { instance: { id }, kind, to } of moving) {
       // A host that the rehearsal adds does not exist yet. The images are published for it when it joins.
       for (const target of hosts.filter((each) => to.includes(each.id))) {
         const wanted = (await store.host(target.id).read())?.facts.architecture ?? "";
-        const isStored = current.some(({ architecture, node }) =>
-          node === partsOfInstanceId(id).node && architecture === wanted
+        const isStored = current.some(({ architecture, node, source }) =>
+          (node === partsOfInstanceId(id).node || source === builds.get(id)) &&
+          architecture === wanted
         );
         if (isStored) continue;
         problems.push(problem("AGENT_IMAGE_UNPUBLISHED", {
@@ -52,4 +60,22 @@ export async function findMissingImages(
     }
   }
   return problems;
+}
+
+/** Returns the digests of the instances' build inputs. Nodes with equal inputs share an image, which is stored under one node. */
+async function buildSources(
+  context: EngineContext,
+  state: ServiceState,
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, string | undefined>> {
+  if (ids.length === 0) return new Map();
+  const snapshot = await currentSnapshot(context, state);
+  const hosts = state.instances.filter(({ id }) => ids.includes(id)).map(({ host }) => host);
+  const items = [...new Set(hosts)].flatMap((id) =>
+    buildItems(snapshot, { ...context.planner.host, id })
+  );
+  return new Map(
+    items.filter(({ item }) => ids.includes(item.id) && item.want === "running")
+      .map(({ item }) => [item.id, imageNeedOf(item, "")?.key.source]),
+  );
 }

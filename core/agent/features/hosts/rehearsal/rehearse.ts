@@ -120,7 +120,7 @@ async function rehearseAll(
     shortages: shortagesOf(input, plays[0], outcomes, hosts),
     problems: [
       ...preparer.problems,
-      ...await findMissingImages(context.store, services, outcomes, hosts),
+      ...await findMissingImages(context, services, outcomes, hosts),
     ],
   };
   // The file server of a host may run although its agent is down, so only a further loss counts.
