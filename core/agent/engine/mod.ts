@@ -30,6 +30,7 @@ import { lookupService } from "./host_plan/lookup_service.ts";
 import { PluginResponseCache } from "./host_plan/response_cache.ts";
 import { RenderedFiles } from "./host_plan/rendered_files.ts";
 import { RolloutSummaries } from "./reconcile/rolling_update/rollout_summaries.ts";
+import { CheckCleanup } from "../services/items/check_cleanup.ts";
 import { ContainerChecks } from "../services/items/container_checks.ts";
 
 /** The context that a feature's factory receives. */
@@ -71,7 +72,11 @@ export function createKernel(
   const folders = new HostFolders(services, options.paths.data, options.boot);
   const context: EngineContext = {
     ...services,
-    containerChecks: new ContainerChecks(processes, files),
+    containerChecks: new ContainerChecks(
+      processes,
+      files,
+      new CheckCleanup(clock, processes, options.mode),
+    ),
     folders,
     hooks,
     deployHooks: new HookChain(),

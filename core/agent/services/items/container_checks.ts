@@ -5,8 +5,9 @@
  * `podman exec` runs the first check and repeats a failed one, so a runtime that does not work cannot make a container unhealthy.
  */
 import { LruCache } from "../../../base/mod.ts";
-import type { CommandResult, Files, Processes } from "../../../ports/mod.ts";
+import type { Command, CommandResult, Files, Processes } from "../../../ports/mod.ts";
 import { directChecks } from "../../../plugin/mod.ts";
+import type { CheckCleanup } from "./check_cleanup.ts";
 
 const { inspect, runtimes } = directChecks;
 const containersMax = 4_096;
@@ -31,6 +32,7 @@ export class ContainerChecks {
   constructor(
     private readonly processes: Pick<Processes, "run" | "which">,
     private readonly files: Pick<Files, "readText">,
+    private readonly cleanup: Pick<CheckCleanup, "run">,
   ) {}
 
   /** Runs `args` inside an instance. `enter` is the instance's command prefix, and `pid` identifies its current run. */
@@ -40,17 +42,17 @@ export class ContainerChecks {
     timeoutMs: number,
     signal?: AbortSignal,
   ): Promise<CommandResult> {
+    const name = enter.at(-1)!;
+    const instance = `${name} ${pid}`;
     const entered = (): Promise<CommandResult> =>
-      this.processes.run({ argv: [...enter, ...args], timeoutMs }, signal);
+      this.runCommand(instance, { argv: [...enter, ...args], timeoutMs }, signal);
     // Rootless podman has another prefix. Its runtime works only inside podman's user namespace.
     if (directChecks.enter.some((word, at) => enter[at] !== word)) return await entered();
-    const name = enter.at(-1)!;
-    const known = this.#containers.get(`${name} ${pid}`) ?? {};
-    this.#containers.set(`${name} ${pid}`, known);
-    // A timeout stops a command of the runtime, but a command of podman keeps running in the container.
+    const known = this.#containers.get(instance) ?? {};
+    this.#containers.set(instance, known);
     const isDirect = known.bundle !== undefined || known.isHealthy && !known.needsPodman;
     const bundle = isDirect ? known.bundle ?? await this.#inspect(name, signal) : undefined;
-    const direct = bundle && await this.#runDirectly(bundle, args, timeoutMs, signal);
+    const direct = bundle && await this.#runDirectly(instance, bundle, args, timeoutMs, signal);
     if (direct?.exit === 0) known.bundle = bundle;
     const isFinal = direct?.exit === 0 ||
       direct?.failure === "timeout" && known.bundle !== undefined;
@@ -58,6 +60,18 @@ export class ContainerChecks {
     known.isHealthy = result.exit === 0;
     if (isDirect && known.isHealthy && !known.bundle) known.needsPodman = true;
     return result;
+  }
+
+  /** Runs a check's complete command. If the command enters a container, a timeout also ends the processes there. */
+  runCommand(instance: string, command: Command, signal?: AbortSignal): Promise<CommandResult> {
+    const { argv } = command;
+    const at = argv.findIndex((word, index) => word === "podman" && argv[index + 1] === "exec");
+    if (at < 0) return this.processes.run(command, signal);
+    return this.cleanup.run(
+      instance,
+      (variable) => ({ ...command, argv: argv.toSpliced(at + 2, 0, `--env=${variable}`) }),
+      signal,
+    );
   }
 
   async #inspect(name: string, signal?: AbortSignal): Promise<Bundle | undefined> {
@@ -70,6 +84,7 @@ export class ContainerChecks {
   }
 
   async #runDirectly(
+    instance: string,
     { config, id, runtime }: Bundle,
     args: readonly string[],
     timeoutMs: number,
@@ -79,11 +94,15 @@ export class ContainerChecks {
     const process = await this.files.readText(config).then((text) => JSON.parse(text).process)
       .catch(() => undefined);
     if (!process) return undefined;
-    const stdin = JSON.stringify({ ...process, args, terminal: false });
-    return await this.processes.run({
+    return await this.cleanup.run(instance, (variable) => ({
       argv: [runtime, "exec", "--process", "/dev/stdin", id],
-      stdin,
+      stdin: JSON.stringify({
+        ...process,
+        env: [...process.env ?? [], variable],
+        args,
+        terminal: false,
+      }),
       timeoutMs,
-    }, signal);
+    }), signal);
   }
 }

@@ -16,7 +16,14 @@ function container(enter = ["podman", "exec", "web"]) {
   const calls = [];
   const run = ({ argv, stdin }) => {
     calls.push(argv[1] === "container" ? "inspect" : argv[0]);
-    if (stdin) deepEqual(JSON.parse(stdin), { ...process, args: ["ping"], terminal: false });
+    if (stdin) {
+      deepEqual(JSON.parse(stdin), {
+        ...process,
+        env: ["A=b", "CHECK=1"],
+        args: ["ping"],
+        terminal: false,
+      });
+    }
     return Promise.resolve({
       exit: 0,
       stdout: "abc crun /bundle/config.json\n",
@@ -25,7 +32,7 @@ function container(enter = ["podman", "exec", "web"]) {
   };
   const checks = new ContainerChecks({ run, which: () => "/bin/crun" }, {
     readText: () => Promise.resolve(JSON.stringify({ process })),
-  });
+  }, { run: (_instance, withVariable) => run(withVariable("CHECK=1")) });
   it.check = async () => {
     const { exit, failure } = await checks.run({ enter, pid: it.pid }, ["ping"], 1_000);
     return [...calls.splice(0), failure ?? exit].join(" ");

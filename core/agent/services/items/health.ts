@@ -2,7 +2,7 @@ import { assert, type Json, type Redactor, sameJson, toProblem } from "../../../
 import { type Clout, type Policy, type Value, valueMapToJson } from "../../../clout/mod.ts";
 import { durationMs, partsOfInstanceId } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
-import type { Command, Probes, Processes } from "../../../ports/mod.ts";
+import type { Command, Probes } from "../../../ports/mod.ts";
 import { describeFailure } from "../../runtime/context/commands.ts";
 import type { BuiltItem } from "./built_item.ts";
 import type { ContainerChecks } from "./container_checks.ts";
@@ -32,8 +32,7 @@ interface Target {
 
 export interface CheckPorts {
   readonly probes: Probes;
-  readonly processes: Pick<Processes, "run">;
-  readonly containerChecks: Pick<ContainerChecks, "run">;
+  readonly containerChecks: Pick<ContainerChecks, "run" | "runCommand">;
   /** Removes secret values from a command's output. */
   readonly redactor?: Redactor;
   /** Wraps a command so that it runs with the instance's user, environment and working directory. */
@@ -112,7 +111,8 @@ export async function runCheck(
           timeoutMs,
           signal,
         )
-        : await ports.processes.run(
+        : await ports.containerChecks.runCommand(
+          `${built.item.name} ${pid}`,
           { ...await ports.enter(built, command, timeoutMs), timeoutMs },
           signal,
         );

@@ -65,8 +65,9 @@ async function asked(properties: JsonObject, ok = true, built = web): Promise<st
       tcp: (address, port, timeoutMs) => say(`tcp ${address}:${port} in ${timeoutMs} ms`),
       http: (url, timeoutMs) => say(`http ${url} in ${timeoutMs} ms`),
     },
-    processes,
-    containerChecks: new ContainerChecks(processes, {}),
+    containerChecks: new ContainerChecks(processes, {}, {
+      run: (_instance, withVariable) => processes.run(withVariable("CHECK=1")),
+    }),
     enter: ({ item }, argv) => Promise.resolve({ argv: ["as", item.id, ...argv] }),
   });
   assert.equal(result.ok, ok, result.detail);
@@ -94,7 +95,10 @@ Deno.test("runCheck() runs a command inside an instance if the plugin reports ho
   const check = { command: ["pg_isready"], inside: true };
   assert.match(await asked(check, false), /the plugin does not support that/);
   const box = { ...web, item: { ...instance, attributes: { enter: ["podman", "exec", "db-0"] } } };
-  assert.equal(await asked(check, true, box), "run podman exec db-0 pg_isready in 2000 ms");
+  assert.equal(
+    await asked(check, true, box),
+    "run podman exec --env=CHECK=1 db-0 pg_isready in 2000 ms",
+  );
   const enter = () => assert.fail("it is entered already");
   const command = await commandOf(checkOf(check), box, enter);
   assert.deepEqual(command, ["podman", "exec", "db-0", "pg_isready"]);
