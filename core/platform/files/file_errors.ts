@@ -36,6 +36,9 @@ const numbers: Readonly<Record<number, FileErrorCode>> = {
   122: "EDQUOT",
 };
 
+/** The files of a process that has exited but has not been reaped fail with `ESRCH` or `EINVAL`. */
+const exitedErrors = [3, 22];
+
 /**
  * Converts an operating system error to a `FileError`. An unrecognized error becomes `EIO` with the original message.
  */
@@ -52,6 +55,9 @@ export function toFileError(error: unknown, operation: string, path: string): Fi
   const number = typeof errno === "number"
     ? Math.abs(errno)
     : Number(/os error (\d+)/.exec(message)?.[1]);
+  if (exitedErrors.includes(number) && /^\/proc\/\d+\//.test(path)) {
+    return new FileError("ENOENT", operation, path, message);
+  }
   return new FileError(numbers[number] ?? "EIO", operation, path, message);
 }
 

@@ -11,3 +11,9 @@ Deno.test("toFileError() maps errors without a code by their errno", () => {
   equal(codeOf(new Error("Stale file handle (os error 116)")), "ESTALE");
   equal(codeOf(new Error("something else")), "EIO");
 });
+
+Deno.test("toFileError() reports the files of an exited process as missing", () => {
+  const error = new Error("Invalid argument (os error 22)");
+  equal(toFileError(error, "readText", "/proc/12/mountinfo").code, "ENOENT");
+  equal(toFileError(error, "readText", "/state/12/mountinfo").code, "EIO");
+});
