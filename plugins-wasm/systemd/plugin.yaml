@@ -26,6 +26,12 @@ commands:
   - change: [systemctl, --user, clean, --what=state, "/[^-].*\\.timer/"]
   - observe: [systemd-path, user-shared]
   - change: [mkdir, -p, "/\\/.+\\/systemd\\/timers/"]
+  - change: [
+      sh,
+      -ec,
+      'mkdir -m 700 "$0"; mkdir -m 1777 "$0/tmp"',
+      "/\\/(tmp|var\\/tmp)\\/systemd-private-[^\\/]+/",
+    ]
   - change: [touch, "/--date=@\\d+/", "/\\/.+\\/systemd\\/timers\\/stamp-.+\\.timer/"]
   - change: [systemctl, --no-reload, "/disable|mask/", --now, "**"]
   - change: [systemctl, --user, --no-reload, "/disable|mask/", --now, "**"]
@@ -46,6 +52,9 @@ reads:
   - /sys/fs/cgroup/**/cgroup.controllers
   - /proc/cgroups
   - /proc/*/stat
+  - /proc/*/mountinfo
+  - /tmp/systemd-private-*
+  - /var/tmp/systemd-private-*
   - /proc/uptime
   - /var/lib/systemd/timers
   - /proc/sys/kernel/random/boot_id

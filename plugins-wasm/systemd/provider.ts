@@ -37,6 +37,8 @@ export class LogOptions {
 export abstract class Provider {
   /** Keys of the steps for the current item. */
   private keys: string[] = [];
+  /** Keys of the steps that all later steps of the current item need. */
+  protected prerequisites: string[] = [];
   /** Unit file changes for the current item that the calling plugin must perform. */
   private delegated: Json = Json.list();
 
@@ -51,7 +53,8 @@ export abstract class Provider {
     this.keys.push(key);
     // The plugin that supplies a unit can name steps that must precede every change of the unit.
     return new Step(key, item.id, why)
-      .needingAll(item.properties.objectOr("unit").textsOr("firstSteps", []));
+      .needingAll(item.properties.objectOr("unit").textsOr("firstSteps", []))
+      .needingAll(this.prerequisites);
   }
 
   /** Records the keys of steps that another class appended. */
@@ -73,6 +76,7 @@ export abstract class Provider {
     answer.data(data.set("steps", Json.texts(this.keys)).set("files", this.delegated));
     this.delegated = Json.list();
     this.keys = [];
+    this.prerequisites = [];
     return answer;
   }
 }

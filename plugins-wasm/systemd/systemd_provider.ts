@@ -32,6 +32,7 @@ import {
 } from "./loaded_files";
 import { probeExists } from "../_shared/probe";
 import { runDependency, runDescription } from "../_shared/unit_syntax";
+import { PrivateTmp, recreateScript } from "./private_tmp";
 import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
 import { boundMounts, losesMount, programText } from "./program_text";
@@ -107,6 +108,7 @@ export class SystemdProvider extends Provider {
   private replaced: Map<string, ReplacedUnit> = new Map();
   /** The quadlet generator's error for each item whose file exists but produces no unit. */
   private generatorErrors: Map<string, string> = new Map();
+  private privateTmps: Map<string, PrivateTmp> = new Map();
   /** The host's uptime. Read only if an item has reloadable files. */
   private sinceBootMs: i64 = 0;
   /** The delay after which each item must be reconciled again. */
@@ -198,6 +200,7 @@ export class SystemdProvider extends Provider {
       hasLimits = hasLimits || isLimited(item);
       isReloaded = isReloaded || item.properties.objectOr("reload").textOr("files", "").length > 0;
       const state = this.stateOf(item);
+      this.privateTmps.set(item.id, new PrivateTmp(this.textOf(item), state));
       if (!state.isLive && hasStarted(state)) mounts = mounts.concat(state.mounts);
       const isDue = item.want == "running" && item.properties.has("replacedUnit") &&
         replacedIn(this.textOf(item)) != item.properties.at("replaces").asText();
@@ -217,10 +220,23 @@ export class SystemdProvider extends Provider {
     if (this.replaced.has(item.id) && item.properties.booleanOr("awaitsPackage", false)) {
       return this.awaitPackage(item);
     }
+    if (item.want == "running" || item.want == "stopped") this.recreatePrivateTmp(item);
     if (item.want == "running") this.run(item, new Definition(item, this.launcher(item), false));
     else if (item.want == "stopped") this.stop(item);
     else return this.remove(item);
     return this.withKeys(this.observe(item));
+  }
+
+  private recreatePrivateTmp(item: Item): void {
+    const missing = this.privateTmps.get(item.id).missing;
+    // A full disk must not prevent a stop.
+    const okExit: i32[] = item.want == "running" ? [] : [1];
+    for (let i = 0; i < missing.length; i++) {
+      const key = `create ${missing[i]}`;
+      this.step(item, key, `recreate the deleted temporary directory of ${item.id}`)
+        .exec(["sh", "-ec", recreateScript, missing[i]], okExit);
+      this.prerequisites.push(key);
+    }
   }
 
   /**
@@ -248,6 +264,7 @@ export class SystemdProvider extends Provider {
     )
       .attribute("unit", Json.text(this.unitOf(item)));
     reportLimits(answer, item, this.ineffectiveLimitsOf(item));
+    this.privateTmps.get(item.id).report(answer, item);
     if (this.generatorErrors.has(item.id) && item.want == "running") {
       this.reportGeneratorError(item, answer);
     }
@@ -321,6 +338,7 @@ export class SystemdProvider extends Provider {
   override remove(item: Item): Answer {
     const state = this.stateOf(item);
     const unit = this.unitOf(item);
+    this.recreatePrivateTmp(item);
     // Remove the timer first, because it could start the job again.
     const needs = this.removeTimer(item);
     if (state.isLive) {
