@@ -17,8 +17,8 @@ export interface Agent {
   attach(command: AttachCommand, terminal?: TerminalOptions): AttachedProcess;
   /** The state's directory. It differs from the configured directory if the state has moved. */
   readonly state: string;
-  /** Whether `run()` has ended because the state has moved. The next agent process follows the move. */
-  hasStateMoved(): boolean;
+  /** Whether `run()` has ended because the state has moved or the host's address has changed. The next agent process follows the change. */
+  mustRestart(): boolean;
   /** The API endpoint of the previous agent process. Tokens and contexts contain this endpoint. */
   readonly apiBefore?: Endpoint;
   /** Publishes the API endpoint to other hosts. */

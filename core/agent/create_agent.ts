@@ -7,6 +7,7 @@ import { driftController } from "./engine/reconcile/drift.ts";
 import { enterCluster } from "./enter_cluster.ts";
 import { confinementFeature } from "./features/confinement/mod.ts";
 import { dataFeature } from "./features/data/mod.ts";
+import { factsFeature } from "./features/facts/mod.ts";
 import { imagesFeature } from "./features/images/mod.ts";
 import { lockHost } from "./features/hosts/enrollment/lock_host.ts";
 import { hostsFeature } from "./features/hosts/mod.ts";
@@ -94,6 +95,7 @@ async function assemble(
         data.context.keptStore.refresh()
       ),
   );
+  const facts = factsFeature(kernel, entered.publishRoutes);
   // Hooks run in this order, and status lines appear in this order.
   const reporting = [
     shareFeature(kernel),
@@ -103,6 +105,7 @@ async function assemble(
     data,
     security,
     hosts,
+    facts,
     imagesFeature(kernel),
     usageFeature(kernel),
     pathFeature(kernel),
@@ -128,7 +131,7 @@ async function assemble(
     peer: { ...kernelPeerHandlers(kernel, features), ...mergeHandlers(features, "peerHandlers") },
     mesh: mesh.mesh,
     state: kernel.options.state,
-    hasStateMoved: stateMove.hasMoved,
+    mustRestart: () => stateMove.hasMoved() || facts.mustRestart(),
     apiBefore: entered.apiBefore,
     async announce({ api }) {
       await publishHost(api);

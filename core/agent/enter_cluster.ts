@@ -172,6 +172,13 @@ export async function enterCluster(
       if (api) published = { ...published, api: formatEndpoint(api) };
       return publish();
     },
+    /** Writes the host's document if it lists other routes. */
+    publishRoutes: async (routes: string): Promise<void> => {
+      published = { ...published, facts: { ...published.facts, routes } };
+      const stored = await hostDocument.read();
+      // A removed host must not recreate its document, and the identity check repairs the document of another machine.
+      if (stored?.boot === options.boot && stored.facts.routes !== routes) await publish();
+    },
   };
 }
 
@@ -226,6 +233,7 @@ function createContext(
   const context = {
     ...opened,
     ...{ clock, files, logger, peers, probes, processes, random, stateFiles, bus, counters, fence },
+    settings: ports.settings,
     recorder: new Recorder({ clock, store, bus, logger, counters, redactors }),
     redactors,
     heartbeat: new Heartbeat({ clock, store }, fence, host, { meter, counters }),

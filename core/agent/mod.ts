@@ -29,7 +29,7 @@ export {
 } from "./features/hosts/identity/admission.ts";
 export { isDuplicateHost } from "./features/hosts/identity/quarantine.ts";
 export { lockHost } from "./features/hosts/enrollment/lock_host.ts";
-export { chooseAdvertisedAddress } from "./features/hosts/enrollment/advertised_address.ts";
+export { findCurrentAddress } from "./features/facts/current_address.ts";
 export { checkMachine } from "./features/hosts/enrollment/host_identity.ts";
 export {
   checkSeed,

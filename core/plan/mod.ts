@@ -189,7 +189,7 @@ export {
 } from "./runtime/rolling_update.ts";
 export { isAbout, isPlacementFailure } from "./placement/placement_problems.ts";
 export type { PlacementNeeds } from "./placement/make_units.ts";
-export { hostZone, toLocal } from "./schedules/time_zone.ts";
+export { hostZone, setHostZone, toLocal } from "./schedules/time_zone.ts";
 export { withStorage } from "./graph/storage.ts";
 export { overlaps } from "./placement/subnets.ts";
 export { isElastic, subnetClaim } from "./policies/elastic_networks.ts";

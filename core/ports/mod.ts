@@ -21,6 +21,7 @@ export {
   type ReplaceOptions,
 } from "./files.ts";
 export type { DiskUsage, Gauges, Usage } from "./gauges.ts";
+export { type HostSettings, type Route, routeDestinations } from "./host_settings.ts";
 export type {
   Download,
   DownloadLimits,

@@ -4,7 +4,7 @@ import { installedPaths, rewriteUnitSteps, updateState } from "../install/mod.ts
 import { reexecute } from "../platform/mod.ts";
 import { execute, unitWatchOptions } from "./install.ts";
 
-/** Ends a stopped agent's process, so that a new process follows the move. systemd restarts an installed agent. */
+/** Ends a stopped agent's process, so that a new process follows the change. systemd restarts an installed agent. */
 export async function restartProcess(): Promise<void> {
   if (!await isInstalledAgent()) reexecute();
 }

@@ -66,7 +66,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
       await sockets.closeAll();
       await agent.close();
     }
-    mustRestart = agent.hasStateMoved();
+    mustRestart = agent.mustRestart();
   } catch (error) {
     if (!isDuplicateHost(error)) throw error;
     await serveQuarantine(

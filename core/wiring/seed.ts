@@ -4,8 +4,8 @@ import {
   checkMachine,
   checkSeed,
   checkShare,
-  chooseAdvertisedAddress,
   type Embedded,
+  findCurrentAddress,
   HostTrust,
   lockHost,
   rejoinWithKeys,
@@ -17,7 +17,7 @@ import {
 import { nfsSetupLines, ProblemError } from "../base/mod.ts";
 import type { SeedOptions as Asked } from "../cli/mod.ts";
 import type { HeldLock } from "../ports/mod.ts";
-import { defaultAddress, type HostPlatform, localAddresses } from "../platform/host/mod.ts";
+import { defaultAddress, type HostPlatform } from "../platform/host/mod.ts";
 import { type LocalStore, openLocalStore } from "../store/mod.ts";
 import { resolveRoot } from "./paths.ts";
 
@@ -133,12 +133,7 @@ async function withCurrentAddress(
   const { agent } = localStore(ports, options);
   for (let polls = 0;; polls++) {
     const known = (await agent.read())!;
-    const choice = chooseAdvertisedAddress({
-      known: known.address,
-      isGiven: known.isAddressGiven ?? false,
-      local: localAddresses(),
-      defaultRoute: await defaultAddress(ports.files),
-    });
+    const choice = await findCurrentAddress(ports, options, known);
     if ("waits" in choice) {
       const { what, why, fix } = choice.waits;
       if (polls % pollsPerLogMessage === 0) {

@@ -78,6 +78,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     "features/usage": agentKernel,
     "features/confinement": [...agentKernel, "features/security"],
     "features/hosts": [...agentKernel, "features/data", "features/security"],
+    "features/facts": [...agentKernel, "features/hosts", "features/sites"],
     "features/recovery": [...agentKernel, "features/data", "features/hosts"],
     "features/state_move": [...agentKernel, "features/hosts"],
     "features/status": [

@@ -241,6 +241,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/plugin_host/host_functions.ts",
       "core/platform/files/_sync_files.ts",
       "core/platform/files/local_files.ts",
+      "core/platform/host/time_zone.ts",
       "core/platform/systemd/unit_files.ts",
       "core/plugin/contract.ts",
       "core/ports/files.ts",

@@ -43,5 +43,7 @@ export interface StatusNotes {
 export interface StatusSource {
   why?(state: ServiceState): Promise<StatusNotes>;
   doctor?(): Promise<readonly DoctorFinding[]>;
+  /** Findings that need no access to shared storage. They replace `doctor` while shared storage is unreachable. */
+  isolatedDoctor?(): Promise<readonly DoctorFinding[]>;
   metrics?(perService: boolean): Promise<readonly MetricFamily[]>;
 }

@@ -83,7 +83,7 @@ export class ElasticNetworks {
         kind === subnetClaim && (namespace !== ref.namespace || service !== ref.service) &&
         overlaps(key, subnet)
       );
-      // Routes date from the agent's start, so a route to the subnet itself may belong to this network's former bridge.
+      // A host's routes may be outdated, so a route to the subnet itself may belong to this network's former bridge.
       // A route that all hosts have, such as a VPN's route, is no reason to prefer a host.
       const route = routes.find((each) =>
         each !== subnet && overlaps(each, subnet) &&

@@ -49,9 +49,13 @@ export function databaseZone(name: string): string | undefined {
 
 let ownZone: string | undefined;
 
-/** Returns the host's time zone, which is cached for the lifetime of the process. */
+/** Returns the host's time zone, which is cached until `setHostZone` reports a change. */
 export function hostZone(): string {
   return ownZone ??= new Intl.DateTimeFormat().resolvedOptions().timeZone;
+}
+
+export function setHostZone(zone: string): void {
+  ownZone = zone;
 }
 
 function formatOf(zone: string): Intl.DateTimeFormat {

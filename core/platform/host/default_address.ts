@@ -7,16 +7,15 @@ const loopback = "127.0.0.1";
  * Returns the address of the default route's interface, preferring IPv4 to IPv6. Returns the loopback address if there
  * is no default route.
  */
-export async function defaultAddress(files: Pick<Files, "readText">): Promise<string> {
+export async function defaultAddress(
+  files: Pick<Files, "readText">,
+  isUsable: (address: string) => boolean = () => true,
+): Promise<string> {
+  const interfaces = Deno.networkInterfaces().filter(({ address }) => isUsable(address));
   const read = (name: string) => files.readText(`/proc/net/${name}`).catch(() => "");
-  return chooseAddress(defaultInterface(await read("route")), Deno.networkInterfaces()) ??
+  return chooseAddress(defaultInterface(await read("route")), interfaces) ??
     chooseIpv6Address(defaultIpv6Interface(await read("ipv6_route")), await read("if_inet6")) ??
     loopback;
-}
-
-/** Returns the addresses of all network interfaces. */
-export function localAddresses(): string[] {
-  return Deno.networkInterfaces().map(({ address }) => address);
 }
 
 /**

@@ -5,6 +5,7 @@ import type {
   Clock,
   Files,
   Gauges,
+  HostSettings,
   HttpClient,
   Locks,
   Logger,
@@ -17,6 +18,7 @@ import type {
   Transports,
   UnitWatch,
 } from "../../ports/mod.ts";
+import { routeDestinations } from "../../ports/mod.ts";
 import { SystemBackgroundCommands } from "../processes/background_commands.ts";
 import { systemClock } from "../clock.ts";
 import { ExtismRuntime } from "../extism/mod.ts";
@@ -32,7 +34,7 @@ import { NetworkProbes } from "../network/probes.ts";
 import { SystemProcesses } from "../processes/system_processes.ts";
 import { systemRandom } from "../random.ts";
 import { ServedPlugins } from "../served_plugins.ts";
-import { parseRoutes } from "./routes.ts";
+import { openHostSettings } from "./host_settings.ts";
 import { networkTransports } from "../network/transport.ts";
 import {
   chooseManager,
@@ -65,6 +67,7 @@ export interface HostPlatform {
     readonly probes: Probes;
     readonly packetPath: PacketPath;
     readonly gauges: Gauges;
+    readonly settings: HostSettings;
     readonly http: HttpClient;
     readonly transports: Transports;
     readonly unitWatch: UnitWatch;
@@ -100,11 +103,13 @@ export async function openHostPlatform(options: HostPlatformOptions): Promise<Ho
   const pluginRuntime = new ServedPlugins(new ExtismRuntime());
   const renderer = new JinjaRenderer();
   const machine = await machineId();
+  const files = new LocalFiles();
+  const settings = await openHostSettings(systemClock, files);
   return {
     ports: {
       clock: systemClock,
       random: systemRandom,
-      files: new LocalFiles(),
+      files,
       stateFiles: isolated.files,
       stateLocks: isolated.locks,
       locks: new LocalLocks(),
@@ -117,6 +122,7 @@ export async function openHostPlatform(options: HostPlatformOptions): Promise<Ho
       probes: new NetworkProbes(),
       packetPath: new SystemPacketPath(systemClock, processes),
       gauges: systemGauges,
+      settings,
       http: networkHttp,
       transports: networkTransports,
       unitWatch: unitWatch(manager, processes, options),
@@ -139,7 +145,7 @@ export async function openHostPlatform(options: HostPlatformOptions): Promise<Ho
       ...await distribution(),
       cpus: navigator.hardwareConcurrency,
       memoryBytes: Deno.systemMemoryInfo().total,
-      routes: parseRoutes(await Deno.readTextFile("/proc/net/route")).join(","),
+      routes: routeDestinations(await settings.routes()).join(","),
     },
     problems: manager.problem ? [manager.problem] : [],
     async close() {

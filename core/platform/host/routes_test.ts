@@ -10,5 +10,8 @@ Deno.test("a host's routes are listed largest first, without default routes", ()
     "wg0\t0000300A\t00000000\t0001\t0\t0\t0\t0000F0FF\t0\t0\t0",
     "",
   ];
-  deepEqual(parseRoutes(table.join("\n")), ["10.48.0.0/12", "192.168.2.0/24"]);
+  deepEqual(parseRoutes(table.join("\n")), [{ destination: "10.48.0.0/12", device: "wg0" }, {
+    destination: "192.168.2.0/24",
+    device: "eth0",
+  }]);
 });

@@ -230,7 +230,7 @@ export class ClusterHost implements NetworkHost {
       life.agent = await createAgent(ports, this.options, this.#parts.language);
       await life.agent.announce({ api: api.local }).catch(() => {});
       await life.agent.run(life.end.signal);
-      if (life.end.signal.aborted || life.agent.hasStateMoved()) await life.agent.close();
+      if (life.end.signal.aborted || life.agent.mustRestart()) await life.agent.close();
       else {this.#recordUnexpectedError(
           life,
           new Error("run() returned without a shutdown request"),

@@ -75,6 +75,7 @@ export interface HostDependencies {
   /** Renders Jinja templates. If absent, templates are copied unchanged. */
   readonly renderer?: AgentPorts["renderer"];
   readonly gauges?: AgentPorts["gauges"];
+  readonly settings?: AgentPorts["settings"];
   readonly isRestart?: AgentPorts["isRestart"];
   readonly hostControl?: AgentPorts["hostControl"];
   /** Wraps the files of the shared state. */
@@ -201,6 +202,7 @@ export class SimulatedHost {
       peers,
       unitWatch: new FakeUnitWatch(machine),
       gauges: this.surroundings.gauges,
+      settings: this.surroundings.settings,
       isRestart: this.surroundings.isRestart,
       hostControl: this.surroundings.hostControl,
       openTrees: (signal) => new MemoryTrees(files, faults, signal),

@@ -12,6 +12,7 @@ import {
   type Resources,
   sumUsage,
 } from "../../../plan/mod.ts";
+import { routeDestinations } from "../../../ports/mod.ts";
 import type { Claims, HostSpec } from "../../../store/mod.ts";
 import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -19,7 +20,7 @@ import { readShares } from "../../services/data/host_shares.ts";
 
 export type InventoryContext = Pick<
   EngineContext,
-  "cluster" | "files" | "host" | "listeners" | "membership" | "store" | "summaries"
+  "cluster" | "files" | "host" | "listeners" | "membership" | "settings" | "store" | "summaries"
 >;
 
 export interface InventoryOptions {
@@ -73,7 +74,7 @@ async function readHost(
   id: string,
   { plugins = [], listeners: hasListeners, shares: hasShares }: InventoryOptions,
 ): Promise<HostInventory | undefined> {
-  const { cluster, membership, store } = context;
+  const { cluster, membership, settings, store } = context;
   const isLocal = id === context.host;
   const [spec, wanted, claims, written] = await Promise.all([
     store.host(id).read(),
@@ -106,6 +107,8 @@ async function readHost(
     machine: machineOf(spec),
     capacity: capacityOf(spec),
     ...networkOf(spec),
+    // The host's record follows a new route only after a few seconds.
+    ...(isLocal && settings && { routes: routeDestinations(await settings.routes()) }),
     claims: held,
     listeners,
     ...(hasShares && { shares: isLocal ? await readShares(context.files) : written?.shares }),

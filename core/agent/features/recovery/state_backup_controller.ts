@@ -4,7 +4,12 @@ import { isEverDue, parseCalendar } from "../../../plan/mod.ts";
 import { changeDocument, type StateBackupSpec } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../runtime/context/long_tasks.ts";
-import { afterMs, type Controller, onStart } from "../../runtime/controllers/controller.ts";
+import {
+  afterMs,
+  type Controller,
+  onStart,
+  onTimeZone,
+} from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { recordMaintenanceFailure } from "../../services/overview/failures.ts";
 import { dueMs } from "../data/backups/series.ts";
@@ -76,7 +81,11 @@ export class StateBackupController {
       name: "state-backups",
       action: "back up the state",
       queue: this.#queue,
-      triggers: [onStart, (enqueue) => this.context.isolation.onLifted(() => enqueue())],
+      triggers: [
+        onStart,
+        onTimeZone(this.context.bus),
+        (enqueue) => this.context.isolation.onLifted(() => enqueue()),
+      ],
       retryDelay: { ms: retryMs },
       reconcile: async () => afterMs(await this.#runIfDue()),
       stop: () => this.#mutex.idle(),

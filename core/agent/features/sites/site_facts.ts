@@ -130,7 +130,7 @@ function frontsOf({ clout, instances }: PlacedGraph): Provision[] {
 }
 
 /** A service with a front declares its floating address in the input `address`, as `library/front` does. */
-function floatingAddressOf({ service }: Clout): string | undefined {
+export function floatingAddressOf({ service }: Clout): string | undefined {
   const address = service.inputs.get("address");
   return typeof address === "string" && address !== "" ? address.split("/")[0] : undefined;
 }

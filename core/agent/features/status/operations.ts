@@ -136,7 +136,9 @@ export function statusHandlers(
     status: () => readAgentStatus(kernel),
     async doctor() {
       const findings = await examine(data.context, kernel, security.trust.host);
-      const others = isolation.problem ? [] : await new HookChain(sources).run("doctor");
+      const others = await new HookChain(sources).run(
+        isolation.problem ? "isolatedDoctor" : "doctor",
+      );
       return [...findings, ...others.flat()];
     },
     board: (namespaces?: readonly string[]) => overview.board(namespaces),

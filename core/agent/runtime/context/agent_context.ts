@@ -22,7 +22,7 @@ export interface AgentContext extends
   MembersContext,
   Pick<
     AgentPorts,
-    "clock" | "files" | "logger" | "probes" | "processes" | "random" | "stateFiles"
+    "clock" | "files" | "logger" | "probes" | "processes" | "random" | "settings" | "stateFiles"
   > {
   readonly options: AgentOptions;
   readonly cluster: ClusterSpec;

@@ -7,6 +7,7 @@ import type {
   Endpoint,
   Files,
   Gauges,
+  HostSettings,
   HttpClient,
   Locks,
   Logger,
@@ -41,6 +42,8 @@ export interface AgentPorts {
   readonly packetPath?: PacketPath;
   /** Measures host load. If absent, no load is reported. */
   readonly gauges?: Gauges;
+  /** If absent, the host's address, routes and time zone do not change. */
+  readonly settings?: HostSettings;
   /** The client for the `http` requests of plugins. */
   readonly http: HttpClient;
   /** Network transports for gossip. */

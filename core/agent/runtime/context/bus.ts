@@ -15,7 +15,8 @@ type ReconcileReason =
   | "rolling-update"
   | "run-output"
   | "secret"
-  | "sites";
+  | "sites"
+  | "time-zone";
 
 /** An event inside this agent. */
 export type Signal =

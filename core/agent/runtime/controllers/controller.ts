@@ -1,5 +1,6 @@
 /** A controller is the agent's unit of background work: a `reconcile` function, and the conditions under which it runs. */
 
+import type { Bus } from "../context/bus.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Delay, WorkQueue } from "./work_queue.ts";
 
@@ -52,6 +53,14 @@ export function onHeartbeat(
 ): ControllerTrigger {
   let beats = 0;
   return (enqueue) => heartbeat.onBeat(() => ++beats % count === 0 && enqueue());
+}
+
+/** Fires if the host's time zone changes. */
+export function onTimeZone(bus: Pick<Bus, "listen">): ControllerTrigger {
+  return (enqueue) =>
+    bus.listen((signal) => {
+      if (signal.kind === "reconcile-all" && signal.reason === "time-zone") enqueue();
+    });
 }
 
 /** Fires if the liveness of a host changes. */

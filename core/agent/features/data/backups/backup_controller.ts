@@ -8,7 +8,7 @@ import { formatServiceRef, Mutex, type ServiceRef, toProblem } from "../../../..
 import { hasBackups } from "../../../../plan/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
-import { afterMs, type Controller } from "../../../runtime/controllers/controller.ts";
+import { afterMs, type Controller, onTimeZone } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import type { BackupResult, BackupTask } from "../../../runtime/members/maintenance_requests.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
@@ -85,6 +85,9 @@ export class BackupController {
       name: "backups",
       action: "run scheduled backups",
       queue: this.#queue,
+      triggers: [
+        (enqueue) => onTimeZone(this.#context.bus)(() => this.services().forEach(enqueue)),
+      ],
       retryDelay: { ms: busyRetryMs },
       reconcile: async (ref) => {
         const name = formatServiceRef(ref);

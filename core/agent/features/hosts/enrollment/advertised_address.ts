@@ -24,7 +24,7 @@ export type AddressChoice =
 export function chooseAdvertisedAddress(
   { known, isGiven, local, defaultRoute }: AddressFacts,
 ): AddressChoice {
-  if (!isNumeric(known) || isLoopback(known) || local.includes(known)) return { address: known };
+  if (!isAddressMissing(known, local)) return { address: known };
   if (isGiven) {
     return {
       waits: problem("AGENT_ADDRESS_GONE", {
@@ -42,7 +42,7 @@ export function chooseAdvertisedAddress(
         what: `Cannot listen on ${known}: no interface of this host has that address`,
         why:
           `There is no default route of IPv${isIpv6(known) ? 6 : 4} to take a new address from: ` +
-          "the network is not up",
+          "the network is not up, or the route's interface has only a floating or link-local address",
         fix:
           "Start the network; the agent then continues automatically. To use another address, change it in agent.yaml",
       }),
@@ -58,6 +58,10 @@ export function chooseAdvertisedAddress(
         "Nothing to do. To prevent this, give the host a fixed address, or choose one: --address",
     }),
   };
+}
+
+export function isAddressMissing(address: string, local: readonly string[]): boolean {
+  return isNumeric(address) && !isLoopback(address) && !local.includes(address);
 }
 
 /** A DNS name may resolve to any address, so only numeric addresses are checked. */

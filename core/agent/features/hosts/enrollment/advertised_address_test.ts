@@ -34,10 +34,12 @@ Deno.test("chooseAdvertisedAddress() waits if a user-chosen address is missing o
   );
   check(
     { defaultRoute: "127.0.0.1", local: ["127.0.0.1"] },
-    "waits: There is no default route of IPv4 to take a new address from: the network is not up",
+    "waits: There is no default route of IPv4 to take a new address from: the network is not up, " +
+      "or the route's interface has only a floating or link-local address",
   );
   check(
     { defaultRoute: "2001:db8::9", local: ["127.0.0.1", "2001:db8::9"] },
-    "waits: There is no default route of IPv4 to take a new address from: the network is not up",
+    "waits: There is no default route of IPv4 to take a new address from: the network is not up, " +
+      "or the route's interface has only a floating or link-local address",
   );
 });
