@@ -259,7 +259,7 @@ AGENT_ADDRESS_GONE:
     agent has switched to the address of the default route.
   fix: >-
     Check `ip address`, and bring the interface up: the agent continues automatically. To use
-    another address, change the address in `agent.yaml` and restart the agent. The warning needs no
+    another address, change the address in `agent.yaml`. The warning needs no
     action, but a static address prevents it.
 
 AGENT_RENAMED:
