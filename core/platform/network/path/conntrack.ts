@@ -48,7 +48,7 @@ export function deleteUdpFlows(
   const local = new Set(addresses.map((each) => parseIp(each).join()));
   const excluded = which === "all" ? 0 : statuses.answered | statuses.redirected;
   let count = 0;
-  for (const family of [families.ipv4, families.ipv6]) {
+  for (const family of new Set(addresses.map((each) => familyOf(parseIp(each))))) {
     const attributes = dumpFilter(ports, excluded);
     for (
       const each of askNetfilter({ type: messages.get, family, isDump: true, attributes }).entries

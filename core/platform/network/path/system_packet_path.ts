@@ -49,7 +49,10 @@ export class SystemPacketPath implements PacketPath {
   }
 
   deleteUdpFlows(ports: readonly number[], which: "all" | "unanswered"): number {
-    return deleteUdpFlows(Deno.networkInterfaces().map(({ address }) => address), ports, which);
+    // Podman redirects no port at these addresses, which even a host without IPv6 has.
+    const addresses = Deno.networkInterfaces().map(({ address }) => address)
+      .filter((each) => each !== "::1" && !each.startsWith("fe80:"));
+    return deleteUdpFlows(addresses, ports, which);
   }
 
   releaseUnused(): void {
