@@ -7,7 +7,7 @@ import { readLocalState } from "../../services/state/local_state.ts";
 import type { ClientCheck, PathCheck } from "./path_check.ts";
 import { type LocalHost, ServicePaths, type UdpPort } from "./service_paths.ts";
 
-type Paths = Pick<ServicePaths, "checks" | "hasFront" | "udpPorts">;
+type Paths = Pick<ServicePaths, "checks" | "udpPorts">;
 
 export class LocalPaths {
   readonly #services = new Map<string, Paths>();
@@ -35,26 +35,17 @@ export class LocalPaths {
       // The service's reconcile pass reports why its state cannot be read.
       const paths = await this.#read(ref).catch(() => this.invalidate(ref));
       if (paths?.awaitsServer) this.invalidate(ref);
-      if (paths && (paths.checks.length + paths.udpPorts.length > 0 || paths.hasFront)) {
-        const { checks, hasFront, udpPorts } = paths;
-        this.#services.set(name, { checks, hasFront, udpPorts });
+      if (paths && paths.checks.length + paths.udpPorts.length > 0) {
+        this.#services.set(name, { checks: paths.checks, udpPorts: paths.udpPorts });
       } else this.#services.delete(name);
     }
   }
 
   /** Returns one check for each key. */
   checks(): PathCheck[] {
-    const routes = this.#routes();
-    const sites = routes.flatMap(({ services }) => services);
-    const all = this.#services.values().flatMap(({ checks, hasFront }) =>
-      checks.map((each) =>
-        hasFront && each.kind === "port"
-          ? { ...each, services: [...each.services, ...sites] }
-          : each
-      )
-    );
-    const remote = routes.filter(({ host }) => host !== this.host.id);
-    return [...new Map([...all, ...remote].map((each) => [each.key, each])).values()];
+    const own = this.#services.values().flatMap(({ checks }) => checks);
+    const routes = this.#routes().filter(({ host }) => host !== this.host.id);
+    return [...new Map([...own, ...routes].map((each) => [each.key, each])).values()];
   }
 
   udpPorts(): UdpPort[] {

@@ -13,7 +13,6 @@ import {
   outermost,
   partsOfInstanceId,
   scheduleOf,
-  servesSites,
   subnetClaim,
 } from "../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
@@ -50,8 +49,6 @@ const networkHostsMax = 2;
 export class ServicePaths {
   readonly checks: PathCheck[] = [];
   readonly udpPorts: UdpPort[] = [];
-  /** The service has a front on this host. */
-  readonly hasFront: boolean;
   /** A server is not ready yet. No local event reports the change, so the state must be read again. */
   awaitsServer = false;
   readonly #clout: Clout;
@@ -66,7 +63,6 @@ export class ServicePaths {
     this.#clout = state.graph!.spec.clout;
     this.#wiring = wire(this.#clout, state.instances);
     const local = state.instances.filter((each) => each.host === host.id && this.#isServing(each));
-    this.hasFront = local.some((each) => servesSites(this.#vertexOf(each)));
     for (const instance of local) {
       for (const port of this.#portsOf(instance)) this.#addPort(instance, port);
       this.#addConnections(instance);
