@@ -111,6 +111,7 @@ for (
       block(paths);
       deepEqual(await faultsAfterLimit(), [`${expected}. This affects shop`]);
       equal(await phase(), "degraded");
+      match(world.pathFaults().join(), /service: shop/);
       paths.rules = [];
       paths.unredirected.clear();
       deepEqual(await faultsAfterLimit(), []);

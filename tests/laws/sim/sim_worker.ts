@@ -1,5 +1,6 @@
 /** Plays one case per message in a new simulated cluster, and replies with its result. */
 /// <reference lib="deno.worker" />
+import type { CaseResult } from "../checks/play_case.ts";
 import { type AnyCase, playAnyCase } from "../families.ts";
 import { SimWorld } from "./sim_world.ts";
 
@@ -7,5 +8,17 @@ import { SimWorld } from "./sim_world.ts";
 Error.stackTraceLimit = 0;
 
 self.onmessage = async ({ data }: MessageEvent<AnyCase>) => {
-  self.postMessage(await SimWorld.with((world) => playAnyCase(world, data)));
+  self.postMessage(await SimWorld.with((world) => play(world, data)));
 };
+
+/** No case blocks a packet, so a recorded fault of the packet path is a false status. */
+async function play(world: SimWorld, generated: AnyCase): Promise<CaseResult> {
+  const result = await playAnyCase(world, generated);
+  const detail = world.pathFaults().join("\n");
+  if (result.outcome === "failed" || detail === "") return result;
+  return {
+    ...result,
+    outcome: "failed",
+    failure: { law: "declared", kind: "false path fault", detail },
+  };
+}

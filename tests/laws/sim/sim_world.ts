@@ -242,6 +242,13 @@ export class SimWorld implements World {
     return this.#hosts.flatMap(({ programs }) => programs.witnesses().map((each) => each.record()));
   }
 
+  /** Returns each version of the failures document that has a fault of the packet path. */
+  pathFaults(): string[] {
+    return Object.entries(this.cluster.shared.texts("/"))
+      .filter(([path, text]) => path.includes("/upkeep/failures") && /\bkind: "?path\b/.test(text))
+      .map(([, text]) => text);
+  }
+
   resources(): Promise<readonly Resource[]> {
     return Promise.resolve(
       this.#hosts.flatMap(({ name, programs }) => resourcesOn(name, programs)),
