@@ -117,9 +117,15 @@ Deno.test("a configuration that one front rejects fails the site's deploy, with 
     const why = await whyText(web, "blog", "team");
     match(why, /bad team.org/);
     doesNotMatch(why, /example.org/);
+    await web.cluster.clock.advance(60_000);
+    const { causes } = (await web.run(web.handlers.services.list())).find((it) =>
+      it.ref.service === "shop"
+    )!;
+    equal(causes?.[0].why, 'The front on host "bravo" has not loaded the site');
     processes.run = run;
     await web.cluster.clock.advance(6 * 60_000);
     doesNotMatch(await whyText(web, "shop") + await whyText(web, "front"), /ALERT/);
+    deepEqual((await web.run(web.handlers.board())).causes, []);
   }));
 
 Deno.test("why reports that the sites are not served while the cluster has no running front", () =>

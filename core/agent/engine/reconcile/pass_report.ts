@@ -140,14 +140,12 @@ function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {
   const fronts = instances.filter((each) =>
     each.host === host && each.want === "running" && servesSites(clout.vertexes.get(each.vertex))
   );
-  const hasLoaded = fronts.every(({ id }) =>
-    !pass.isDown(id) && hasLoadedConfiguration(pass, id, pending)
-  );
-  if (fronts.length === 0 || !hasLoaded) return;
-  siteWatcher.recordLoaded(
-    ref,
-    offeredSites(front.found.sites, clout.vertexes.get(fronts[0].vertex)),
-  );
+  const running = fronts.filter(({ id }) => !pass.isDown(id));
+  if (fronts.length === 0) return;
+  const sites = offeredSites(front.found.sites, clout.vertexes.get(fronts[0].vertex));
+  const isStale = running.some(({ id }) => !hasLoadedConfiguration(pass, id, pending));
+  siteWatcher.recordPending(ref, isStale ? sites : []);
+  if (running.length === fronts.length && !isStale) siteWatcher.recordLoaded(ref, sites);
 }
 
 /** Whether a local program has loaded its latest configuration, or is not running. */

@@ -1,8 +1,8 @@
 /**
- * Reports a site whose ready replicas accept no connection from this host's front, or for which that front lists an error, as a
- * cause in the cluster overview.
+ * Reports a site that this host's front has not loaded, whose ready replicas accept no connection from that front, or for which the
+ * front lists an error.
  */
-import { mapConcurrently, stableJson } from "../../../base/mod.ts";
+import { formatSite, mapConcurrently, stableJson } from "../../../base/mod.ts";
 import type { ServedSite } from "../../../mesh/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { type Controller, onHeartbeat } from "../../runtime/controllers/controller.ts";
@@ -36,7 +36,8 @@ export class SiteMonitor {
       triggers: [
         (enqueue) =>
           onHeartbeat(heartbeat, beats)(() =>
-            siteWatcher.loaded.length + this.#failures.size > 0 && enqueue()
+            siteWatcher.loaded.length + siteWatcher.pending.length + this.#failures.size > 0 &&
+            enqueue()
           ),
       ],
       retryDelay: { beats },
@@ -46,7 +47,8 @@ export class SiteMonitor {
 
   async #check(): Promise<void> {
     const { host, siteWatcher, store } = this.context;
-    const served = siteWatcher.loaded.flat().filter(({ to }) =>
+    const { loaded, pending } = siteWatcher;
+    const served = [...loaded.flat(), ...pending].filter(({ to }) =>
       to.some(({ phase }) => phase === "ready")
     );
     const routes = new Map(served.map((each) => [stableJson([each.backend, each.to]), each]));
@@ -56,8 +58,11 @@ export class SiteMonitor {
     const counts = await mapConcurrently([...routes], probesMax, async ([key, route]) => {
       const before = this.#failures.get(key);
       const error = errors.get(route.backend);
-      const isSkipped = before === 0 && !isFullRound && error === undefined;
-      const count = isSkipped ? 0 : await this.#probe(route, (before ?? 0) + 1, error);
+      const isPending = pending.includes(route);
+      const isSkipped = before === 0 && !isFullRound && error === undefined && !isPending;
+      const count = isSkipped
+        ? 0
+        : await this.#probe(route, (before ?? 0) + 1, { error, isPending });
       if (count > 0) failing.add(keyOf(route));
       return [key, count] as const;
     });
@@ -73,9 +78,15 @@ export class SiteMonitor {
   }
 
   /** Returns `count` if the probe fails or the front lists an error, and otherwise 0. */
-  async #probe(route: ServedSite, count: number, error: string | undefined): Promise<number> {
+  async #probe(
+    route: ServedSite,
+    count: number,
+    { error, isPending }: { readonly error?: string; readonly isPending: boolean },
+  ): Promise<number> {
     const { host, membership, store } = this.context;
-    const fault = await checkReplicas(this.context, route);
+    const fault = isPending
+      ? { site: formatSite(route), kind: "no-route" as const }
+      : await checkReplicas(this.context, route);
     const ref = { namespace: route.namespace, service: route.service };
     const found = fault ? siteProblem(ref, host, fault) : error && siteErrorProblem(host, error);
     if (!found) return 0;

@@ -2,7 +2,7 @@
  * Requests reconcile passes for the local services that depend on other services' sites or fronts: for a front if a site has changed, and
  * for a service with `open_to: [connections]` if the fronts' hosts have changed. Reads nothing if this host runs no such service.
  */
-import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, formatSite, type ServiceRef, stableJson } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import type { ServedSite } from "../../../mesh/mod.ts";
 import { isSitePort, servesSites } from "../../../plan/mod.ts";
@@ -34,6 +34,8 @@ export class SiteWatcher {
   readonly #opened = new Map<string, ServiceRef>();
   /** The sites that each local front service has loaded, by name. */
   readonly #loaded = new Map<string, readonly ServedSite[]>();
+  /** The sites, or their new settings, that each local front service should have loaded, by name. */
+  readonly #pending = new Map<string, readonly ServedSite[]>();
   /** The files in which each local front service lists its site errors. */
   readonly #errorFiles = new Map<string, readonly string[]>();
   /** The monotonic time of each local front service's first pass. */
@@ -62,7 +64,7 @@ export class SiteWatcher {
       this.#placedMs.getOrInsert(formatServiceRef(ref), clock.monotonicMs());
       this.#errorFiles.set(formatServiceRef(ref), here.flatMap((it) => siteErrorsFileOf(it) ?? []));
     } else {
-      for (const each of [this.#errorFiles, this.#loaded, this.#placedMs]) {
+      for (const each of [this.#errorFiles, this.#loaded, this.#pending, this.#placedMs]) {
         each.delete(formatServiceRef(ref));
       }
     }
@@ -85,6 +87,18 @@ export class SiteWatcher {
   /** Records that a service's fronts on this host have loaded their configuration for these sites. */
   recordLoaded(front: ServiceRef, sites: readonly ServedSite[]): void {
     this.#loaded.set(formatServiceRef(front), sites);
+  }
+
+  /** Records the sites of a configuration that a service's running fronts have not loaded. */
+  recordPending(front: ServiceRef, sites: readonly ServedSite[]): void {
+    const name = formatServiceRef(front);
+    const keyOf = (site: ServedSite): string => stableJson([formatSite(site), site.settings]);
+    const loaded = new Set(sites.length > 0 ? this.#loaded.get(name)?.map(keyOf) : []);
+    this.#pending.set(name, sites.filter((each) => !loaded.has(keyOf(each))));
+  }
+
+  get pending(): readonly ServedSite[] {
+    return [...this.#pending.values()].flat();
   }
 
   /** The loaded sites of each front service on this host. */
