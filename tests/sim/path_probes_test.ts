@@ -1,6 +1,7 @@
 /** The probes of the packet path, with the real plugins and an administrator's rules. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import { fail } from "../../core/base/mod.ts";
+import { changeDocument, openStore } from "../../core/store/mod.ts";
 import { SimWorld } from "../laws/sim/sim_world.ts";
 
 const limitMs = 30_000;
@@ -149,6 +150,24 @@ Deno.test("a fault lasts through an agent's restart, and a port is still known t
       await world.sleep(2_000);
       equal((await faults()).length, 1, `after ${second} s`);
     }
+  }));
+
+Deno.test("a fault is recorded again if the state has lost it, and comes after a known cause", () =>
+  withShop(shop, async ({ world, paths, run, faultsAfterLimit }) => {
+    paths.unredirected.add(h2);
+    equal((await faultsAfterLimit()).length, 1);
+    const known = { kind: "path", host: "h3", title: "Known", why: "A setting", since: "" };
+    const services = [{ namespace: "default", service: "shop" }];
+    const { ports } = world.cluster.of("h1").host.ports();
+    const writer = { host: "h1", boot: "test" };
+    const store = await world.cluster.clock.run(openStore({ ...ports, root: "/state", writer }));
+    const failures = store.maintenance.failures();
+    await world.cluster.clock.run(
+      changeDocument(failures, () => ({ failures: { "path h3 drift": { ...known, services } } })),
+    );
+    await world.sleep(300_000);
+    const [{ causes }] = JSON.parse(await run("service list -o json"));
+    deepEqual(causes.map(({ title }) => title), ["Known", 'Clients cannot reach host "h2"']);
   }));
 
 Deno.test("the fault of one witness is not the fault of the probed host", () =>

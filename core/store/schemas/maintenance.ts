@@ -112,6 +112,8 @@ export interface FailureSpec {
   readonly of?: { readonly ref: ServiceRef; readonly name: string; readonly instance?: string };
   /** For `path`: the services that clients cannot use. */
   readonly services?: readonly ServiceRef[];
+  /** A probe has found the failure without knowing its cause, so the other failures are shown first. */
+  readonly isSymptom?: true;
   readonly title: string;
   readonly why: string;
   readonly fix?: string;

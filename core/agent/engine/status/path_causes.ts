@@ -23,7 +23,8 @@ export async function recordedCauses(
   const withSites = new Set(
     services.filter(({ needsFront }) => needsFront).map(({ view }) => formatServiceRef(view.ref)),
   );
-  const failures = Object.entries(recorded?.spec.failures ?? {});
+  const failures = Object.entries(recorded?.spec.failures ?? {})
+    .sort(([, a], [, b]) => Number(a.isSymptom ?? false) - Number(b.isSymptom ?? false));
   const hasPathFault = failures.some(([, { kind }]) => kind === "path");
   const holders = hasPathFault ? await readSiteHolders(store).catch(skipDamaged) : [];
   const fronts = new Set(holders?.filter(({ isFront }) => isFront).map(formatServiceRef));

@@ -27,6 +27,7 @@ export function describeFailures(own: string, failed: readonly FailedCheck[]): P
   return [...groups].map(([id, group]) => ({
     id,
     ...describe(own, group),
+    isSymptom: true,
     services: group.flatMap(({ check }) => check.services),
   }));
 }

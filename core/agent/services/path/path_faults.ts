@@ -15,12 +15,20 @@ export interface PathFault {
   readonly fix?: string;
   /** The services that clients cannot use because of the fault. */
   readonly services: readonly ServiceRef[];
+  /** See `FailureSpec.isSymptom`. */
+  readonly isSymptom?: true;
 }
+
+/** The record is compared again after this time, because a restore of the state may have replaced it. */
+const resyncMs = 240_000;
 
 export class PathFaults {
   /** The current faults by source, even if they could not be recorded. */
   readonly #found = new Map<string, readonly PathFault[]>();
-  readonly #recorded = new Map<string, readonly PathFault[]>();
+  readonly #recorded = new Map<
+    string,
+    { readonly found: readonly PathFault[]; readonly atMs: number }
+  >();
   readonly #writing = new Mutex();
 
   constructor(private readonly context: Pick<AgentContext, "clock" | "host" | "store">) {}
@@ -30,15 +38,16 @@ export class PathFaults {
     return [...this.#found].flatMap(([each, faults]) => (source ?? each) === each ? faults : []);
   }
 
-  /** Replaces the faults of a source, such as `probe`. After a source's first report, only a change accesses shared storage. */
+  /** Replaces the faults of a source, such as `probe`. Most reports without a change do not access shared storage. */
   async report(source: string, faults: readonly PathFault[]): Promise<void> {
     const found = faults.map((each) => ({ ...each, services: uniqueRefs(each.services) }));
     this.#found.set(source, found);
     await this.#writing.run(async () => {
-      if (sameJson(found, this.#recorded.get(source))) return;
+      const [last, atMs] = [this.#recorded.get(source), this.context.clock.monotonicMs()];
+      if (last && sameJson(found, last.found) && atMs - last.atMs < resyncMs) return;
       this.#recorded.delete(source);
       await this.#record(`path ${this.context.host} ${source} `, found);
-      this.#recorded.set(source, found);
+      this.#recorded.set(source, { found, atMs });
     });
   }
 
