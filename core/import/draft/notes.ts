@@ -1,5 +1,3 @@
-import { shellQuote } from "../../base/mod.ts";
-
 /**
  * `decide`: the user must make a decision. `differs`: the behaviour changes. `lost`: the setting could not be
  * converted.
@@ -29,7 +27,7 @@ export interface Note extends SourceLine {
 export interface RawNote extends Omit<Note, "key"> {
   /** Defaults to the kind of the note. */
   readonly key?: string;
-  /** The subject of `what`, which then starts with a verb. It replaces `{}` in `fix`. */
+  /** The subject of `what`, which then starts with a verb.  */
   readonly item?: string;
 }
 
@@ -68,7 +66,7 @@ export function mergeGroup(notes: readonly RawNote[]): Note {
     what: items.length === 0
       ? what
       : `${items.join(", ")} ${items.length > 1 ? plural(what) : what}`,
-    ...(fix !== undefined && { fix: fix.replace("{}", items.map(shellQuote).join(" ")) }),
+    ...(fix !== undefined && { fix }),
   };
 }
 
@@ -79,6 +77,7 @@ const verbs: Readonly<Record<string, string>> = {
   was: "were",
 };
 
-function plural(what: string): string {
-  return what.replace(/^\w+/, (verb) => verbs[verb] ?? verb);
+function plural(predicate: string): string {
+  const [verb, ...rest] = predicate.split(" ");
+  return [verbs[verb] ?? verb, ...rest].join(" ");
 }

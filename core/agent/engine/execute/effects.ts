@@ -55,6 +55,8 @@ export interface EffectPorts {
   readonly ref?: ServiceRef;
   /** Removes secret values from the problems of failed steps. */
   readonly redactor?: Redactor;
+  /** Returns the words by which the problem of a failed step names its command. Defaults to all arguments. */
+  readonly shownCommand?: (argv: readonly string[]) => readonly string[];
   readonly setAside?: (step: Step, effect: AsideEffect) => Promise<void>;
   /** Removes a step's resources from the ledger, after its command has failed without creating them. */
   readonly disown?: (step: Step) => Promise<void>;
@@ -124,7 +126,12 @@ async function exec(
   failStep(step, ports, {
     why: isBuildStep(step)
       ? describeFailedBuild(redactOutput(result, ports.redactor ?? Redactor.none), ports.ref)
-      : describeFailure(effect.argv, result, step.timeoutMs, ports.redactor),
+      : describeFailure(
+        ports.shownCommand?.(effect.argv) ?? effect.argv,
+        result,
+        step.timeoutMs,
+        ports.redactor,
+      ),
     fix: [...isRootlessBuild(step) ? rootlessBuildErrors : [], ...knownErrors].find(([pattern]) =>
       pattern.test(result.stderr)
     )?.[1] ??

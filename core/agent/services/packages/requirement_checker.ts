@@ -29,11 +29,19 @@ export class RequirementChecker {
 
   constructor(private readonly context: Pick<AgentContext, "files" | "options" | "processes">) {}
 
-  /** A requirement counts as met if the host gives no evidence against it, as with an unreadable version. */
-  async unmet(requirements: readonly HostRequirement[]): Promise<UnmetRequirement[]> {
+  /**
+   * A requirement counts as met if the host gives no evidence against it, as with an unreadable version. Pass
+   * `namesFeature: false` if the feature is shown beside the reason.
+   */
+  async unmet(
+    requirements: readonly HostRequirement[],
+    { namesFeature = true } = {},
+  ): Promise<UnmetRequirement[]> {
     const unmet: UnmetRequirement[] = [];
     for (const each of requirements) {
-      const found = await this.#checkPrograms(each) ?? await this.#checkKernel(each) ??
+      const purpose = namesFeature ? ` for ${each.feature}` : "";
+      const found = await this.#checkPrograms(each, each.isOptional ? purpose : "") ??
+        await this.#checkKernel(each, purpose) ??
         await this.#checkSearchPath(each);
       if (found) unmet.push({ id: each.id, ...found });
     }
@@ -42,8 +50,9 @@ export class RequirementChecker {
 
   async #checkPrograms(
     requirement: HostRequirement,
+    purpose: string,
   ): Promise<Omit<UnmetRequirement, "id"> | undefined> {
-    const { feature, programs, version: oldest } = requirement;
+    const { programs, version: oldest } = requirement;
     const paths = await Promise.all(programs.map((each) => this.context.processes.which(each)));
     const missing = programs[paths.indexOf(undefined)];
     if (missing !== undefined) {
@@ -53,7 +62,7 @@ export class RequirementChecker {
     }
     const version = oldest && await this.#versionOf(programs[0], paths[0]!);
     if (!oldest || !version || !isOlder(version, oldest)) return undefined;
-    const purpose = requirement.isOptional ? ` for ${feature}` : "";
+
     return {
       why: `command "${
         programs[0]
@@ -94,7 +103,8 @@ export class RequirementChecker {
   }
 
   async #checkKernel(
-    { feature, kernelModule }: HostRequirement,
+    { kernelModule }: HostRequirement,
+    purpose: string,
   ): Promise<Omit<UnmetRequirement, "id"> | undefined> {
     const { files, options } = this.context;
     if (kernelModule === undefined) return undefined;
@@ -106,7 +116,7 @@ export class RequirementChecker {
       if (text?.replaceAll("-", "_").includes(`/${kernelModule}.ko`) ?? true) return undefined;
     }
     return {
-      why: `the kernel lacks the module "${kernelModule}" for ${feature}`,
+      why: `the kernel lacks the module "${kernelModule}"${purpose}`,
       fix: `install the kernel module "${kernelModule}"`,
     };
   }

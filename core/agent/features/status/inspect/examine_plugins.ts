@@ -64,12 +64,13 @@ async function examineRequirements(
   instances: readonly WantedInstance[],
 ): Promise<Record<"basic" | "features", DoctorFinding[]>> {
   const [basic, features]: DoctorFinding[][] = [[], []];
-  for (const { id, why, fix } of await requirementChecker.unmet(requirements)) {
+  const unmet = await requirementChecker.unmet(requirements, { namesFeature: false });
+  for (const { id, why, fix } of unmet) {
     const { feature: check, isOptional } = requirements.find((each) => each.id === id)!;
     const names = instances.map(({ name }) => name).join(", ");
     (isOptional ? features : basic).push(
       isOptional || names === ""
-        ? ok(check, `Unavailable, because ${why.replace(` for ${check}`, "")}: ${fix}`)
+        ? ok(check, `Unavailable, because ${why}: ${fix}`)
         : failed(check, `${upperFirst(why)}: ${names} cannot start`, upperFirst(fix)),
     );
   }

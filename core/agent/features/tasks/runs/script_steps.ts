@@ -55,6 +55,11 @@ export function scriptSteps(
   ];
 }
 
+/** Names the command of `scriptSteps` by its script, because users do not know the wrapper. */
+export function scriptName([_wrapper, script]: readonly string[]): string[] {
+  return script.split("/").slice(-1);
+}
+
 /** Converts inputs to environment variables. Values other than strings are encoded as JSON. */
 function variablesOf(inputs: JsonObject): Record<string, string> {
   return Object.fromEntries(Object.entries(inputs).map(([name, value]) => [name, textOf(value)]));

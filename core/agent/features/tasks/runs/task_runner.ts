@@ -27,7 +27,7 @@ import { taskHostResolver } from "./task_hosts.ts";
 import type { PersistedRunState } from "./persisted_run_state.ts";
 import { scriptOf } from "./step_builder.ts";
 import type { RunState } from "./run_state.ts";
-import { doneFile, readOutputs, scriptSteps } from "./script_steps.ts";
+import { doneFile, readOutputs, scriptName, scriptSteps } from "./script_steps.ts";
 
 type Outcome = Omit<TaskResult, "at" | "tookMs">;
 
@@ -155,7 +155,7 @@ export class TaskRunner {
           if (link === undefined) await this.#persistOutputs(run, instance, outputs, given ?? {});
           return { state: "done", outputs: redactor.json(outputs) };
         } catch (error) {
-          return withoutFolder(failed(error, task), folder);
+          return failed(error, task);
         }
       },
     };
@@ -170,7 +170,7 @@ export class TaskRunner {
   ): Promise<Record<string, string>> {
     const { files, options, processes, stateFiles } = this.#context;
     const ports = { files, processes, host: options.hostName, artifacts: stateFiles, redactor };
-    for (const step of steps) await runStep(step, ports, signal);
+    for (const step of steps) await runStep(step, { ...ports, shownCommand: scriptName }, signal);
     return readOutputs(await files.readText(`${folder}/${doneFile}`));
   }
 
@@ -256,12 +256,6 @@ function withInputs(
 
 function failed(error: unknown, { name }: RunTask): Outcome {
   return { state: "failed", problem: toProblem(error, `run "${name}"`) };
-}
-
-/** Removes the path of the wrapper from a failure message, so that the message names only the script. */
-function withoutFolder({ problem: found, ...outcome }: Outcome, folder: string): Outcome {
-  const why = found?.why?.replace(`${folder}/run ./files/`, "");
-  return { ...outcome, problem: { ...found!, ...(why !== undefined && { why }) } };
 }
 
 function wrongValue({ name, instance }: RunTask, why: string): Problem {
