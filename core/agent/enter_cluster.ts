@@ -1,11 +1,14 @@
 import {
   fail,
   formatEndpoint,
+  message,
   Mutex,
   ownCapabilities,
   parseEndpoint,
   type ProblemCode,
   ProblemError,
+  suggest,
+  withParts,
 } from "../base/mod.ts";
 import { contractVersions } from "../plugin/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
@@ -63,7 +66,7 @@ export async function enterCluster(
     fail("AGENT_NOT_SEEDED", {
       what: `Cannot start an agent on host "${requested.hostName}"`,
       why: `There is no "${requested.config}/agent.yaml": the host belongs to no cluster`,
-      fix: `Create a cluster: khutulun seed`,
+      fix: message("Create a cluster: ", suggest("seed")),
     });
   }
   await checkMachine(files, requested, self);
@@ -186,14 +189,17 @@ export async function enterCluster(
 function rethrowStateError(error: unknown, options: AgentOptions): never {
   const { problem } = error instanceof ProblemError ? error : {};
   if (!problem || !missingStateCodes.includes(problem.code)) throw error;
-  throw new ProblemError({
+  throw new ProblemError(withParts({
     ...problem,
-    fix:
-      "Mount the cluster's state directory at that path. If it was moved or restored elsewhere, mount it and run: " +
-      "khutulun seed --install --state DIR. If it is lost, restore a backup: khutulun cluster restore --state DIR. " +
-      "If that cluster no longer exists, remove this host's cluster configuration: " +
+    fix: message(
+      "Mount the cluster's state directory at that path. If it was moved or restored elsewhere, mount it and run: ",
+      suggest("seed --install --state DIR"),
+      ". If it is lost, restore a backup: ",
+      suggest("cluster restore --state DIR"),
+      ". If that cluster no longer exists, remove this host's cluster configuration: ",
       forgetClusterCommand(options),
-  });
+    ),
+  }));
 }
 
 const missingStateCodes: readonly ProblemCode[] = [

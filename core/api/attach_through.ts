@@ -1,3 +1,4 @@
+import { message, suggest, withParts } from "../base/mod.ts";
 import type { LogOptions, RemoteAttachRequest } from "../agent/mod.ts";
 import type { AttachedProcess, TerminalOptions, TerminalSize } from "../ports/mod.ts";
 import type { Client, ExecStreams } from "./client.ts";
@@ -160,11 +161,11 @@ function runCommand(
 function withHost({ problems }: ProblemsError, host: string): ProblemsError {
   return new ProblemsError(problems.map((each) =>
     each.code === "API_CONNECTION_LOST"
-      ? {
+      ? withParts({
         ...each,
         what: `The command was interrupted: lost the connection to the agent of host "${host}"`,
-        fix: `Check whether the host is up: khutulun host show ${host}`,
-      }
+        fix: message("Check whether the host is up: ", suggest(`host show ${host}`)),
+      })
       : { ...each, where: { host, ...each.where } }
   ));
 }

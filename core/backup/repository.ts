@@ -1,4 +1,4 @@
-import { compareStrings, fail, visibleLine } from "../base/mod.ts";
+import { compareStrings, fail, type Message, visibleLine } from "../base/mod.ts";
 import type { BackupTool } from "../plan/mod.ts";
 import type { CommandResult, Processes } from "../ports/mod.ts";
 import { isBackupName } from "./names.ts";
@@ -103,7 +103,10 @@ export class RepositoryCommands {
     this.refuse(whyFailed(program, result), fix);
   }
 
-  refuse(why: string, fix = "Check that this host can read and write there, and has room"): never {
+  refuse(
+    why: string,
+    fix: Message = "Check that this host can read and write there, and has room",
+  ): never {
     fail("AGENT_BACKUP_FAILED", { what: `Cannot use "${withoutLogin(this.to)}"`, why, fix });
   }
 }

@@ -4,7 +4,8 @@
  * To add a capability, add a row to `published`, and call `requireCapability` or `hasCapability` before using the feature.
  * Never rename a row, because agents of other versions read the names.
  */
-import { type Problem, problem, ProblemError } from "./problem.ts";
+import { message, suggest } from "./message.ts";
+import { type Problem, problem, ProblemError, type ProblemParts } from "./problem.ts";
 
 /** The capabilities in a host document. Agents of version 0.1.0 read and write only the fields after `capabilities`. */
 export interface CapabilityFields {
@@ -104,7 +105,7 @@ interface NamedHost {
 }
 
 /** The request that needs a capability. By default, `where` is the host, and `fix` explains the upgrade. */
-interface Refusal extends Pick<Problem, "what" | "where" | "fix"> {
+interface Refusal extends Pick<ProblemParts, "what" | "where" | "fix"> {
   /** A sentence that is added to the reason. */
   readonly detail?: string;
 }
@@ -136,8 +137,11 @@ export function olderAgentProblem(
   return problem("AGENT_HOST_OLDER", {
     ...(host && { where: { host: host.name } }),
     why: `${describeOlderAgent(host, name)}${detail ? `. ${detail}` : ""}`,
-    fix:
-      "Upgrade that host: run khutulun install there with the new executable. Services keep running",
+    fix: message(
+      "Upgrade that host: run ",
+      suggest("install", "host"),
+      " there with the new executable. Services keep running",
+    ),
     ...refusal,
   });
 }

@@ -10,10 +10,10 @@ export function isCompose(template: { readonly entry: string } | undefined): boo
 }
 
 /** The file that a user edits to change a service. */
-export const theTemplate: Message = setting("the template", "the compose file");
+export const theTemplate: Message = /* @__PURE__ */ setting("the template", "the compose file");
 
 /** The compose settings from which policies are generated, by the suffix of the policy's name. */
-const policySettings: ReadonlyMap<string, string> = new Map(Object.entries({
+const policySettings: Readonly<Record<string, string>> = {
   answers: "healthcheck",
   apart: "deploy.placement.max_replicas_per_node",
   copies: "deploy.replicas",
@@ -22,12 +22,12 @@ const policySettings: ReadonlyMap<string, string> = new Map(Object.entries({
   restarts: "deploy.restart_policy",
   spread: "deploy.placement.preferences",
   updates: "deploy.update_config",
-}));
+};
 
 /** Names a policy, or the compose setting from which the policy was generated. */
 export function policySetting(name: string, template = `policy "${name}"`): Message {
   const [, service, suffix] = /^(.+)-([a-z]+)(?:-\d+)?$/.exec(name) ?? [];
-  const key = policySettings.get(suffix);
+  const key = Object.hasOwn(policySettings, suffix) && policySettings[suffix];
   return setting(template, key ? `"${key}" of "${service}"` : `policy "${name}"`);
 }
 

@@ -36,12 +36,16 @@ export interface WithParts {
   readonly parts?: Readonly<Record<string, readonly MessagePart[]>>;
 }
 
-/** Converts to plain text if it is used as a string. */
+/** Converts to plain text if it is used as a string, or written to a log. */
 export class StructuredMessage {
   constructor(readonly parts: readonly MessagePart[]) {}
 
   toString(): string {
     return this.parts.map(formatPart).join("");
+  }
+
+  toJSON(): string {
+    return this.toString();
   }
 }
 
@@ -62,6 +66,11 @@ export function message(...pieces: readonly Message[]): Message {
 
 export function joinMessages(pieces: readonly Message[], separator: string): Message {
   return message(...pieces.flatMap((each, at) => at === 0 ? [each] : [separator, each]));
+}
+
+/** Removes repeated messages. A `Set` cannot, because structured messages are objects. */
+export function distinctMessages(all: readonly Message[]): Message[] {
+  return [...new Map(all.map((each) => [String(each), each])).values()];
 }
 
 /** Like `upperFirst`. */
@@ -134,7 +143,7 @@ function textWithParts(text: string, name: string, { parts }: WithParts): Messag
   return found && String(found) === text ? found : text;
 }
 
-function partsOf(piece: Message): readonly MessagePart[] {
+export function partsOf(piece: Message): readonly MessagePart[] {
   return typeof piece === "string" ? [piece] : piece.parts;
 }
 

@@ -136,13 +136,13 @@ export {
 } from "./compose_terms.ts";
 export {
   asClause,
-  asSentence,
+  asSentence, distinctMessages,
   joinMessages,
   type Message,
   message,
   messageOf,
   type MessagePart,
-  renderFields,
+  partsOf, renderFields,
   setting,
   suggest,
   type SuggestedCommand,

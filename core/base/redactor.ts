@@ -7,6 +7,8 @@
  * - by its beginning, if a message has abbreviated the value with "…".
  */
 
+import { StructuredMessage } from "./message.ts";
+
 /** The replacement for a secret value. */
 export const redactedText = "[redacted]";
 
@@ -65,6 +67,7 @@ export class Redactor {
   #walk(value: unknown, isFreeForm: boolean): unknown {
     if (typeof value === "string") return this.text(value);
     if (Array.isArray(value)) return value.map((each) => this.#walk(each, isFreeForm));
+    if (value instanceof StructuredMessage) return new StructuredMessage(this.json(value.parts));
     if (typeof value !== "object" || value === null) return value;
     return Object.fromEntries(
       Object.entries(value).map(([key, each]) => [

@@ -1,4 +1,4 @@
-import { fail, message, theTemplate } from "../base/mod.ts";
+import { fail, message, suggest, theTemplate } from "../base/mod.ts";
 import type { Clock, Files } from "../ports/mod.ts";
 import { sendResponse } from "./framing.ts";
 import { encodeLatin1 } from "./entry.ts";
@@ -70,7 +70,7 @@ export class CopySource {
     if (found === undefined || info?.kind !== "directory") {
       fail("COPY_UNKNOWN", {
         what: `Cannot copy the directory "${id}": it is not on this host`,
-        fix: "To find the data: khutulun data list",
+        fix: message("To find the data: ", suggest("data list")),
       });
     }
     const path = await this.#parts.files.realPath(found.path);

@@ -1,4 +1,4 @@
-import { type Problem, problem } from "../base/mod.ts";
+import { message, type Problem, problem, suggest } from "../base/mod.ts";
 import type { CommandResult, Processes } from "../ports/mod.ts";
 import { unitName } from "./installed_paths.ts";
 
@@ -48,11 +48,14 @@ export function watchAgentUnit(options: UnitWatchOptions): () => Promise<Problem
       what: "The agent does not start",
       where: { host: options.host, subject: unitName },
       why: describeExit(ended, isOver ? 1 : ends) + (words && `. Its last log lines:\n${words}`),
-      fix: `Fix that; ${
-        isOver
-          ? `then start it: ${systemctl(options, ["restart", unitName]).join(" ")}`
-          : "systemd keeps restarting it"
-      }. Its full log: ${journalctl(options).join(" ")}. To remove the agent: khutulun uninstall`,
+      fix: message(
+        `Fix that; ${
+          isOver
+            ? `then start it: ${systemctl(options, ["restart", unitName]).join(" ")}`
+            : "systemd keeps restarting it"
+        }. Its full log: ${journalctl(options).join(" ")}. To remove the agent: `,
+        suggest("uninstall"),
+      ),
     });
   };
 }

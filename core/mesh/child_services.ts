@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, problem, sameJson } from "../base/mod.ts";
+import { type Json, type JsonObject, message, problem, sameJson, suggest } from "../base/mod.ts";
 import type { ControlRule } from "../plan/mod.ts";
 import { type Proposer, reasonProblem, type Refusal } from "./propose.ts";
 
@@ -84,7 +84,7 @@ export function refuseDeletion(
     problem: problem("MESH_NOT_ALLOWED", {
       what,
       why: `The service is not a child of "${parent.service}"`,
-      fix: "Delete it as a user: khutulun service delete",
+      fix: message("Delete it as a user: ", suggest("service delete")),
     }),
   };
 }

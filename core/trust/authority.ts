@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { fail } from "../base/mod.ts";
+import { fail, message, suggest } from "../base/mod.ts";
 import { type CertificateFacts, factsOf, openCertificate, readCertificate } from "./certificate.ts";
 import { nameOf, openRequest, type Subject } from "./certificate_request.ts";
 import { createKeyPair, exportKey, importKey, signingAlgorithm } from "./keys.ts";
@@ -141,7 +141,12 @@ class X509Authority implements Authority {
       fail("TRUST_CERTIFICATE_FOREIGN", {
         what: `Cannot trust the certificate of "${facts.name}"`,
         why: `It is not signed by this cluster's certificate authority (${this.facts.name})`,
-        fix: "Use a certificate of this cluster: khutulun context create, or khutulun join",
+        fix: message(
+          "Use a certificate of this cluster: ",
+          suggest("context create", "host"),
+          ", or ",
+          suggest("join"),
+        ),
       });
     }
     // Skip the validity check for sealing keys, so that a wrong clock cannot prevent secrets from being sealed to a
@@ -169,7 +174,11 @@ export function checkTime(
     fail("TRUST_CERTIFICATE_EXPIRED", {
       what: `Cannot trust the certificate of "${name}"`,
       why: `It was valid until ${text(notAfterMs)}; this host's clock says ${text(nowMs)}`,
-      fix: "Create a new one (khutulun context create), or correct the clock",
+      fix: message(
+        "Create a new one (",
+        suggest("context create", "host"),
+        "), or correct the clock",
+      ),
     });
   }
   if (nowMs < notBeforeMs) {

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { type ContextRole, contextRoles, fail } from "../base/mod.ts";
+import { type ContextRole, contextRoles, fail, message, suggest } from "../base/mod.ts";
 import { encodeHex } from "./_base64.ts";
 
 /** The role that a certificate grants: a context's role, a host's agent, or a key to which secrets are sealed. */
@@ -43,8 +43,12 @@ export function openCertificate(certificate: string | Uint8Array): X509Certifica
     fail("TRUST_CERTIFICATE_INVALID", {
       what: "Cannot read the certificate",
       why: (error as Error).message,
-      fix: "Restore its file from a backup. For a new context: khutulun context create; " +
-        "for new keys of a host: khutulun join",
+      fix: message(
+        "Restore its file from a backup. For a new context: ",
+        suggest("context create", "host"),
+        "; for new keys of a host: ",
+        suggest("join"),
+      ),
     });
   }
 }

@@ -1,9 +1,11 @@
 import {
   type ContextRole,
   isContextRole,
+  message,
   type Problem,
   problem,
   ProblemError,
+  suggest,
 } from "../base/mod.ts";
 import { checkTime } from "./authority.ts";
 import { type Revocation, revokedProblem } from "./revocation.ts";
@@ -74,6 +76,10 @@ function problemOf(certificate: PeerCertificate, nowMs: number): Problem | undef
       : `It is not signed by this cluster's certificate authority${
         certificate.why ? ` (${certificate.why})` : ""
       }`,
-    fix: "Use a certificate of this cluster: khutulun context create, on one of its hosts",
+    fix: message(
+      "Use a certificate of this cluster: ",
+      suggest("context create", "host"),
+      ", on one of its hosts",
+    ),
   });
 }

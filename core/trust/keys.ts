@@ -1,4 +1,4 @@
-import { fail } from "../base/mod.ts";
+import { fail, message, suggest } from "../base/mod.ts";
 import { decodeBase64, encodeBase64 } from "./_base64.ts";
 
 /** Certificates are signed with ECDSA over P-256 and SHA-256, which every TLS stack and browser supports. */
@@ -28,8 +28,12 @@ export async function importKey(pem: string): Promise<CryptoKey> {
     fail("TRUST_CERTIFICATE_INVALID", {
       what: "Cannot read the private key",
       why: (error as Error).message,
-      fix: "Restore its file from a backup. For a new context: khutulun context create; " +
-        "for new keys of a host: khutulun join",
+      fix: message(
+        "Restore its file from a backup. For a new context: ",
+        suggest("context create", "host"),
+        "; for new keys of a host: ",
+        suggest("join"),
+      ),
     });
   }
 }

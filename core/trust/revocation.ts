@@ -1,4 +1,4 @@
-import { fail, isContextRole, type Problem, problem } from "../base/mod.ts";
+import { fail, isContextRole, message, type Problem, problem, suggest } from "../base/mod.ts";
 import { backdatedMs } from "./authority.ts";
 import type { CertificateFacts } from "./certificate.ts";
 
@@ -80,8 +80,17 @@ export function revokedProblem(
       ? "The host was removed from the cluster"
       : `The context was revoked at ${new Date(found.beforeMs).toISOString()}`,
     fix: role === "host"
-      ? "Let the host join again: khutulun leave there, then khutulun join there"
-      : "Create a new context on a host of the cluster: khutulun context create",
+      ? message(
+        "Let the host join again: ",
+        suggest("leave", "host"),
+        " there, then ",
+        suggest("join", "host"),
+        " there",
+      )
+      : message(
+        "Create a new context on a host of the cluster: ",
+        suggest("context create", "host"),
+      ),
   });
 }
 

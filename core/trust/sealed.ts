@@ -1,4 +1,4 @@
-import { fail } from "../base/mod.ts";
+import { fail, type Message, message, suggest } from "../base/mod.ts";
 import type { Random } from "../ports/mod.ts";
 import type { Authority } from "./authority.ts";
 import { decodeBase64, encodeBase64 } from "./_base64.ts";
@@ -116,7 +116,7 @@ export async function openSealed(
     fail("TRUST_SECRET_INVALID", {
       what: `Cannot open the secret "${name}" on host "${host}"`,
       why: `Hosts that may read it: ${Object.keys(sealed.wraps).join(", ") || "none"}`,
-      fix: `Set it again on a host that may read it: ${howToSet(name)}`,
+      fix: message("Set it again on a host that may read it: ", howToSet(name)),
     });
   }
   try {
@@ -196,12 +196,12 @@ function damaged(name: string, why: string): never {
   fail("TRUST_SECRET_INVALID", {
     what: `Cannot open the secret "${name}"`,
     why,
-    fix: `Set it again: ${howToSet(name)}`,
+    fix: message("Set it again: ", howToSet(name)),
   });
 }
 
 /** Returns the command that sets a secret. `name` has the form `NAMESPACE/NAME`. */
-function howToSet(name: string): string {
+function howToSet(name: string): Message {
   const [namespace, own] = name.split("/");
-  return `khutulun secret set ${own} --namespace ${namespace} --file FILE`;
+  return suggest(`secret set ${own} --namespace ${namespace} --file FILE`);
 }

@@ -1,4 +1,4 @@
-import { fail } from "../base/mod.ts";
+import { fail, message, suggest } from "../base/mod.ts";
 import { checkExpiry, hashSecret } from "./join_token.ts";
 
 /** A join token's record in shared storage. */
@@ -45,7 +45,10 @@ export async function checkTokenUse(
     fail("TRUST_TOKEN_REFUSED", {
       what: "Cannot join: the cluster does not know the token",
       why: isKnown ? "It was revoked" : "It was not created in this cluster, or was removed",
-      fix: "Create a new token on a host of the cluster: khutulun cluster token create",
+      fix: message(
+        "Create a new token on a host of the cluster: ",
+        suggest("cluster token create", "host"),
+      ),
     });
   }
   checkExpiry(record.expiresMs, use.nowMs);
@@ -54,7 +57,10 @@ export async function checkTokenUse(
     fail("TRUST_TOKEN_USED", {
       what: "Cannot join: the token was already used",
       why: `Host "${first.host}" joined with it at ${new Date(first.atMs).toISOString()}`,
-      fix: "Create a new token on a host of the cluster: khutulun cluster token create",
+      fix: message(
+        "Create a new token on a host of the cluster: ",
+        suggest("cluster token create", "host"),
+      ),
     });
   }
   const uses = [...record.uses, { host: use.host, atMs: use.nowMs }].slice(-usesMax);

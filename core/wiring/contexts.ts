@@ -1,7 +1,7 @@
 /**
  * Wiring for contexts, which give access to remote clusters. `main.ts` loads it only if a context is used or created.
  */
-import { formatDurationMs, formatGrantOptions, type Grant } from "../base/mod.ts";
+import { formatDurationMs, formatGrantOptions, type Grant, suggest } from "../base/mod.ts";
 import type { Connection } from "../api/mod.ts";
 import { type Context, parseContext } from "../cli/mod.ts";
 import {
@@ -26,9 +26,8 @@ export function openContext(
   if (state === "late") {
     const left = formatDurationMs(Math.max(0, leftMs));
     const options = formatGrantOptions(facts as Grant);
-    warn(
-      `The certificate of context "${name}" expires in ${left}. To renew it: khutulun context create ${name} ${options}`,
-    );
+    const renew = String(suggest(`context create ${name} ${options}`));
+    warn(`The certificate of context "${name}" expires in ${left}. To renew it: ${renew}`);
   }
   return connectContext(context);
 }

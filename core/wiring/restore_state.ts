@@ -8,7 +8,7 @@ import {
   requireStateUnused,
   restoreState,
 } from "../agent/mod.ts";
-import { fail, ProblemError } from "../base/mod.ts";
+import { fail, message, ProblemError, suggest } from "../base/mod.ts";
 import type { CliEnvironment, SeedOptions } from "../cli/mod.ts";
 import { installedPaths } from "../install/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
@@ -69,7 +69,9 @@ function refuseNoBackup(): never {
   fail("CLI_USAGE", {
     what: "Cannot restore the state: this host has no automatic backup",
     why: "Up to three hosts have them: the first hosts by name, preferably not the state's servers",
-    fix:
-      "Run the command as the agent's user on one of those hosts, or name a backup: khutulun cluster restore FILE",
+    fix: message(
+      "Run the command as the agent's user on one of those hosts, or name a backup: ",
+      suggest("cluster restore FILE"),
+    ),
   });
 }

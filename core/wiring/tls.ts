@@ -12,7 +12,7 @@ import {
   ProblemsError,
 } from "../api/mod.ts";
 import type { ApiServer, Caller } from "../api/server/mod.ts";
-import { fail, parseEndpoint, ProblemError } from "../base/mod.ts";
+import { fail, message, parseEndpoint, ProblemError, suggest } from "../base/mod.ts";
 import {
   connectByTls,
   readServerAuthority,
@@ -200,7 +200,10 @@ export function connectContext(context: ContextParts): Connection {
   if (places.length === 0) {
     fail("API_UNREACHABLE", {
       what: "Cannot use the context: it names no address",
-      fix: "Create a new one on a host of the cluster: khutulun context create NAME",
+      fix: message(
+        "Create a new one on a host of the cluster: ",
+        suggest("context create NAME", "host"),
+      ),
     });
   }
   return connectByTls({

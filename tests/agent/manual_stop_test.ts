@@ -35,7 +35,7 @@ Deno.test("why() suggests a restart for a program that has exited and is not res
   };
   const instance = { id: "app-0", host: "alpha", want: "running" };
   match(
-    describeInstance(state as never, instance as never, "stopped").fix,
+    String(describeInstance(state as never, instance as never, "stopped").fix),
     /khutulun service restart ends app-0$/,
   );
 });

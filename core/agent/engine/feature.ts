@@ -1,3 +1,4 @@
+import type { Message } from "../../base/mod.ts";
 import type { MetricFamily } from "../runtime/context/metric_family.ts";
 import type { AnyController } from "../runtime/controllers/controller.ts";
 import type { PeerHandlers } from "../runtime/members/peers.ts";
@@ -32,11 +33,11 @@ export type PeerRequestHandlers = {
 
 /** Lines that a feature adds to `why` for a service. */
 export interface StatusNotes {
-  readonly lines: readonly string[];
+  readonly lines: readonly Message[];
   /** A fix that is shown only if the service's status suggests no other fix. */
-  readonly fix?: string;
+  readonly fix?: Message;
   /** A fix that is shown instead of any other fix. */
-  readonly preferredFix?: string;
+  readonly preferredFix?: Message;
 }
 
 /** A feature's contributions to `why`, `doctor` and the metrics. They may read shared storage. */

@@ -3,7 +3,7 @@
  * `create_agent.ts`. Hooks return values, and only the reconciler writes these values to an `ItemRecord`.
  */
 
-import type { JsonObject, Problem, ServiceRef } from "../../base/mod.ts";
+import type { JsonObject, Message, Problem, ServiceRef } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { keepData, RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
 import type { Item, Phase } from "../../plugin/mod.ts";
@@ -132,7 +132,7 @@ export interface ServiceHooks {
   /** Returns the status of a job, which replaces the status that its plugin has observed. */
   jobStatus?(
     item: string,
-  ): { readonly phase: Phase; readonly why?: string; readonly fix?: string } | undefined;
+  ): { readonly phase: Phase; readonly why?: Message; readonly fix?: Message } | undefined;
   afterStart?(item: string): void;
   /** Returns the delay until the feature needs another pass. Called at the end of each pass. */
   requeueAfterMs?(): number | undefined;

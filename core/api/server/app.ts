@@ -9,7 +9,7 @@ import {
   type PeerHandlers,
   refOf,
 } from "../../agent/mod.ts";
-import { fail, hasErrors, type Problem, problem } from "../../base/mod.ts";
+import { fail, hasErrors, message, type Problem, problem, suggest } from "../../base/mod.ts";
 import type { AttachedProcess, Logger, TerminalOptions } from "../../ports/mod.ts";
 import { type OperationName, operations, type OperationShape } from "../operations.ts";
 import type { InputOf } from "../operation_types.ts";
@@ -263,7 +263,7 @@ export class ApiServer {
       fail("API_BAD_REQUEST", {
         what: "Cannot run a command without a WebSocket",
         why: "The input and output of a command need a WebSocket",
-        fix: "Use khutulun service exec, or a WebSocket client",
+        fix: message("Use ", suggest("service exec"), ", or a WebSocket client"),
       });
     }
     const { socket, response } = this.options.upgrade(request);

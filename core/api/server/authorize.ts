@@ -9,8 +9,10 @@ import {
   coversNamespace,
   fail,
   includesRole,
+  message,
   ProblemError,
   type ServiceRef,
+  suggest,
 } from "../../base/mod.ts";
 import type { Caller } from "./caller.ts";
 
@@ -21,7 +23,11 @@ export function checkRole({ role, scope }: Access, summary: string, caller: Call
   if (caller.role === "none") {
     fail("TRUST_CERTIFICATE_MISSING", {
       what: "Access denied: the request has no client certificate from this cluster",
-      fix: "Use a context (khutulun context create, on a host), or run the command on a host",
+      fix: message(
+        "Use a context (",
+        suggest("context create", "host"),
+        ", on a host), or run the command on a host",
+      ),
     });
   }
   const what = `Access denied for "${caller.name}": ${summary.toLowerCase()}`;
@@ -35,9 +41,11 @@ export function checkRole({ role, scope }: Access, summary: string, caller: Call
       why: caller.role === "reader"
         ? "The caller's context is read-only"
         : `The context has the role "${caller.role}", and this needs the role "${needed}"`,
-      fix:
-        `Use a context with that right (khutulun context create NAME --role ${needed}, on a host), ` +
-        "or run the command on a host",
+      fix: message(
+        "Use a context with that right (",
+        suggest(`context create NAME --role ${needed}`, "host"),
+        ", on a host), or run the command on a host",
+      ),
     });
   }
   if (caller.namespaces !== undefined && scope === "cluster") {
@@ -115,9 +123,10 @@ export class CallerPermissions implements Permissions {
       why: isCommon
         ? `All namespaces use the packages of "${namespace}", so only administrators change it`
         : `Namespace "${namespace}" is not confined, and a deployer works only in confined namespaces`,
-      fix: isCommon
-        ? "Use another namespace"
-        : `Ask an administrator to run: khutulun namespace confine ${namespace}`,
+      fix: isCommon ? "Use another namespace" : message(
+        "Ask an administrator to run: ",
+        suggest(`namespace confine ${namespace}`, "administrator"),
+      ),
     });
   };
 

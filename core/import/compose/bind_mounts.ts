@@ -2,7 +2,7 @@
  * Converts bind mounts. An absolute path refers to the container's host. A relative path refers to the user's project
  * folder, which the host may not have: small files are shipped, and other content is reported.
  */
-import { composeNoteKeys, shellQuote } from "../../base/mod.ts";
+import { composeNoteKeys, message, shellQuote, suggest } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, type NodeDraft, type TemplatePath } from "../draft/mod.ts";
 import type { ImportFiles } from "../draft/sources.ts";
@@ -222,12 +222,18 @@ async function projectFolder(
   } else if (await isData()) {
     const what = `${item} holds the service's data, so its local files are not deployed`;
     const fix = names === undefined
-      ? 'To replace the data, copy the files to the directory that "khutulun data list" shows'
+      ? message(
+        'To replace the data, copy the files to the directory that "',
+        suggest("data list"),
+        '" shows',
+      )
       : 'To deploy the local files instead of the data, add ":ro" to each mount of the folder';
     service.addNote("differs", source, what, { place, fix, key: composeNoteKeys.localData });
   } else if (isVolume) {
-    const fix =
-      "Copy code into the image. Import data after the deploy, with: khutulun service exec --one-off";
+    const fix = message(
+      "Copy code into the image. Import data after the deploy, with: ",
+      suggest("service exec --one-off"),
+    );
     service.addNote(
       "lost",
       source,

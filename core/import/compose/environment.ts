@@ -1,4 +1,4 @@
-import { relativePath, shellQuote } from "../../base/mod.ts";
+import { relativePath, shellQuote, suggest } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, looksSecret, type TemplatePath } from "../draft/mod.ts";
 import { usesOf } from "./load/mod.ts";
@@ -105,6 +105,6 @@ export function noteSecretValue(
     ? ", unless you have deployed the compose file before"
     : "";
   const what = `set secret "${secret}" to ${value}${unless}`;
-  const fix = `khutulun secret set ${secret}${option}`;
+  const fix = suggest(`secret set ${secret}${option}`);
   service.addNote("decide", at, what, { place, fix, key: "secret-value", isImportOnly: true });
 }

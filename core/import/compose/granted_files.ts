@@ -1,4 +1,5 @@
 /** Converts a service's `secrets` and `configs`, which Compose mounts as files. */
+import { suggest } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { noteSecretValue, secretBytesMax } from "./environment.ts";
@@ -81,7 +82,7 @@ export async function useSecret(
   if (isExternal || (path ?? variable) === undefined) {
     const secret = secretLabel(peek(isExternal ? get(definition, "name") : undefined) ?? name);
     const place = use(secret || "secret");
-    const more = { place, key: "secrets.external", fix: `khutulun secret set ${secret}` };
+    const more = { place, key: "secrets.external", fix: suggest(`secret set ${secret}`) };
     service.addNote("decide", reference, `secret "${secret}" must exist`, more);
     return place;
   }
@@ -93,7 +94,7 @@ export async function useSecret(
   if (value === undefined) {
     const source = file ? `the file ${writtenPath(file)}` : `the variable ${variable}`;
     const what = `secret "${secret}" has no value, because ${source} is missing`;
-    service.addNote("decide", at, what, { place, fix: `khutulun secret set ${secret}` });
+    service.addNote("decide", at, what, { place, fix: suggest(`secret set ${secret}`) });
   } else if (value.length > secretBytesMax) {
     service.addNote("lost", at, `secret "${name}" exceeds the size limit of a secret`, { place });
   } else noteSecretValue(service, at, place, secret, variable ?? { file: service.shown(path!) });

@@ -1,4 +1,5 @@
 /** Converts `deploy.placement` to placement policies. Swarm's node labels correspond to host labels. */
+import { message, suggest } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, type TemplatePath } from "../draft/mod.ts";
 import type { ServiceImport } from "./service_import.ts";
@@ -41,7 +42,10 @@ function constrain(service: ServiceImport, item: YamlNode): TemplatePath | void 
   if (operator === "==" && key === "node.hostname") return add({ hosts: [literal(wanted)] });
   if (alwaysTrue.test(`${key}${operator}${wanted}`)) return;
   const what = `the constraint "${peek(item)}" is not supported`;
-  const fix =
-    'Label the allowed hosts with "khutulun host label", and write node.labels.NAME == VALUE';
+  const fix = message(
+    'Label the allowed hosts with "',
+    suggest("host label"),
+    '", and write node.labels.NAME == VALUE',
+  );
   service.addNote("lost", item, what, { fix });
 }

@@ -112,11 +112,12 @@ export function finishNotes(context: ProjectContext, settings: readonly Setting[
     const hide = (text: string) =>
       (quotesNoValue ? [] : hidden.get(note.node) ?? [])
         .reduce((rest, [value, name]) => rest.replaceAll(value, () => `\${${name}}`), text);
+    const plainFix = String(note.fix ?? "");
     notes[index] = {
       ...note,
       key: note.key ?? keys.get(note.node),
       what: hide(note.what),
-      fix: note.fix && hide(note.fix),
+      fix: hide(plainFix) === plainFix ? note.fix : hide(plainFix),
       item: note.item && hide(note.item),
     };
   });

@@ -1,3 +1,4 @@
+import type { Message } from "../../base/mod.ts";
 import { pathKey, positionOf, type Writable, type YamlNode } from "../../yaml/mod.ts";
 import type { NoteKind, RawNote, SourceLine } from "./notes.ts";
 import type { Names } from "./values.ts";
@@ -70,7 +71,7 @@ export interface NoteParts {
   /** See `RawNote.item`. */
   readonly item?: string;
   readonly what: string;
-  readonly fix?: string;
+  readonly fix?: Message;
 }
 
 /** A template under construction, with the import's notes and a map from source lines to template paths. */

@@ -1,3 +1,5 @@
+import { type Message, type WithParts, withParts } from "../../base/mod.ts";
+
 /**
  * `decide`: the user must make a decision. `differs`: the behaviour changes. `lost`: the setting could not be
  * converted.
@@ -10,7 +12,7 @@ export interface SourceLine {
   readonly line: number;
 }
 
-export interface Note extends SourceLine {
+export interface Note extends SourceLine, WithParts {
   readonly kind: NoteKind;
   /** A short, stable name for the subject of the note, such as `deploy.endpoint_mode` or `clear-text-password`. */
   readonly key: string;
@@ -24,10 +26,11 @@ export interface Note extends SourceLine {
 }
 
 /** A note before merging. Notes that differ only in `item` or `services` are merged into one. */
-export interface RawNote extends Omit<Note, "key"> {
+export interface RawNote extends Omit<Note, "key" | "fix"> {
+  readonly fix?: Message;
   /** Defaults to the kind of the note. */
   readonly key?: string;
-  /** The subject of `what`, which then starts with a verb.  */
+  /** The subject of `what`, which then starts with a verb. */
   readonly item?: string;
 }
 
@@ -56,7 +59,7 @@ export function mergeGroup(notes: readonly RawNote[]): Note {
   const { kind, key = kind, isImportOnly, file, line, what, fix } = notes[0];
   const services = [...new Set(notes.flatMap((note) => note.services))];
   const items = [...new Set(notes.flatMap(({ item }) => item === undefined ? [] : [item]))];
-  return {
+  return withParts({
     kind,
     key,
     ...(isImportOnly && { isImportOnly }),
@@ -67,7 +70,7 @@ export function mergeGroup(notes: readonly RawNote[]): Note {
       ? what
       : `${items.join(", ")} ${items.length > 1 ? plural(what) : what}`,
     ...(fix !== undefined && { fix }),
-  };
+  });
 }
 
 const verbs: Readonly<Record<string, string>> = {

@@ -1,3 +1,4 @@
+import { type Message, message, suggest } from "../../base/mod.ts";
 import { cleanName } from "./draft.ts";
 
 const secretName =
@@ -126,9 +127,12 @@ export class SecretNames {
   }
 
   /** Returns the commands that move a variable's value into a secret. */
-  adviceFor(service: string, variable: string, value: string): string {
+  adviceFor(service: string, variable: string, value: string): Message {
     const secret = this.nameFor(service, variable, value);
-    return `khutulun secret set ${secret}, then import again with --replace --secret ${variable}=${secret}`;
+    return message(
+      suggest(`secret set ${secret}`),
+      `, then import again with --replace --secret ${variable}=${secret}`,
+    );
   }
 
   nameFor(service: string, variable: string, value: string): string {

@@ -9,7 +9,7 @@ import {
   textOf,
 } from "../compose/mod.ts";
 import { type NodeDraft, secretLabel, type TemplatePath } from "../draft/mod.ts";
-import { shellQuote } from "../../base/mod.ts";
+import { message, shellQuote, suggest } from "../../base/mod.ts";
 import { parseOptions } from "./model_nodes.ts";
 
 /** Converters for the keys that the quadlet import adds to the Compose model. */
@@ -81,7 +81,7 @@ function secret(service: ServiceImport, item: YamlNode): TemplatePath {
   const show = `podman secret inspect --showsecret --format '{{.SecretData}}' ${shellQuote(name)}`;
   service.addNote("decide", item, `secret "${label}" has to be set`, {
     ...more,
-    fix: `${show} | khutulun secret set ${label}`,
+    fix: message(`${show} | `, suggest(`secret set ${label}`)),
   });
   return place;
 }

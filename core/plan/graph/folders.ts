@@ -1,5 +1,5 @@
 /** The requirements of a node's Folder artifacts on its host. */
-import { folderType } from "../../base/mod.ts";
+import { folderType, message, suggest } from "../../base/mod.ts";
 import type { Vertex } from "../../clout/mod.ts";
 import { type HostInventory, hostName } from "../placement/inventory.ts";
 import type { Reason } from "../placement/reason.ts";
@@ -26,7 +26,11 @@ export function whyNotFolder(
 ): Reason | undefined {
   if (host.lacksFolders) {
     const why = "its agent is too old to use Folder artifacts";
-    const fix = `run khutulun install on host "${hostName(host)}" with this version`;
+    const fix = message(
+      "run ",
+      suggest("install", "host"),
+      ` on host "${hostName(host)}" with this version`,
+    );
     return { why, lack: { kind: "folder", fix } };
   }
   const has = host.machine?.architecture;

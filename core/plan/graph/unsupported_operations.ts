@@ -1,4 +1,11 @@
-import { type Problem, problem, type SourcePosition } from "../../base/mod.ts";
+import {
+  type Message,
+  message,
+  type Problem,
+  problem,
+  type SourcePosition,
+  suggest,
+} from "../../base/mod.ts";
 import {
   type Activity,
   type Clout,
@@ -84,7 +91,10 @@ function operationWarning(names: readonly string[]): Problem[] {
     undefined,
     {
       why: 'At a deploy, only scripts of the interface "standard" of a Software or a Process run',
-      fix: `Use that interface, or run it yourself: khutulun service run SERVICE ${operation}`,
+      fix: message(
+        "Use that interface, or run it yourself: ",
+        suggest(`service run SERVICE ${operation}`),
+      ),
     },
   )];
 }
@@ -180,7 +190,7 @@ function mappedIn(
 function warning(
   what: string,
   position: SourcePosition | undefined,
-  { why, fix }: { readonly why: string; readonly fix: string },
+  { why, fix }: { readonly why: string; readonly fix: Message },
 ): Problem {
   const where = position && { where: { position } };
   return problem("PLAN_NEVER_RUN", { severity: "warning", what, ...where, why, fix });

@@ -1,8 +1,8 @@
 /** The output of `computeImpact`. */
 import {
   formatServiceRef,
-  type Problem,
   type ProblemCode,
+  type ProblemParts,
   type ServiceRef,
 } from "../../base/mod.ts";
 
@@ -33,7 +33,7 @@ export interface ImpactEntry {
 
 /** An entry, with the parts of its problem. */
 export interface Consequence extends ImpactEntry {
-  readonly problem?: Partial<Pick<Problem, "what" | "where" | "why" | "fix">>;
+  readonly problem?: Partial<Pick<ProblemParts, "what" | "where" | "why" | "fix">>;
 }
 
 /** The changed service, and the namespaces whose names may appear in the result. */

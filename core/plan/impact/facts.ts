@@ -1,5 +1,5 @@
 /** The input of `computeImpact`: the state of the affected part of the cluster before and after a change, as plain data. */
-import type { ConfiguredSite, Problem, ServiceRef } from "../../base/mod.ts";
+import type { ConfiguredSite, Problem, ProblemParts, ServiceRef } from "../../base/mod.ts";
 
 /** The facts of one side of a change. */
 export interface Facts {
@@ -53,7 +53,7 @@ export interface DirectoryFact {
   /** Before a change: the path of the data on its host, if known. */
   readonly location?: string;
   /** Before a change: the parts of the problem that reports the loss of this data, if they differ from the default. */
-  readonly loss?: Partial<Pick<Problem, "code" | "what" | "why" | "fix">>;
+  readonly loss?: Partial<Pick<Problem, "code"> & Pick<ProblemParts, "what" | "why" | "fix">>;
   /** After a change: a renamed program may get this directory instead of its own. An `earlier` directory has older data. */
   readonly replacement?: "empty" | "earlier";
 }

@@ -1,4 +1,11 @@
-import { type Message, message, policySetting, type Problem, problem } from "../../base/mod.ts";
+import {
+  type Message,
+  message,
+  policySetting,
+  type Problem,
+  problem,
+  suggest,
+} from "../../base/mod.ts";
 import type { CurrentService } from "../service/current_service.ts";
 import { dataStaysOnHost } from "../service/data_problems.ts";
 import type { WantedInstance } from "./instantiate.ts";
@@ -68,7 +75,7 @@ export function eachHostProblems(
           formatPolicy(policies.eachHost.get(vertex.name)!, "Policy "),
           " requires one instance on each host",
         ),
-        fix: "To free its host, drain it: khutulun host drain HOST",
+        fix: message("To free its host, drain it: ", suggest("host drain HOST")),
       })
     ),
   ];

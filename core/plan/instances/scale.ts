@@ -1,11 +1,13 @@
 import {
   compareStrings,
   didYouMean,
+  joinMessages,
   type Message,
   message,
   type Problem,
   problem,
   setting,
+  suggest,
 } from "../../base/mod.ts";
 import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
@@ -122,8 +124,8 @@ function whyNotScaled(
       fix: message(
         "To choose hosts, use ",
         setting('"hosts" or "labels" of that policy', '"deploy.placement.constraints"'),
-        ". Clear the count of an earlier scale command ",
-        "with: khutulun service deploy NAME TEMPLATE",
+        ". Clear the count of an earlier scale command with: ",
+        suggest("service deploy NAME TEMPLATE"),
       ),
     };
   }
@@ -139,14 +141,14 @@ function whyNotScaled(
 }
 
 /** Returns instructions for replacing a fixed `count` with a Redundancy policy, which allows scaling. */
-function redundancyFor(template: string, count: number): string {
-  return [
+function redundancyFor(template: string, count: number): Message {
+  return joinMessages([
     `Use a Redundancy policy instead. In the template, remove "count" from "${template}", and add this to service_template:`,
     "policies:",
     `  - ${template}-instances:`,
     "      type: Redundancy",
     `      targets: [${template}]`,
     `      properties: { min: ${Math.min(1, count)}, max: ${Math.max(1, count)} }`,
-    "Then deploy the service again: khutulun service deploy NAME TEMPLATE",
-  ].join("\n");
+    message("Then deploy the service again: ", suggest("service deploy NAME TEMPLATE")),
+  ], "\n");
 }

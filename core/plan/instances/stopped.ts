@@ -1,4 +1,11 @@
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  type ServiceRef,
+  suggest,
+} from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { Instance, Stopped } from "./instance.ts";
 import { isProgram } from "../graph/node_kinds.ts";
@@ -64,8 +71,9 @@ export function staysStopped(ref: ServiceRef, instances: readonly Instance[]): P
     } stopped`,
     where: { subject: first.id },
     why: `It was stopped${formatRequester(stoppedBy(first)!)}`,
-    fix: `Start ${instances.length === 1 ? "it" : "them"}: khutulun service start ${service}${
-      instances.length === 1 ? ` ${first.id}` : ""
-    }`,
+    fix: message(
+      `Start ${instances.length === 1 ? "it" : "them"}: `,
+      suggest(`service start ${service}${instances.length === 1 ? ` ${first.id}` : ""}`),
+    ),
   });
 }

@@ -89,13 +89,13 @@ export function orderSetting(order: "start-first" | "stop-first"): Message {
 }
 
 /** Returns the warning that a node which should be updated start-first is updated stop-first. */
-export function stopFirstWarning(node: string, why: Message | undefined, fix?: string): Problem {
+export function stopFirstWarning(node: string, why: Message | undefined, fix?: Message): Problem {
   const accept = message("set ", orderSetting("stop-first"), ` for "${node}"`);
   return problem("PLAN_STOP_FIRST", {
     severity: "warning",
     what: `Cannot start the new version of "${node}" first, so its replicas restart in place`,
     where: { subject: node },
     why,
-    fix: fix === undefined ? message("To accept that, ", accept) : message(`${fix}, or `, accept),
+    fix: fix === undefined ? message("To accept that, ", accept) : message(fix, ", or ", accept),
   });
 }

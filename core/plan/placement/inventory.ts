@@ -1,3 +1,5 @@
+import { message, suggest } from "../../base/mod.ts";
+
 /** The planner's snapshot of one host. */
 export interface HostInventory {
   readonly id: string;
@@ -67,7 +69,10 @@ export const overlayObstacles = {
     why: 'runs on a kernel without the module "vxlan"',
     fix: 'install the kernel module "vxlan"',
   },
-  version: { why: "is too old", fix: "run khutulun install with this version" },
+  version: {
+    why: "is too old",
+    fix: message("run ", suggest("install", "host"), " with this version"),
+  },
 } as const;
 
 /** An amount of CPU and memory. */

@@ -5,6 +5,7 @@ import {
   message,
   policySetting,
   setting,
+  suggest,
   theTemplate,
 } from "../../base/mod.ts";
 import type { HostInventory } from "./inventory.ts";
@@ -21,7 +22,12 @@ interface Fix {
 }
 
 const fixesMax = 2;
-const join = "khutulun cluster token create, then khutulun join TOKEN there";
+const join = message(
+  suggest("cluster token create"),
+  ", then ",
+  suggest("join TOKEN", "host"),
+  " there",
+);
 
 /** Suggests how to make instances placeable. The easiest fix comes first, for the host that is closest to fitting. */
 export function suggestFix(
@@ -51,20 +57,23 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
       return lack.fits
         ? {
           rank: 0,
-          text: `uncordon host "${host}" (khutulun host uncordon ${host})`,
+          text: message(`uncordon host "${host}" (`, suggest(`host uncordon ${host}`), ")"),
         }
         : addHost;
     case "away":
       return fixForLiveness(lack.liveness, host);
     case "label": {
-      const command = `khutulun host label ${host} ${lack.label}=${lack.value ?? "VALUE"}`;
+      const command = suggest(`host label ${host} ${lack.label}=${lack.value ?? "VALUE"}`);
       return {
         rank: 2,
-        text: message("label a host for ", policySetting(lack.policy), ` (${command})`),
+        text: message("label a host for ", policySetting(lack.policy), " (", command, ")"),
       };
     }
     case "version":
-      return { rank: 3, text: `run khutulun install on host "${host}" with this version` };
+      return {
+        rank: 3,
+        text: message("run ", suggest("install", "host"), ` on host "${host}" with this version`),
+      };
     case "folder":
       return { rank: 3, text: lack.fix };
     case "overlay":
@@ -87,8 +96,9 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
         return {
           rank: 4,
           text: message(
-            `adopt the running program that holds ${lack.what} (on host "${host}": khutulun adopt `,
-            `${lack.unit})`,
+            `adopt the running program that holds ${lack.what} (on host "${host}": `,
+            suggest(`adopt ${lack.unit}`, "host"),
+            ")",
             setting(', replace the program (property "replaces")', ""),
             ", or change the port in ",
             theTemplate,
@@ -125,7 +135,9 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
       return {
         rank: 7,
         text: message(
-          `add a host (${join}), reduce the number of instances, or `,
+          "add a host (",
+          join,
+          "), reduce the number of instances, or ",
           relaxPolicy(lack.policy),
         ),
       };
@@ -145,11 +157,14 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
 /** The fix for instances that must share a host but have data on different live hosts. */
 const moveDataTogether: Fix = {
   rank: 8,
-  text:
-    "move them to one host with their data first (khutulun service move SERVICE INSTANCE --to HOST)",
+  text: message(
+    "move them to one host with their data first (",
+    suggest("service move SERVICE INSTANCE --to HOST"),
+    ")",
+  ),
 };
 
-const addHost: Fix = { rank: 9, text: `add a host (${join})` };
+const addHost: Fix = { rank: 9, text: message("add a host (", join, ")") };
 
 /** A compose setting has no preferred mode. */
 function relaxPolicy(policy: string): Message {

@@ -1,4 +1,11 @@
-import { didYouMean, type Problem, problem, type ProblemParts } from "../../base/mod.ts";
+import {
+  didYouMean,
+  message,
+  type Problem,
+  problem,
+  type ProblemParts,
+  suggest,
+} from "../../base/mod.ts";
 import { type Clout, CloutIndex, type Policy, type Value } from "../../clout/mod.ts";
 import { parseCalendar } from "../schedules/calendar.ts";
 import { isDirectoryNode, isSharedVolume, mayHoldData } from "../instances/held_data.ts";
@@ -88,8 +95,10 @@ function checkDestination({ to, schedule, tool, password }: BackupRule): Validat
   if (!to.startsWith("/") && (tool === "tar" || toolOfAddress(to) === undefined)) {
     return {
       why: `"${to}" is not an absolute path${tool === "tar" ? "" : ", nor a repository"}`,
-      fix:
-        "Use a folder such as /mnt/backup. For other destinations, see: khutulun type show Backup",
+      fix: message(
+        "Use a folder such as /mnt/backup. For other destinations, see: ",
+        suggest("type show Backup"),
+      ),
     };
   }
   if (tool === "restic" && password === undefined) {

@@ -185,7 +185,7 @@ export class ElasticNetworks {
       if (host === undefined) continue;
       const { why, fix } = overlayObstacles[host.noOverlay!];
       const hostName = this.#current.nameOf(host.id);
-      return { why: `the agent of host "${hostName}" ${why}`, fix: `${fix} on each host` };
+      return { why: `the agent of host "${hostName}" ${why}`, fix: message(fix, " on each host") };
     }
     return undefined;
   }

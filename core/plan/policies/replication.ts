@@ -1,4 +1,5 @@
 /** `Replication` policies, which declare that the instances of a directory are copies of each other. */
+import { type Message, suggest } from "../../base/mod.ts";
 import { type Clout, hasType } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 
@@ -50,10 +51,10 @@ export function replacementCommands(
   service: string,
   id: string,
   host = "HOST",
-): string[] | undefined {
-  const replace = `khutulun data restore ${service} ${id} --empty --to ${host} --confirm --no-wait`;
+): Message[] | undefined {
+  const replace = suggest(`data restore ${service} ${id} --empty --to ${host} --confirm --no-wait`);
   if (remaining >= quorum) return [replace];
   return remaining > 0 && recovery
-    ? [`khutulun service run ${service} ${recovery}`, replace]
+    ? [suggest(`service run ${service} ${recovery}`), replace]
     : undefined;
 }

@@ -6,6 +6,7 @@ import {
   problem,
   type ServiceRef,
   setting,
+  suggest,
 } from "../../base/mod.ts";
 import { contentKind, type HeldData } from "../instances/held_data.ts";
 import { type HostInventory, hostName, isDownOrLeft } from "../placement/inventory.ts";
@@ -46,27 +47,31 @@ export function boundToHost(
         : `, and has a copy of "${copies.node}"`
     }`,
     fix: commands
-      ? [
+      ? joinMessages([
         `Start host "${name}". If the host does not return, replace its copy:`,
         ...commands,
-        `khutulun host lost ${name} --confirm`,
-      ].join("\n")
+        suggest(`host lost ${name} --confirm`),
+      ], "\n")
       : isDown
       ? joinMessages([
         `Start host "${name}": ${instance} then continues automatically. If the host does not return:`,
-        `khutulun data restore ${service} ${id} --from BACKUP --to HOST --confirm`,
+        suggest(`data restore ${service} ${id} --from BACKUP --to HOST --confirm`),
         message(
-          `khutulun data restore ${service} ${id} --empty --to HOST   (starts without its data)`,
+          suggest(`data restore ${service} ${id} --empty --to HOST`),
+          "   (starts without its data)",
           setting(
             `\nIf the instance needs no data from earlier runs: set property "content" of node "${vertex}" to "scratch"`,
             "",
           ),
         ),
       ], "\n")
-      : [
-        `To move it with its data: khutulun service move ${service} ${instance}`,
-        `To move all instances with their data: khutulun host drain ${name} --with-data`,
-      ].join("\n"),
+      : joinMessages([
+        message("To move it with its data: ", suggest(`service move ${service} ${instance}`)),
+        message(
+          "To move all instances with their data: ",
+          suggest(`host drain ${name} --with-data`),
+        ),
+      ], "\n"),
   });
 }
 
@@ -102,7 +107,7 @@ export function startsEmpty(
     what: `${id} starts empty on host "${to}"`,
     where: { subject: id },
     why: `Its data is set aside on host "${from}"`,
-    fix: `To restore the data: khutulun data restore ${formatServiceRef(ref)} ${id}`,
+    fix: message("To restore the data: ", suggest(`data restore ${formatServiceRef(ref)} ${id}`)),
   });
 }
 
@@ -116,7 +121,7 @@ export function dataStaysOnHost(instance: string, host: HostInventory): Problem 
     why:
       "The node has one instance on each host, and these instances do not take over each other's data",
     fix: host.isDraining || host.isLost
-      ? `To continue there with its data: khutulun host uncordon ${name}`
+      ? message("To continue there with its data: ", suggest(`host uncordon ${name}`))
       : `It continues there with its data once its policies allow host "${name}" again`,
   });
 }

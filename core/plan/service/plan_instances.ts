@@ -1,4 +1,4 @@
-import { type Problem, problem } from "../../base/mod.ts";
+import { message, type Problem, problem, suggest } from "../../base/mod.ts";
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import { slotOf, slotsFor } from "../instances/slots.ts";
 import type { CurrentService } from "./current_service.ts";
@@ -252,6 +252,10 @@ function noPlugin(vertex: Vertex, delegate: string | undefined): Problem {
     why: delegate === undefined
       ? "No plugin is registered for this type, or for a type that it is derived from"
       : `Its policy names plugin "${delegate}", which is not registered`,
-    fix: "Register a plugin for it (khutulun plugin register), or use another type",
+    fix: message(
+      "Register a plugin for it (",
+      suggest("plugin register"),
+      "), or use another type",
+    ),
   });
 }

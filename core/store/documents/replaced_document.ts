@@ -1,4 +1,10 @@
-import { type JsonObject, parentOf, ProblemError } from "../../base/mod.ts";
+import {
+  type JsonObject,
+  type Message,
+  parentOf,
+  ProblemError,
+  withParts,
+} from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { makeDurableDirectory, readIfThere } from "../files/directories.ts";
@@ -31,7 +37,7 @@ export interface ReplacedDocumentOptions {
   /** Omit the envelope, for files that users may write by hand: `cluster.yaml`, `agent.yaml`. */
   readonly isBare?: boolean;
   /** Replaces the default fix that is shown if the file is damaged. */
-  readonly damagedFix?: string;
+  readonly damagedFix?: Message;
   /** Shared by all documents of a store. Callers must not modify the returned documents. */
   readonly cache?: DocumentCache;
 }
@@ -125,7 +131,9 @@ export class ReplacedDocument<Spec> implements SingleWriterDocument<Spec> {
       return this.#decode(text);
     } catch (error) {
       const { damagedFix: fix } = this.#options;
-      throw isDamaged(error) && fix ? new ProblemError({ ...error.problem, fix }) : error;
+      throw isDamaged(error) && fix
+        ? new ProblemError(withParts({ ...error.problem, fix }))
+        : error;
     }
   }
 

@@ -1,4 +1,4 @@
-import { compareStrings, fail, type ServiceRef } from "../../base/mod.ts";
+import { compareStrings, fail, message, type ServiceRef, suggest } from "../../base/mod.ts";
 import type { Clock, Files, Locks, Random } from "../../ports/mod.ts";
 import { lockWaitMsDefault, type StoreContext } from "../files/context.ts";
 import { listNames, removeIfThere } from "../files/directories.ts";
@@ -36,9 +36,12 @@ export function openLocalStore(options: LocalStoreOptions): LocalStore {
   return new HostLocalStore(options);
 }
 
-const agentFix =
-  "Restore a copy; or move the file away, and let the agent write a new one from its " +
-  "certificate: khutulun seed --state DIR, with the directory of the cluster's state";
+const agentFix = message(
+  "Restore a copy; or move the file away, and let the agent write a new one from its ",
+  "certificate: ",
+  suggest("seed --state DIR"),
+  ", with the directory of the cluster's state",
+);
 
 const agentCodec: SpecCodec<AgentSpec> = {
   ...plainCodec<AgentSpec>("agent"),

@@ -1,12 +1,12 @@
 /** Checks of the state's mount that need only the mount table and the directories above the mount point. */
 import type { Files } from "../../ports/mod.ts";
 import { leaseSecondsOf, type Mount, unfitOptions } from "./mount_table.ts";
-import { parentOf } from "../../base/mod.ts";
+import { type Message, message, parentOf, suggest } from "../../base/mod.ts";
 
 export interface CheckResult {
   readonly status: "ok" | "warning" | "failed" | "skipped";
   readonly message: string;
-  readonly fix?: string;
+  readonly fix?: Message;
 }
 
 /** Exclusive instances are stopped 30 s after the last heartbeat. */
@@ -58,9 +58,14 @@ export async function checkSquashed(
   return {
     status: "failed",
     message: `${squashed}, so file modes do not keep other users of this host out of "${at}"`,
-    fix: `Mount it below a directory that only the agent's user can enter: unmount it, run ` +
-      `"mkdir ${at}/state && chmod 700 ${at}", mount it at ${at}/state, and run ` +
-      `"khutulun seed" or "khutulun join" with --state ${at}/state`,
+    fix: message(
+      "Mount it below a directory that only the agent's user can enter: unmount it, run ",
+      `"mkdir ${at}/state && chmod 700 ${at}", mount it at ${at}/state, and run "`,
+      suggest("seed"),
+      '" or "',
+      suggest("join"),
+      `" with --state ${at}/state`,
+    ),
   };
 }
 

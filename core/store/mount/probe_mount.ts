@@ -1,4 +1,4 @@
-import { formatDurationMs } from "../../base/mod.ts";
+import { formatDurationMs, message, suggest } from "../../base/mod.ts";
 import { FileError, type Files, type Processes } from "../../ports/mod.ts";
 import { contextOf, type StoreContext, type StoreOptions, uniqueName } from "../files/context.ts";
 import { removeTree } from "../files/directories.ts";
@@ -157,7 +157,11 @@ function slowLocks(error: unknown): Result {
   return {
     status: "warning",
     message: "A lock was not granted in time; the state stays correct without locks",
-    fix: "If the file server has just started, run khutulun doctor again in two minutes",
+    fix: message(
+      "If the file server has just started, run ",
+      suggest("doctor"),
+      " again in two minutes",
+    ),
   };
 }
 

@@ -1,4 +1,12 @@
-import { compareStrings, fail, type JsonObject, parentOf, ProblemError } from "../../base/mod.ts";
+import {
+  compareStrings,
+  fail,
+  type JsonObject,
+  message,
+  parentOf,
+  ProblemError,
+  suggest,
+} from "../../base/mod.ts";
 import { type FileInfo, ifMissing } from "../../ports/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { makeDurableDirectory, removeTree } from "../files/directories.ts";
@@ -358,6 +366,6 @@ function describe(where: Omit<PackageRef, "digest">): string {
 function missing(ref: PackageRef): never {
   fail("STATE_PACKAGE_MISSING", {
     what: `Cannot find ${describe(ref)} of digest "${ref.digest}" in namespace "${ref.namespace}"`,
-    fix: `Register it, or list what is registered: khutulun ${ref.kind} list`,
+    fix: message("Register it, or list what is registered: ", suggest(`${ref.kind} list`)),
   });
 }

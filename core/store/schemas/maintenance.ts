@@ -1,5 +1,5 @@
 /** The schemas of the maintenance documents: alerts, backups, reboots and certificates. Times are RFC 3339. */
-import type { JsonObject, ServiceRef } from "../../base/mod.ts";
+import type { JsonObject, ServiceRef, WithParts } from "../../base/mod.ts";
 
 /** The services that were deployed from a folder. */
 export interface FolderSpec {
@@ -90,7 +90,7 @@ export interface FailuresSpec {
   readonly failures: Readonly<Record<string, FailureSpec>>;
 }
 
-export interface FailureSpec {
+export interface FailureSpec extends WithParts {
   readonly kind:
     | "backup"
     | "certificate"

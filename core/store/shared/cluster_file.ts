@@ -1,4 +1,4 @@
-import { fail } from "../../base/mod.ts";
+import { fail, message, suggest } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { readIfThere } from "../files/directories.ts";
 import { checkFormat, damaged, parseObject } from "../documents/serialization.ts";
@@ -31,7 +31,7 @@ async function explainAbsence(context: StoreContext): Promise<never> {
     fail("STATE_MISSING", {
       what: `Cannot open the state in "${root}": directory not found`,
       where,
-      fix: "Check the path; for a new cluster: khutulun seed",
+      fix: message("Check the path; for a new cluster: ", suggest("seed")),
     });
   }
   if ((await files.list(root)).length === 0) {
@@ -39,7 +39,7 @@ async function explainAbsence(context: StoreContext): Promise<never> {
       what: `Cannot open the state in "${root}": the directory is empty`,
       where,
       why: "Its file system is probably not mounted",
-      fix: "Mount the shared file system there; for a new cluster: khutulun seed",
+      fix: message("Mount the shared file system there; for a new cluster: ", suggest("seed")),
     });
   }
   const movedTo = await readMovedTo(context);
@@ -53,8 +53,8 @@ async function explainAbsence(context: StoreContext): Promise<never> {
   fail("STATE_NOT_A_CLUSTER", {
     what: `Cannot open the state in "${root}": it has no cluster.yaml`,
     where,
-    why: "The directory has other files, or khutulun seed was interrupted",
-    fix: "Check the path; for a new cluster: khutulun seed, in an empty directory",
+    why: message("The directory has other files, or ", suggest("seed"), " was interrupted"),
+    fix: message("Check the path; for a new cluster: ", suggest("seed"), ", in an empty directory"),
   });
 }
 

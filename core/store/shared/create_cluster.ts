@@ -1,4 +1,4 @@
-import { commonNamespace, defaultNamespace, fail } from "../../base/mod.ts";
+import { commonNamespace, defaultNamespace, fail, message, suggest } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
 import { linkExclusively } from "../files/exclusive_link.ts";
 import { readCluster } from "./cluster_file.ts";
@@ -68,7 +68,7 @@ async function requireEmptyDirectory(context: StoreContext, layout: Layout): Pro
       what: `Cannot create a cluster in "${root}": cluster "${name}" exists there`,
       where: { host: writer.host, subject: root },
       why: `Its id is ${id}`,
-      fix: "Name another directory; to add this host to that cluster: khutulun join",
+      fix: message("Name another directory; to add this host to that cluster: ", suggest("join")),
     });
   }
   const unexpected = (await files.list(root)).filter((name) =>

@@ -1,3 +1,4 @@
+import { suggest } from "../../base/mod.ts";
 import { describeNode, stringOf, type YamlMap, type YamlNode } from "../../yaml/mod.ts";
 import { artifactTypeDefinition } from "./artifact.ts";
 import { capabilityTypeDefinition } from "./capability.ts";
@@ -180,8 +181,9 @@ function reportMissing(root: YamlMap, report: Report): void {
     return report.error("TOSCA_VERSION", first, {
       what: "Cannot read the file as a template",
       why: "It is a compose file",
-      fix:
-        "Convert it to a template: khutulun import FILE. Or deploy it: khutulun service deploy NAME FILE",
+      fix: `Convert it to a template: khutulun import FILE. Or deploy it: ${
+        suggest("service deploy NAME FILE")
+      }`,
     });
   }
   report.error("TOSCA_VERSION", first, {

@@ -1,4 +1,11 @@
-import { didYouMean, fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import { type Instance, isProgram, type Stopped, stoppedBy } from "../../../plan/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { ServiceChange } from "./draft.ts";
@@ -17,7 +24,7 @@ export function restartChange(state: ServiceState, given: readonly string[]): Se
     fail("AGENT_STOPPED", {
       what: `Cannot restart service "${service}"`,
       why: "All its instances are stopped",
-      fix: `Start them: khutulun service start ${service}`,
+      fix: message("Start them: ", suggest(`service start ${service}`)),
     });
   }
   const targets = names.length > 0 ? names : running.map(({ id }) => id);

@@ -3,9 +3,12 @@ import {
   hasErrors,
   type JsonObject,
   mapConcurrently,
+  message,
   type Problem,
   requireCapability,
   sameJson,
+  suggest,
+  withParts,
 } from "../../../base/mod.ts";
 import { type HostPlan, planService, removedDirectories } from "../../../plan/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
@@ -90,11 +93,13 @@ export async function deleteOnce(
   const harms = redactor.view([assessment, ...ofChildren].flatMap((each) => each.problems));
   if (hasErrors(harms)) {
     // `apply` passes on no confirmation to the deletion of a server.
-    const command = `khutulun ${ejects ? "eject" : "service delete"} ${
-      formatServiceRef(ref)
-    } --confirm`;
-    const fix = `Change or delete those services first, or confirm: ${command}`;
-    const problems = harms.map((it) => it.code === "AGENT_SERVICE_USED" ? { ...it, fix } : it);
+    const command = suggest(
+      `${ejects ? "eject" : "service delete"} ${formatServiceRef(ref)} --confirm`,
+    );
+    const fix = message("Change or delete those services first, or confirm: ", command);
+    const problems = harms.map((it) =>
+      it.code === "AGENT_SERVICE_USED" ? withParts({ ...it, fix }) : it
+    );
     return { generation, changed: false, problems };
   }
   // An error would mean a refusal. A host that cannot plan its removal must not block the deletion, and retries.

@@ -5,10 +5,12 @@ import {
   isDnsLabel,
   type JsonObject,
   mapConcurrently,
+  message,
   type Problem,
   Redactor,
   sameJson,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import { type Clout, cloutToJson, secretInputValues } from "../../../clout/mod.ts";
 import {
@@ -150,9 +152,10 @@ export class Drafter {
       fail("AGENT_SERVICE_UNKNOWN", {
         what: `Cannot update service "${formatServiceRef(request.ref)}"`,
         why: "There is no such service",
-        fix: `Deploy the service first: khutulun service deploy ${
-          formatServiceRef(request.ref)
-        } TEMPLATE`,
+        fix: message(
+          "Deploy the service first: ",
+          suggest(`service deploy ${formatServiceRef(request.ref)} TEMPLATE`),
+        ),
       });
     }
     const { namespace } = request.ref;

@@ -1,4 +1,4 @@
-import { commonNamespace, fail } from "../../../base/mod.ts";
+import { commonNamespace, fail, message, suggest } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import type { PackageRef, Store } from "../../../store/mod.ts";
 import { isRendered } from "../../services/items/artifact_names.ts";
@@ -24,7 +24,10 @@ export async function findTemplate(
   }
   fail("AGENT_PACKAGE_UNKNOWN", {
     what: `There is no template "${name}"`,
-    fix: "Specify a folder or a file, or list the registered templates: khutulun template list",
+    fix: message(
+      "Specify a folder or a file, or list the registered templates: ",
+      suggest("template list"),
+    ),
   });
 }
 

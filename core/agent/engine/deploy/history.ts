@@ -3,9 +3,11 @@ import {
   formatServiceRef,
   type Json,
   type JsonObject,
+  message,
   redactedText,
   sameJson,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { isUserRequest, type ServiceSpec, type Store } from "../../../store/mod.ts";
@@ -168,7 +170,7 @@ export async function earlierSpec(
       ? `Cannot roll service "${service}" back: no earlier request differs from the current request`
       : `Cannot roll service "${service}" back to request ${to}`,
     why: to === undefined ? whyNoCandidate(proposed, undone.size > 0) : whyUnknownRequest,
-    fix: `See: khutulun service history ${service}`,
+    fix: message("See: ", suggest(`service history ${service}`)),
   });
 }
 

@@ -2,7 +2,14 @@
  * Finds the secret values that a rollback restores. A request names generations of its secrets, and contains no value.
  * The copy of an account's password is never restored, because the server accepts only its current password.
  */
-import { formatServiceRef, type Problem, problem, ProblemError } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  ProblemError,
+  suggest,
+} from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
 import { outdatedIn, reads } from "../../services/state/outdated_secrets.ts";
@@ -164,9 +171,10 @@ export function keptSecretProblems(
       ...(differing.includes(name)
         ? {
           why: `Request ${request} was deployed with another value`,
-          fix: `To restore that value: khutulun service rollback ${
-            formatServiceRef(ref)
-          } --to ${request} --restore-secrets`,
+          fix: message(
+            "To restore that value: ",
+            suggest(`service rollback ${formatServiceRef(ref)} --to ${request} --restore-secrets`),
+          ),
         }
         : {
           why:

@@ -2,9 +2,11 @@
 import {
   fail,
   formatServiceRef,
+  message,
   type Problem,
   ProblemError,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
@@ -181,8 +183,10 @@ export async function rollBackTo(
     fail("AGENT_GENERATION_INCOMPLETE", {
       what: `Cannot roll service "${service}" back to request ${generation}`,
       why: "A template or plugin that the request uses has been removed",
-      fix:
-        `Register the same version of the package again, or choose another request: khutulun service history ${service}`,
+      fix: message(
+        "Register the same version of the package again, or choose another request: ",
+        suggest(`service history ${service}`),
+      ),
       cause: error.problem,
     });
   }

@@ -9,9 +9,11 @@ import {
   formatServiceRef,
   hasCapability,
   hasErrors,
+  type Message,
   message,
   type Problem,
   problem,
+  suggest,
 } from "../../../base/mod.ts";
 import type { Clout, Vertex } from "../../../clout/mod.ts";
 import {
@@ -57,7 +59,7 @@ export interface PlacedDraft {
 
 type UpdateChoice = Pick<PlacementChange, "surges" | "replaced" | "promoted" | "onHold" | "spread">;
 
-const upgradeFix = "Upgrade the agent with khutulun install";
+const upgradeFix = message("Upgrade the agent with ", suggest("install"));
 const portFix = "Keep the name and the number of the port, and change them in a separate deploy";
 
 /** Plans a draft with the surge replicas and the hold that its change needs. */
@@ -303,7 +305,7 @@ function whyNoHold(
   return `No replica of ${nodes} would keep the old version: only one ready replica restarts, and it restarts in place`;
 }
 
-function cannotHold({ ref }: ServiceState, why: string, fix?: string): Problem {
+function cannotHold({ ref }: ServiceState, why: string, fix?: Message): Problem {
   return problem("PLAN_HOLD", {
     what: `Cannot hold the update of service "${formatServiceRef(ref)}"`,
     why,

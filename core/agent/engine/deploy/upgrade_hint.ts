@@ -1,4 +1,4 @@
-import type { Problem } from "../../../base/mod.ts";
+import { message, type Problem, suggest, withParts } from "../../../base/mod.ts";
 import { describeOtherVersions } from "../../services/packages/host_versions.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { Compiled } from "./compile_request.ts";
@@ -12,8 +12,12 @@ export async function withUpgradeHint(
   if ("org.khutulun:1.1" in profiles || !problems.some(isUnknown)) return problems;
   const versions = await describeOtherVersions(context);
   if (versions === undefined) return problems;
-  const fix = "For org.khutulun:1.1, run khutulun install with the same version on every host";
+  const fix = message(
+    "For org.khutulun:1.1, run ",
+    suggest("install", "host"),
+    " with the same version on every host",
+  );
   return problems.map((each) =>
-    isUnknown(each) ? { ...each, why: `${each.why}. ${versions}`, fix } : each
+    isUnknown(each) ? withParts({ ...each, why: `${each.why}. ${versions}`, fix }) : each
   );
 }

@@ -1,5 +1,13 @@
 /** Keeps and summarizes the output of builds. */
-import { formatServiceRef, type ServiceRef, toProblem } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  joinMessages,
+  type Message,
+  message,
+  type ServiceRef,
+  suggest,
+  toProblem,
+} from "../../../base/mod.ts";
 import { partsOfInstanceId, type Step } from "../../../plan/mod.ts";
 import type { Clock, CommandResult, Logger } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
@@ -50,7 +58,7 @@ export async function storeBuildOutput(
 export function describeFailedBuild(
   { exit, failure, stderr, stdout }: CommandResult,
   ref?: ServiceRef,
-): string {
+): Message {
   const all = `${stdout}${stderr}`.trim().split("\n").filter((line) =>
     !line.includes("(UNHANDLED LOGLEVEL)")
   );
@@ -65,8 +73,9 @@ export function describeFailedBuild(
       ? `${line.slice(0, lineLengthMax)}…${line.slice(-lineLengthMax)}`
       : line
   );
-  if (ref) {
-    shown.push(`For the whole output: khutulun service logs ${formatServiceRef(ref)} --build`);
-  }
-  return `The build failed (${failure ?? `exit code ${exit}`}): ${shown.join("\n")}`;
+  const summary = `The build failed (${failure ?? `exit code ${exit}`}): `;
+  const more = ref
+    ? [message("For the whole output: ", suggest(`service logs ${formatServiceRef(ref)} --build`))]
+    : [];
+  return message(summary, joinMessages([...shown, ...more], "\n"));
 }

@@ -6,7 +6,9 @@ Deno.test("a failed build shows the start and the end of its last instruction, a
     "noise\n".repeat(50)
   }Error: exit status 2\n`;
   match(
-    describeFailedBuild({ exit: 2, stdout: "", stderr }, { namespace: "team", service: "shop" }),
+    String(
+      describeFailedBuild({ exit: 2, stdout: "", stderr }, { namespace: "team", service: "shop" }),
+    ),
     /\): STEP 2\/2: RUN make\nthe cause\n(noise\n){10}\[29 more lines\]\n(noise\n){11}Error: .*\n.* logs team\/shop --build$/,
   );
 });

@@ -11,6 +11,7 @@ import {
   Redactor,
   type ServiceRef,
   setting,
+  suggest,
   theTemplate,
 } from "../../../base/mod.ts";
 import type {
@@ -397,7 +398,11 @@ const knownErrors: readonly (readonly [pattern: RegExp, fix: Message])[] = [
   // Rootless podman needs subordinate ids to unpack an image whose files have several owners.
   [
     /\/etc\/subuid/,
-    "Give the agent's user subuids and subgids: khutulun doctor has the commands. Then the agent tries again automatically",
+    message(
+      "Give the agent's user subuids and subgids: ",
+      suggest("doctor"),
+      " has the commands. Then the agent tries again automatically",
+    ),
   ],
 ];
 

@@ -1,5 +1,12 @@
 /** The needs of a service's clients in other services, as facts for the impact. */
-import { formatServiceRef, ProblemError, sameJson, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  ProblemError,
+  sameJson,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import type { Clout, Edge, Vertex } from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
@@ -47,7 +54,9 @@ export async function clientFacts(
   // A damaged service must not block the changes of other services.
   const onError = (error: unknown): undefined => {
     if (!isDamaged(error)) throw error;
-    unknown.add("A damaged service may be a further client. To find it: khutulun doctor");
+    unknown.add(
+      String(message("A damaged service may be a further client. To find it: ", suggest("doctor"))),
+    );
   };
   const sources = { store: context.store, presence: context.membership, onError };
   const leaving = new Set(change.leaving?.map(formatServiceRef));

@@ -1,5 +1,12 @@
 /** Determines the status of each item at the end of a pass. */
-import { type JsonObject, lowerFirst, messageOf, withParts } from "../../../base/mod.ts";
+import {
+  asClause,
+  type JsonObject,
+  lowerFirst,
+  message,
+  messageOf,
+  withParts,
+} from "../../../base/mod.ts";
 import type { EndSpec } from "../../../store/mod.ts";
 import { runningPhases } from "../../services/state/current_status.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
@@ -55,7 +62,8 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
   if (problem) {
     const { code, what } = problem;
     const fix = messageOf(problem, "fix");
-    const why = problem.why ? `${what}: ${lowerFirst(problem.why)}` : what;
+    const cause = messageOf(problem, "why");
+    const why = cause ? message(what, ": ", asClause(cause)) : what;
     const serves = await isOldVersionServing(pass, id) || undefined;
     const end = exitOf(pass, id);
     return withParts({ phase: "failed", why, code, fix, end, serves, attributes });
@@ -75,7 +83,7 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
   if (observation === undefined || observation.phase === "failed" && busy) {
     return { phase: "pending", ...waits, attributes };
   }
-  const { phase, why, fix, runs } = observation;
+  const { phase, why, fix, parts, runs } = observation;
   if (phase === "ready") return await findingOfReady(pass, id, attributes);
   // An instance whose node was removed keeps running until its replacement is prepared, and may hold the resource.
   const user = phase === "failed" && !runs
@@ -88,7 +96,7 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
   const hasFix = phase === "degraded" || phase === "stopped";
   const ofPlugin = why === undefined
     ? undefined
-    : { code: "WAIT_PLUGIN" as const, why, ...(hasFix && { fix }) };
+    : { code: "WAIT_PLUGIN" as const, why, ...(hasFix && { fix, parts }) };
   // For a pending item, the wait reason is more useful than the plugin's "not started".
   return { phase, ...(phase === "pending" ? waits ?? ofPlugin : ofPlugin ?? waits), attributes };
 }

@@ -1,4 +1,4 @@
-import { type JsonObject, Mutex, type Problem, sameJson } from "../../../base/mod.ts";
+import { type JsonObject, Mutex, type Problem, sameJson, withParts } from "../../../base/mod.ts";
 import type { ResourceId } from "../../../plan/mod.ts";
 import type { Item, ItemResponse } from "../../../plugin/mod.ts";
 import { CommandCache } from "../../../plugin_host/mod.ts";
@@ -322,7 +322,7 @@ export class ItemWatch {
     const job = want === "running" && found.phase === "ready"
       ? this.#memory.hooks.first("jobStatus", id)
       : undefined;
-    return { ...found, ...job, runs: false };
+    return withParts({ ...found, ...job, runs: false });
   }
 
   /** Adds the attributes that an instance's operations have set. */

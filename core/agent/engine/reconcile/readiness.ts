@@ -3,11 +3,14 @@ import {
   type JsonObject,
   lowerFirst,
   message,
+  messageOf,
   type Problem,
   problem,
   ProblemError,
+  suggest,
   theTemplate,
   type WaitReason,
+  type WithParts,
 } from "../../../base/mod.ts";
 import type { ResourceId } from "../../../plan/mod.ts";
 import type { ItemResponse, Phase } from "../../../plugin/mod.ts";
@@ -16,7 +19,7 @@ import { Backoff } from "../../runtime/controllers/backoff.ts";
 import type { CheckResult } from "../../services/items/health.ts";
 
 /** The observed state of one item. */
-export interface Observation {
+export interface Observation extends WithParts {
   readonly phase: Phase;
   readonly why?: string;
   /** The fix that the plugin suggests. */
@@ -212,7 +215,7 @@ async function pause(ms: number, options: ReadinessOptions, signal: AbortSignal)
 export async function failedProblem(
   item: string,
   observation:
-    & Pick<Observation, "why" | "fix" | "ended" | "runs">
+    & Pick<Observation, "why" | "fix" | "parts" | "ended" | "runs">
     & Partial<Pick<Observation, "phase">>,
   options: Pick<
     ReadinessOptions,
@@ -236,9 +239,12 @@ export async function failedProblem(
     what: `${subjectOf(item, options)} has ${hasStopped ? "stopped" : "failed"}`,
     where: { host: options.host, subject: item },
     why,
-    fix: observation.fix ?? options.fixOf?.(item) ?? refused?.fix ??
+    fix: messageOf(observation, "fix") ?? options.fixOf?.(item) ?? refused?.fix ??
       (hasStopped
-        ? "Check its log to see why it stopped. To start it again, use: khutulun service restart"
+        ? message(
+          "Check its log to see why it stopped. To start it again, use: ",
+          suggest("service restart"),
+        )
         : message("Fix the error in its log. If you change ", theTemplate, ", deploy it again")),
   });
 }

@@ -4,6 +4,7 @@ import {
   isDnsLabel,
   mapConcurrently,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import { type OfferedAccount, offeredAccounts, resolveName } from "../../../plan/mod.ts";
 import { skipDamaged } from "../../../store/mod.ts";
@@ -92,7 +93,7 @@ async function checkServer(
       return causeOf("account", key, {
         what: `The account "${use.account}" of service "${name}" has a new ${part}`,
         why: `The client still has the earlier ${part}`,
-        fix: `khutulun service deploy ${formatServiceRef(ref)}`,
+        fix: suggest(`service deploy ${formatServiceRef(ref)}`),
       });
     }
     // The instances of a client that is still starting name the server that they wait for.

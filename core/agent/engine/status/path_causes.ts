@@ -1,5 +1,5 @@
 /** Finds the causes between a client and a service's ready replicas: a missing front, and the faults that hosts have recorded. */
-import { formatServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, message, suggest } from "../../../base/mod.ts";
 import { skipDamaged } from "../../../store/mod.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 import type { ServicesContext } from "../../services/services_context.ts";
@@ -71,5 +71,5 @@ export async function frontCauses(
 
 const unreadyFront = {
   why: "No instance of the front is ready",
-  fix: "Repair the front. For the cause: khutulun cluster status",
+  fix: message("Repair the front. For the cause: ", suggest("cluster status")),
 };

@@ -2,7 +2,13 @@
  * Warns about nodes whose replicas all share one host although another host could run one of them. The planner decides that from the
  * stored facts of the hosts. No host or plugin is asked, so a missing program on the other host is not noticed.
  */
-import { formatServiceRef, mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  mapConcurrently,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import { type HostInventory, planService } from "../../../plan/mod.ts";
 import { sha256, skipDamaged, type Store } from "../../../store/mod.ts";
 import { instancesOf } from "../../services/state/service_state.ts";
@@ -85,7 +91,7 @@ function warning(
   const cause = causeOf("replicas", `${service}/${node}`, {
     what: `All ${count} replicas of "${node}" run on host "${from}"`,
     why: "If that host fails, all of them stop",
-    fix: `Move a replica: khutulun service move ${service} ${last} --to ${to}`,
+    fix: message("Move a replica: ", suggest(`service move ${service} ${last} --to ${to}`)),
   });
   return { ref, cause: { ...cause, host, isWarning: true } };
 }

@@ -11,8 +11,10 @@ import {
   defaultNamespace,
   formatServiceRef,
   hasErrors,
+  message,
   type Problem,
   problem,
+  suggest,
 } from "../../../base/mod.ts";
 import { withoutLogin } from "../../../backup/mod.ts";
 import type { ConfinementGrants, ConfinementSpec } from "../../../store/mod.ts";
@@ -169,7 +171,7 @@ export class ConfinementHandler {
       problems.push(problem("AGENT_CONFINEMENT", {
         what: `Cannot confine namespace "${namespace}"`,
         why: `Service "${name}" is not ready, so instances of an earlier template may still run`,
-        fix: `Wait for the service, or see: khutulun why ${name}`,
+        fix: message("Wait for the service, or see: ", suggest(`why ${name}`)),
       }));
     }
     return problems;

@@ -1,5 +1,12 @@
 /** Checks the reservations of a namespace's services against its quotas. */
-import { formatBytes, formatServiceRef, type Problem, problem } from "../../../base/mod.ts";
+import {
+  formatBytes,
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  suggest,
+} from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { type Instance, isProgram, requestsOf } from "../../../plan/mod.ts";
 import type { Quotas, Store } from "../../../store/mod.ts";
@@ -74,8 +81,10 @@ export async function quotaProblems(
         why: `It would reserve ${format(wanted[key])}, and the quota is ${format(quotas[key]!)}${
           holders.length > 0 ? held : ""
         }`,
-        fix:
-          `Reserve less, delete another service, or ask an administrator for a larger quota. See: khutulun namespace show ${ref.namespace}`,
+        fix: message(
+          "Reserve less, delete another service, or ask an administrator for a larger quota. See: ",
+          suggest(`namespace show ${ref.namespace}`),
+        ),
       });
     },
   );

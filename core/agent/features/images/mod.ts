@@ -6,7 +6,13 @@
  * `ImageOffers` passes stored images to the plugin, `BuildElection` lets one host build, and `ImagePublisher` exports
  * and prunes in the background.
  */
-import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type ServiceRef,
+  suggest,
+  withParts,
+} from "../../../base/mod.ts";
 import { imageTraitOf } from "../../../plugin/mod.ts";
 import type { Feature, StatusNotes } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
@@ -20,8 +26,11 @@ import { folderProblems } from "./folder_problems.ts";
 
 const consequence = "Until it is published, each host pulls or builds the image by itself";
 const divergence = "runs its host's own build, which differs from the image in shared storage";
-const reloadFix =
-  "To load the stored image, run khutulun service stop and then service start for the instance";
+const reloadFix = message(
+  "To load the stored image, run ",
+  suggest("service stop"),
+  " and then service start for the instance",
+);
 const fix = "Free space in shared storage, or correct the error. The agent retries every 5 minutes";
 
 export function imagesFeature(kernel: Kernel) {
@@ -90,7 +99,7 @@ async function examineReplicas(
     const state = await readServiceState(store, ref, membership);
     for (const id of divergedInstances(state, await store.images(ref).read())) {
       const message = `${formatServiceRef(ref)}/${id} ${divergence}`;
-      findings.push({ check: "images", status: "warning", message, fix: reloadFix });
+      findings.push(withParts({ check: "images", status: "warning", message, fix: reloadFix }));
     }
   }
   return findings;

@@ -5,7 +5,7 @@
  * Each restore gives its copy a higher serial, and each host gossips the serial of its copy. A host records the highest serial on its
  * own disk, and is isolated while its copy has a lower one. `copy_poll.ts` covers the hosts that gossip does not reach.
  */
-import { Mutex, type Problem, problem, sameJson } from "../../../base/mod.ts";
+import { message, Mutex, type Problem, problem, sameJson, suggest } from "../../../base/mod.ts";
 import { type AgentSpec, isDamaged } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
@@ -137,7 +137,10 @@ function outdatedCopy(state: string, witness: string): Problem {
     what: `The state in "${state}" is an outdated copy`,
     why: `The state was restored elsewhere, and host "${witness}" has switched to the new copy. ` +
       "This host has stopped its exclusive instances, and starts nothing",
-    fix: "Mount the restored state on this host, then run: khutulun seed --install --state DIR. " +
-      "A host that was removed must join again instead",
+    fix: message(
+      "Mount the restored state on this host, then run: ",
+      suggest("seed --install --state DIR"),
+      ". A host that was removed must join again instead",
+    ),
   });
 }

@@ -1,3 +1,4 @@
+import { message, suggest } from "../../../base/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { ok, warning } from "../../services/overview/finding.ts";
 import type { DoctorFinding } from "../../services/overview/views.ts";
@@ -11,7 +12,7 @@ export async function examineStateBackups({ store }: AgentContext): Promise<Doct
   const made = hosts.flatMap(([host, { last }]) =>
     last ? [`${host} (${last.at.slice(0, 16)}Z)`] : []
   ).sort();
-  const fix = "For complete backups of any size: khutulun cluster backup schedule DIR";
+  const fix = message("For complete backups of any size: ", suggest("cluster backup schedule DIR"));
   return [
     ...made.length > 0 ? [ok(check, `Automatic backups are on ${made.join(", ")}`)] : [],
     ...hosts.flatMap(([host, { why }]) => why ? [warning(check, `On ${host}: ${why}`, fix)] : []),

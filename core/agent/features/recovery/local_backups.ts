@@ -1,6 +1,6 @@
 /** The automatic backups on this host's disk: `state-backups/CLUSTER_ID/20261227T013000Z.tar.gz`. */
 import { backupNamed, isBackupName, RepositoryCommands } from "../../../backup/mod.ts";
-import { formatBytes } from "../../../base/mod.ts";
+import { formatBytes, message, suggest } from "../../../base/mod.ts";
 import { type Files, ifMissing } from "../../../ports/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { StateSnapshot } from "./state_snapshot.ts";
@@ -50,7 +50,10 @@ export class LocalBackups {
       if (!await snapshot.copyDocuments()) {
         this.#commands.refuse(
           `The state is larger than ${formatBytes(bytesMax)}, the limit on this disk`,
-          "Free disk space, or choose a directory: khutulun cluster backup schedule DIR",
+          message(
+            "Free disk space, or choose a directory: ",
+            suggest("cluster backup schedule DIR"),
+          ),
         );
       }
       const isComplete = await snapshot.copyChunks();

@@ -4,7 +4,7 @@
  * The backup is unpacked into a staging directory and marked as restored there. `cluster.yaml` is moved into place last, because agents
  * ignore the state until that file exists.
  */
-import { fail } from "../../../base/mod.ts";
+import { fail, message, suggest } from "../../../base/mod.ts";
 import { type AgentSpec, changeDocument, openStore, type Store } from "../../../store/mod.ts";
 import { checkMounted, RepositoryCommands, whyFailed } from "../../../backup/mod.ts";
 import type { SharePorts } from "../hosts/enrollment/check_share.ts";
@@ -121,8 +121,13 @@ function checkEmpty(what: string, names: readonly string[]): void {
     fail("STATE_EXISTS", {
       what,
       why: "The directory already has the state of a cluster",
-      fix:
-        `If an earlier restore has filled it, see: khutulun cluster status. If this host does not use it yet: khutulun seed --install --state DIR\nOtherwise: ${fix}`,
+      fix: message(
+        "If an earlier restore has filled it, see: ",
+        suggest("cluster status"),
+        ". If this host does not use it yet: ",
+        suggest("seed --install --state DIR"),
+        `\nOtherwise: ${fix}`,
+      ),
     });
   }
   const other = names.find((name) => !isForeign(name));

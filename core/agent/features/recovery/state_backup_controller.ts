@@ -1,5 +1,5 @@
 /** Backs up the shared state on request and on this host's schedule. A failed scheduled backup becomes an alert. */
-import { didYouMean, fail, Mutex, toProblem } from "../../../base/mod.ts";
+import { didYouMean, fail, message, Mutex, suggest, toProblem } from "../../../base/mod.ts";
 import { isEverDue, parseCalendar } from "../../../plan/mod.ts";
 import { changeDocument, type StateBackupSpec } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
@@ -68,7 +68,7 @@ export class StateBackupController {
       if (!hosts.includes(host)) {
         fail("AGENT_HOST_UNKNOWN", {
           what: `Host "${host}" has no schedule for backups of the state`,
-          fix: didYouMean(host, hosts) ?? "See: khutulun cluster backup list",
+          fix: didYouMean(host, hosts) ?? message("See: ", suggest("cluster backup list")),
         });
       }
       await this.#update(host, () => undefined);

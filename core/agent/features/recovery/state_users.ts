@@ -3,8 +3,10 @@ import {
   fail,
   listOf,
   mapConcurrently,
+  message,
   parseEndpoint,
   ProblemError,
+  suggest,
   waitAtMost,
 } from "../../../base/mod.ts";
 import { skipDamaged, type Store } from "../../../store/mod.ts";
@@ -50,8 +52,10 @@ export async function requireStateUnused(
     fail("STATE_EXISTS", {
       what: "Cannot restore the state: it is not lost",
       why: `It is in use on ${listOf(users)}`,
-      fix:
-        "If this host cannot reach it, mount it here, then run: khutulun seed --install --state DIR",
+      fix: message(
+        "If this host cannot reach it, mount it here, then run: ",
+        suggest("seed --install --state DIR"),
+      ),
     });
   }
   const others = (answer: false | undefined): string[] =>

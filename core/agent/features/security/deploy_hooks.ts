@@ -4,7 +4,14 @@ import type { DeployHooks } from "../../engine/deploy_hooks.ts";
 import { ownSecrets } from "../../services/state/own_secrets.ts";
 import { missingSecrets } from "../../services/state/secrets_read.ts";
 import type { TrustHandler } from "./trust/trust_handler.ts";
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import { stayingData } from "../../services/data/kept_data.ts";
 import { replacedSecretFacts } from "./secret_facts.ts";
 import { siteSecretProblems } from "./site_secrets/secret_checks.ts";
@@ -55,8 +62,9 @@ function keptSecretsWarning(
     severity: "warning",
     what: `These secrets are kept: ${secrets.map(({ name }) => name).join(", ")}`,
     why: `Data of ${directories.join(", ")} stays, and may need them`,
-    fix: `To delete the data and the secrets: khutulun data purge ${
-      formatServiceRef(ref)
-    } --volumes --confirm`,
+    fix: message(
+      "To delete the data and the secrets: ",
+      suggest(`data purge ${formatServiceRef(ref)} --volumes --confirm`),
+    ),
   });
 }

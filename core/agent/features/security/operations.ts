@@ -1,7 +1,14 @@
 /** API operations on certificates, join tokens, gossip keys, contexts, secrets and the audit log. */
 
 import * as z from "zod";
-import { coversNamespace, fail, type Grant, type ServiceRef } from "../../../base/mod.ts";
+import {
+  coversNamespace,
+  fail,
+  type Grant,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import type { AuditFilter, SecretRef } from "../../../store/mod.ts";
 import { ringCharactersMax } from "../../../trust/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
@@ -144,8 +151,10 @@ export const securityOperations = {
         fail("TRUST_ROLE_REFUSED", {
           what: "Cannot leave the cluster through a remote context",
           why: "The request does not name a host",
-          fix:
-            "Run the command on the host that leaves. If its agent has stopped: khutulun host remove HOST",
+          fix: message(
+            "Run the command on the host that leaves. If its agent has stopped: ",
+            suggest("host remove HOST"),
+          ),
         });
       }
       await trust.leave({ by });

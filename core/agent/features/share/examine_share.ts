@@ -1,4 +1,5 @@
 /** The checks of `doctor` on the servers of the shared state. */
+import { message, suggest } from "../../../base/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { describeStateOutage } from "../../runtime/members/state_location.ts";
 import {
@@ -36,8 +37,10 @@ async function examineServers({ stateLocation }: AgentContext): Promise<DoctorFi
   await stateLocation.refresh();
   const { needed } = stateLocation;
   if (needed.length === 0) return [];
-  const fix =
-    "To survive the loss of any host, put the state on a separate file server or a replicated file system: khutulun cluster move-state DIR";
+  const fix = message(
+    "To survive the loss of any host, put the state on a separate file server or a replicated file system: ",
+    suggest("cluster move-state DIR"),
+  );
   return [warning("state: server", describeStateOutage(needed), fix)];
 }
 

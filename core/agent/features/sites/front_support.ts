@@ -5,11 +5,13 @@ import {
   hasCapability,
   isOptionalFeature,
   isWildcard,
+  message,
   missingFeatures,
   olderAgentProblem,
   type Problem,
   problem,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import {
@@ -31,8 +33,11 @@ import { isSameService } from "../../services/sites/site_claims.ts";
 /** Every front has an entry for each replica of each site, so this limit bounds one service's share of a front. */
 const serviceRoutesMax = 20_000;
 
-const upgradeFront = "Update the front: khutulun service update front library/front. " +
-  'Any other front must implement the feature, and list it in "site_features"';
+const upgradeFront = message(
+  "Update the front: ",
+  suggest("service update front library/front", "defaultNamespace"),
+  '. Any other front must implement the feature, and list it in "site_features"',
+);
 
 /** Reports the settings and wildcard names that a front or an agent would ignore. */
 export async function unsupportedSites(

@@ -1,5 +1,11 @@
 /** Collects the usage of a namespace or a service from the hosts that run its instances. */
-import { formatServiceRef, type Problem, problem } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  type Problem,
+  problem,
+  suggest,
+} from "../../../base/mod.ts";
 import { isProgram } from "../../../plan/mod.ts";
 import type { Quotas } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
@@ -51,7 +57,7 @@ export async function readUsage(
 
 function unenforced(quotas: Quotas, instances: readonly InstanceUsage[]): Problem[] {
   const found = new Map<string, Problem>();
-  const warn = (what: string, why: string, fix: string): unknown =>
+  const warn = (what: string, why: string, fix: Message): unknown =>
     found.set(what, problem("AGENT_CONFINEMENT", { severity: "warning", what, why, fix }));
   for (const { host, memoryBytes, ref, slice, tasks } of instances) {
     if (slice === undefined) continue;
@@ -60,7 +66,7 @@ function unenforced(quotas: Quotas, instances: readonly InstanceUsage[]): Proble
       warn(
         `The quotas do not limit service "${name}" yet`,
         "It was started before the namespace had a slice",
-        `khutulun service restart ${name}`,
+        suggest(`service restart ${name}`),
       );
     } else if (
       quotas.memoryBytes && memoryBytes === undefined || quotas.tasks && tasks === undefined

@@ -1,4 +1,11 @@
-import { listOf, type Problem, problem, ProblemError } from "../../../base/mod.ts";
+import {
+  listOf,
+  message,
+  type Problem,
+  problem,
+  ProblemError,
+  suggest,
+} from "../../../base/mod.ts";
 import type { Logger } from "../../../ports/mod.ts";
 import { Emitter } from "../context/emitter.ts";
 
@@ -78,9 +85,11 @@ export class Isolation {
     this.#outage = problem("AGENT_ISOLATED", {
       what: "Shared storage is unreachable",
       why: `${found.why ?? found.what}${served}`,
-      fix:
-        "Make the shared file system reachable again. Until then, running instances keep running and no instance is started. " +
-        "If the state is lost for good, power its servers off, and restore it on one host: khutulun cluster restore --state DIR",
+      fix: message(
+        "Make the shared file system reachable again. Until then, running instances keep running and no instance is started. ",
+        "If the state is lost for good, power its servers off, and restore it on one host: ",
+        suggest("cluster restore --state DIR"),
+      ),
       cause: found,
     });
     this.#outageSinceMs ??= sinceMs;

@@ -1,4 +1,4 @@
-import { didYouMean, fail, mapConcurrently } from "../../../base/mod.ts";
+import { didYouMean, fail, mapConcurrently, message, suggest } from "../../../base/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 
 /** How many hosts are read at the same time. */
@@ -17,6 +17,6 @@ export async function findHost(
   if (at >= 0) return ids[at];
   fail("AGENT_NO_SUCH_HOST", {
     what: `There is no host "${wanted}"`,
-    fix: didYouMean(wanted, names) ?? "See: khutulun host list",
+    fix: didYouMean(wanted, names) ?? message("See: ", suggest("host list")),
   });
 }

@@ -1,4 +1,4 @@
-import { fail, formatServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, message, suggest } from "../../../base/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../items/built_item.ts";
 import { confinementProblems, finalValueViolation } from "./violations.ts";
 
@@ -39,6 +39,6 @@ export function refuseConfinedRun({ confinement, ref }: ServiceSnapshot): void {
   fail("AGENT_CONFINEMENT", {
     what: `Cannot run an operation or workflow of service "${formatServiceRef(ref)}"`,
     why: "The namespace is confined, and scripts run as root",
-    fix: "Use a job or khutulun service exec instead",
+    fix: message("Use a job or ", suggest("service exec"), " instead"),
   });
 }

@@ -11,6 +11,7 @@ import {
   problem,
   sameJson,
   type SourcePosition,
+  suggest,
   theTemplate,
 } from "../../../base/mod.ts";
 import {
@@ -89,7 +90,8 @@ export function confinementProblems(clout: Clout, confined: Confined): Problem[]
       const fix = message(
         "Change ",
         theTemplate,
-        `. To see the namespace's limits: khutulun namespace show ${namespace}`,
+        ". To see the namespace's limits: ",
+        suggest(`namespace show ${namespace}`),
       );
       // The vertexes of one node template have the same violations.
       found.set(`${what} ${why} ${path}`, problem("PLAN_CONFINED", { what, where, why, fix }));

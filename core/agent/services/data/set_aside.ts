@@ -3,9 +3,11 @@ import {
   formatBytes,
   formatServiceRef,
   mapConcurrently,
+  message,
   type Problem,
   problem,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import {
   type HostDataSpec,
@@ -65,6 +67,6 @@ export async function earlierDataWarnings(
     severity: "warning",
     what: `Service "${service}" starts without the data of an earlier service of this name`,
     why: `The earlier data is set aside: ${named.join(", ")}${more}`,
-    fix: `To use that data, once the service runs: khutulun data restore ${service}`,
+    fix: message("To use that data, once the service runs: ", suggest(`data restore ${service}`)),
   })];
 }

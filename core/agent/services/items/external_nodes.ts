@@ -5,6 +5,7 @@ import {
   problem,
   type ProblemParts,
   type ServiceRef,
+  suggest,
   theTemplate,
 } from "../../../base/mod.ts";
 import type { Clout, Edge } from "../../../clout/mod.ts";
@@ -212,7 +213,10 @@ export function whyUnusable(
   return offered
     ? {
       why: `That service now offers the account "${account}" on "${offered.node}"`,
-      fix: `Deploy the client again: khutulun service deploy ${formatServiceRef(client)}`,
+      fix: message(
+        "Deploy the client again: ",
+        suggest(`service deploy ${formatServiceRef(client)}`),
+      ),
     }
     : {
       why: `That service no longer offers the account "${account}"`,
@@ -240,11 +244,17 @@ export function whyUnavailable(
   const name = formatServiceRef(server);
   const reasons = {
     ready: undefined,
-    unready: { why: "That node has no ready replica", fix: `See: khutulun why ${name}` },
-    stopped: { why: "That node is stopped", fix: `Start it: khutulun service start ${name}` },
+    unready: {
+      why: "That node has no ready replica",
+      fix: message("See: ", suggest(`why ${name}`)),
+    },
+    stopped: {
+      why: "That node is stopped",
+      fix: message("Start it: ", suggest(`service start ${name}`)),
+    },
     none: {
       why: "That node has no replica",
-      fix: `Scale it up: khutulun service scale ${name} ${node}=COUNT`,
+      fix: message("Scale it up: ", suggest(`service scale ${name} ${node}=COUNT`)),
     },
   };
   return reasons[availability];

@@ -2,7 +2,7 @@
  * The cluster overview's root cause analysis. `findCauses` groups failed and waiting instances by `Cause`, and
  * `viewCause` formats each cause.
  */
-import type { ServiceRef } from "../../../base/mod.ts";
+import type { Message, ServiceRef } from "../../../base/mod.ts";
 import type { InstanceIssue } from "../state/service_health.ts";
 import type { CauseView } from "./views.ts";
 
@@ -19,7 +19,7 @@ export interface Cause {
   /** The number of the host's programs that have moved to other hosts. */
   readonly moved?: number;
   /** The message for the kinds `change`, `place` and `cluster`. */
-  readonly message?: { readonly title?: string; readonly why: string; readonly fix?: string };
+  readonly message?: { readonly title?: string; readonly why: string; readonly fix?: Message };
   readonly since?: string;
 }
 

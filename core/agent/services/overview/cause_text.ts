@@ -1,4 +1,12 @@
-import { formatServiceRef, listOf } from "../../../base/mod.ts";
+import {
+  distinctMessages,
+  formatServiceRef,
+  joinMessages,
+  listOf,
+  type Message,
+  message,
+  suggest,
+} from "../../../base/mod.ts";
 import { describeCopies, partsOfInstanceId, replacementCommands } from "../../../plan/mod.ts";
 import { because } from "../../runtime/context/event_text.ts";
 import type { Cause, HostFacts, ServiceIssue } from "./cause.ts";
@@ -11,7 +19,7 @@ export function describeDownHost(
   { name, liveness, isLost }: HostFacts,
   { failed, moved = 0, placementFailures: [refused] }: Cause,
   backedUp: ReadonlySet<string>,
-): { readonly title: string; readonly reason: string; readonly fix: string } {
+): { readonly title: string; readonly reason: string; readonly fix: Message } {
   const lost = failed.filter((each) => each.isProgram && !each.isOnEach);
   const bound = nodesOf(lost.filter((each) => each.hasData));
   const stranded = nodesOf(lost.filter((each) => each.isStranded && !each.hasData));
@@ -35,30 +43,35 @@ export function describeDownHost(
     title: liveness === "left" ? `${name} has left` : `${name} is down`,
     reason: sentences.length > 0 ? sentences.join(". ") : rest,
     fix: bound.length > 0
-      ? `Start ${name}. If it will not return, restore its data on another host:\n${
-        restoreCommands(lost, backedUp)
-      }`
+      ? message(
+        `Start ${name}. If it will not return, restore its data on another host:\n`,
+        restoreCommands(lost, backedUp),
+      )
       : isLost || liveness === "left"
-      ? `Start ${name} again, or restore its data from a backup: khutulun data restore --help`
-      : `Start ${name}. If it will not return: khutulun host lost ${name} --confirm`,
+      ? message(
+        `Start ${name} again, or restore its data from a backup: `,
+        suggest("data restore --help"),
+      )
+      : message(`Start ${name}. If it will not return: `, suggest(`host lost ${name} --confirm`)),
   };
 }
 
 /** Returns a `data restore` command for each directory of the instances, one on each line. */
-function restoreCommands(lost: Cause["failed"], backedUp: ReadonlySet<string>): string {
-  const all = new Set(
+function restoreCommands(lost: Cause["failed"], backedUp: ReadonlySet<string>): Message {
+  const all = distinctMessages(
     lost.flatMap(({ ref, directories = [], replicated = {} }) =>
       directories.flatMap((id) => {
         const service = formatServiceRef(ref);
         const source = backedUp.has(`${service} ${id}`) ? "--backup latest" : "--from BACKUP";
         return (replicated[id] && replacementCommands(replicated[id], service, id)) ??
-          `khutulun data restore ${service} ${id} ${source} --to HOST --confirm`;
+          suggest(`data restore ${service} ${id} ${source} --to HOST --confirm`);
       })
     ),
   );
-  const commands = [...all].slice(0, namedMax);
-  const rest = all.size - commands.length;
-  return `${commands.join("\n")}${rest > 0 ? `\nFor ${rest} more, see: khutulun data list` : ""}`;
+  const commands = all.slice(0, namedMax);
+  const rest = all.length - commands.length;
+  const more = rest > 0 ? [message(`For ${rest} more, see: `, suggest("data list"))] : [];
+  return joinMessages([...commands, ...more], "\n");
 }
 
 function agree(verb: string, subjects: readonly string[]): string {

@@ -1,20 +1,25 @@
-import { formatServiceRef, sameJson } from "../../../base/mod.ts";
+import { formatServiceRef, type Message, sameJson, suggest, withParts } from "../../../base/mod.ts";
 import { changeDocument, type FailureSpec, type Store } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { instancesOf } from "../state/service_state.ts";
 import { causeId } from "../status/service_cause.ts";
 import type { CauseView } from "./views.ts";
 
+interface FailureReport extends Omit<FailureSpec, "since" | "why" | "fix"> {
+  readonly why: Message;
+  readonly fix?: Message;
+}
+
 /** Records or clears a maintenance failure. The cluster overview shows recorded failures as causes. */
 export async function recordMaintenanceFailure(
   { store, clock }: Pick<AgentContext, "store" | "clock">,
   key: string,
-  failure: Omit<FailureSpec, "since"> | undefined,
+  failure: FailureReport | undefined,
 ): Promise<void> {
   await changeDocument(store.maintenance.failures(), async (before) => {
     const { [key]: known, ...others } = before?.failures ?? {};
     const since = known?.since ?? formatRfc3339(clock.nowMs());
-    const entry = failure && JSON.parse(JSON.stringify({ ...failure, since }));
+    const entry = failure && JSON.parse(JSON.stringify(withParts({ ...failure, since })));
     if (sameJson(entry, known)) return undefined;
     return {
       failures: { ...Object.fromEntries(await relevantFailures(store, others)), [key]: entry },
@@ -60,17 +65,17 @@ export async function failuresAsCauses(
   const { failures = {} } = (await store.maintenance.failures().listed())?.spec ?? {};
   const all = await relevantFailures(store, { ...unrecorded, ...failures });
   return all.filter(([, { host }]) => host === undefined || liveHosts.has(host)).map(
-    ([key, { kind, of, host, subjectHost, title, why, details, fix, since }]) => {
+    ([key, { kind, of, host, subjectHost, title, why, details, fix, parts, since }]) => {
       const reporter = of ? undefined : liveHosts.get(host ?? "");
       const name = kind === "heal" ? subjectHost : reporter;
-      const cause: CauseView = {
+      const cause: CauseView = withParts({
         ...{ id: causeId(kind, key), kind, title, since, reason: why },
-        ...(fix !== undefined && { fix }),
+        ...(fix !== undefined && { fix, parts }),
         ...{ log: [], failed: [], count: 0, waiting: [] },
         ...(isWarningKind[kind] && { isWarning: true }),
-        ...(of && { command: `khutulun why ${formatServiceRef(of.ref)}` }),
-        ...(name && { host: name, command: `khutulun host show ${name}` }),
-      };
+        ...(of && { command: suggest(`why ${formatServiceRef(of.ref)}`) }),
+        ...(name && { host: name, command: suggest(`host show ${name}`) }),
+      });
       return {
         namespace: of?.ref.namespace,
         cause: details ? { ...cause, reason: `${why}. ${details}` } : cause,

@@ -1,4 +1,10 @@
-import { formatServiceRef, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  messageOf,
+  type Problem,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import type { ServiceHealth } from "../state/service_health.ts";
 import { withoutNumbers } from "../state/log_excerpt.ts";
@@ -37,7 +43,7 @@ export interface Symptoms {
 export interface PlacementFailure {
   readonly ref: ServiceRef;
   readonly why: string;
-  readonly fix?: string;
+  readonly fix?: Message;
   readonly instances: readonly string[];
   /** The host that the instances must leave; absent if they are not placed. */
   readonly host?: string;
@@ -59,7 +65,8 @@ export function findCauses(symptoms: Symptoms): CauseView[] {
   };
   const { services, refusals = [], unwritten } = symptoms;
   if (unwritten) {
-    const { what, why = what, fix } = unwritten;
+    const { what, why = what } = unwritten;
+    const fix = messageOf(unwritten, "fix");
     open({
       kind: "cluster",
       key: "",

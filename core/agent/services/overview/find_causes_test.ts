@@ -45,7 +45,7 @@ Deno.test("findCauses() groups failures whose messages differ only in numbers", 
     "instances",
     5,
     "gate of pay and index of search have failed on 4 hosts",
-    "Each ended with exit code 1",
+    "Each instance: it ended with exit code 1",
   ]);
   assert.equal(cause.command, "khutulun why pay/gate-0");
 });

@@ -1,17 +1,17 @@
 /** Constructors for the results of `doctor` checks. */
 
-import { type Problem, ProblemError } from "../../../base/mod.ts";
+import { type Message, type Problem, ProblemError, withParts } from "../../../base/mod.ts";
 import type { DoctorFinding } from "./views.ts";
 
-export function ok(check: string, message: string): DoctorFinding {
-  return { check, status: "ok", message };
+export function ok(check: string, message: Message): DoctorFinding {
+  return withParts({ check, status: "ok", message });
 }
 
-export function warning(check: string, message: string, fix?: string): DoctorFinding {
-  return { check, status: "warning", message, ...(fix && { fix }) };
+export function warning(check: string, message: string, fix?: Message): DoctorFinding {
+  return withParts({ check, status: "warning", message, ...(fix && { fix }) });
 }
 
-export function failed(check: string, message: string, fix?: string): DoctorFinding {
+export function failed(check: string, message: string, fix?: Message): DoctorFinding {
   return { ...warning(check, message, fix), status: "failed" };
 }
 

@@ -1,4 +1,12 @@
-import { formatServiceRef, listOf } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  listOf,
+  lowerFirst,
+  type Message,
+  messageOf,
+  suggest,
+  withParts,
+} from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { causeId } from "../status/service_cause.ts";
 import type { Cause } from "./cause.ts";
@@ -19,7 +27,7 @@ export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set(
     return [`${ref.namespace}/${ref.service}/${node}`, { ref, node }];
   }));
   const command = commandOf(cause);
-  return {
+  return withParts({
     id: causeId(kind, key),
     kind,
     title,
@@ -34,12 +42,13 @@ export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set(
     ...(host && { host: host.name }),
     ...(command !== undefined && { command }),
     ...((kind === "change" || kind === "place") && { isWarning: true }),
-  };
+  });
 }
 
 type CauseText =
-  & Pick<CauseView, "title" | "reason" | "fix" | "since">
-  & Partial<Pick<CauseView, "log">>;
+  & Pick<CauseView, "title" | "reason" | "since">
+  & Partial<Pick<CauseView, "log">>
+  & { readonly fix?: Message };
 
 function describeCause(cause: Cause, backedUp: ReadonlySet<string>): CauseText {
   const { kind, host, message, since } = cause;
@@ -62,7 +71,7 @@ function describeCause(cause: Cause, backedUp: ReadonlySet<string>): CauseText {
       ? `${what} cannot start on ${where}`
       : `${what} ${nodes.length === 1 ? "has" : "have"} failed on ${where}`,
     reason: reasonOf(failed, newest),
-    fix: failed.find((each) => each.fix !== undefined)?.fix,
+    fix: failed.map((each) => messageOf(each, "fix")).find((fix) => fix !== undefined),
     since: newest.since,
     log: newest.log,
   };
@@ -78,13 +87,13 @@ function reasonOf(
     return `${reason}. It was restarted ${restarts === 1 ? "once" : `${restarts} times`}`;
   }
   const isSame = failed.every((each) => each.reason === reason);
-  return isSame ? reason.replace(/^It /, "Each ") : reason.replace(/^It /, "The last one ");
+  return reason && `${isSame ? "Each instance" : "The last instance"}: ${lowerFirst(reason)}`;
 }
 
-function commandOf({ kind, host, key, failed: [first] }: Cause): string | undefined {
-  if (host) return `khutulun host show ${host.name}`;
-  if (first) return `khutulun why ${formatServiceRef(first.ref)}/${first.id}`;
-  if (kind === "cluster") return "khutulun doctor";
+function commandOf({ kind, host, key, failed: [first] }: Cause): Message | undefined {
+  if (host) return suggest(`host show ${host.name}`);
+  if (first) return suggest(`why ${formatServiceRef(first.ref)}/${first.id}`);
+  if (kind === "cluster") return suggest("doctor");
   const [namespace, service] = key.split("/");
-  return `khutulun why ${formatServiceRef({ namespace, service })}`;
+  return suggest(`why ${formatServiceRef({ namespace, service })}`);
 }

@@ -98,6 +98,7 @@ export const doctorFinding = z.strictObject({
   status: z.enum(["ok", "warning", "failed", "skipped"]),
   message: z.string(),
   fix: z.string().optional(),
+  parts: messageParts.optional(),
 }).meta({ id: "DoctorFinding" });
 export type DoctorFinding = Infer<typeof doctorFinding>;
 

@@ -2,8 +2,10 @@
 import {
   commonNamespace,
   compareStrings,
+  message,
   refuseOlderAgent,
   requireCapability,
+  suggest,
   supportsContract,
 } from "../../../base/mod.ts";
 import { contractVersions, type Manifest } from "../../../plugin/mod.ts";
@@ -48,8 +50,12 @@ export async function refuseUnknownContract(
   for (const host of await activeHosts(context)) {
     const refusal = {
       what: `Cannot register plugin "${name}" yet`,
-      fix: `Run khutulun install on host "${host.name}" with this version; ` +
-        `if it will not return: khutulun host lost ${host.name} --confirm`,
+      fix: message(
+        "Run ",
+        suggest("install", "host"),
+        ` on host "${host.name}" with this version; if it will not return: `,
+        suggest(`host lost ${host.name} --confirm`),
+      ),
     };
     if (hostChecks) requireCapability(host, "host-checks", refusal);
     if (supportsContract(host, contract)) continue;

@@ -6,9 +6,11 @@ import {
   hasErrors,
   isDnsLabel,
   type JsonObject,
+  message,
   type Problem,
   ProblemError,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import type { Manifest } from "../../../plugin/mod.ts";
 import type { PluginModule, PluginRuntime } from "../../../ports/mod.ts";
@@ -158,7 +160,8 @@ export class PackageHandler {
     if (found) return found;
     fail("AGENT_PACKAGE_UNKNOWN", {
       what: `There is no ${kind} "${name}" in namespace "${namespace}"`,
-      fix: didYouMean(name, all.map((each) => each.name)) ?? `See: khutulun ${kind} list`,
+      fix: didYouMean(name, all.map((each) => each.name)) ??
+        message("See: ", suggest(`${kind} list`)),
     });
   }
 

@@ -1,4 +1,11 @@
-import { commonNamespace, fail, LruCache, ProblemError } from "../../../base/mod.ts";
+import {
+  commonNamespace,
+  fail,
+  LruCache,
+  message,
+  ProblemError,
+  suggest,
+} from "../../../base/mod.ts";
 import { type Manifest, readManifest } from "../../../plugin/mod.ts";
 import { type CurrentPackage, type PackageRef, sha256, type Store } from "../../../store/mod.ts";
 import { parseData } from "../../../yaml/mod.ts";
@@ -156,7 +163,7 @@ export class PluginCatalog implements PluginSource {
     if (wanted === undefined) {
       fail("PLUGIN_UNKNOWN", {
         what: `There is no plugin "${name}"`,
-        fix: `Register it: khutulun plugin register`,
+        fix: message("Register it: ", suggest("plugin register")),
       });
     }
     const { manifest, ref, moduleDigest } = await this.find(commonNamespace, name, wanted);

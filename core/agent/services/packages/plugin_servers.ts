@@ -1,4 +1,4 @@
-import { didYouMean, fail, formatServiceRef } from "../../../base/mod.ts";
+import { didYouMean, fail, formatServiceRef, message, suggest } from "../../../base/mod.ts";
 import { isDirectoryNode } from "../../../plan/mod.ts";
 import type { Manifest } from "../../../plugin/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
@@ -27,7 +27,7 @@ export class PluginServers {
     const path = observed?.items.find((each) => each.id === id)?.attributes.path;
     if (typeof path !== "string") {
       const why = `"${node}" of service "${service}", which serves it, does not run on this host`;
-      fail("PLUGIN_AWAY", { what: "", why, fix: `See: khutulun why ${service}` });
+      fail("PLUGIN_AWAY", { what: "", why, fix: message("See: ", suggest(`why ${service}`)) });
     }
     if (((await files.stat(path))?.mode ?? 0) & 0o022) {
       fail("PLUGIN_PERMISSION", {

@@ -1,4 +1,4 @@
-import { defaultNamespace, didYouMean, fail } from "../../../base/mod.ts";
+import { defaultNamespace, didYouMean, fail, message, suggest } from "../../../base/mod.ts";
 import type { TypeDetail, TypeSummary } from "../../../tosca/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
 import type { TypeFilter } from "./views.ts";
@@ -39,8 +39,8 @@ export async function showType(
         candidates.map((each) => `"${each.profile}"`).join(" and ")
       } each define a type of that name`,
     fix: first.profile === second.profile
-      ? `Specify the kind: khutulun type show ${name} --kind ${first.kind}`
-      : `Write its full name: khutulun type show ${first.profile}::${first.name}`,
+      ? message("Specify the kind: ", suggest(`type show ${name} --kind ${first.kind}`))
+      : message("Write its full name: ", suggest(`type show ${first.profile}::${first.name}`)),
   });
 }
 
@@ -56,7 +56,7 @@ async function refuseUnknown(
     what: `There is no ${kind ? `${kind} ` : ""}type "${name}" in the registered profiles`,
     ...(other && { why: `"${name}" is a ${other.kind} type` }),
     fix: other
-      ? `See it: khutulun type show ${name}`
-      : didYouMean(name, among.map((each) => each.name)) ?? "See: khutulun type list",
+      ? message("See it: ", suggest(`type show ${name}`))
+      : didYouMean(name, among.map((each) => each.name)) ?? message("See: ", suggest("type list")),
   });
 }

@@ -1,5 +1,5 @@
 /** Asks the hosts of the live fronts whether a service's sites work, for a deploy and for `why`. */
-import { formatServiceRef, type Problem, problem } from "../../../base/mod.ts";
+import { formatServiceRef, message, type Problem, problem, suggest } from "../../../base/mod.ts";
 import { sitesIn } from "../../../plan/mod.ts";
 import { askHosts, isOlderAgent, unknownHostWarning } from "../../runtime/members/ask_hosts.ts";
 import type { UpkeepAnswer } from "../../runtime/members/maintenance_requests.ts";
@@ -87,6 +87,6 @@ function noLiveFront(site: string): Problem {
   return problem("AGENT_SITE_UNREACHABLE", {
     what: `The site ${site} does not work`,
     why: "Every instance of the front has failed, or is on a host that is down",
-    fix: "Repair the front. For the cause: khutulun cluster status",
+    fix: message("Repair the front. For the cause: ", suggest("cluster status")),
   });
 }

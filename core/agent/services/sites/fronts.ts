@@ -2,9 +2,11 @@
 import {
   formatServiceRef,
   formatSite,
+  message,
   type Problem,
   problem,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import type { Clout, Vertex } from "../../../clout/mod.ts";
 import { hasFronts, hasSites, type Instance, servesSites, sitesIn } from "../../../plan/mod.ts";
@@ -181,8 +183,11 @@ export function noFrontProblem(ref: ServiceRef, stoppedFronts: readonly ServiceR
     what: "The service's sites are not served yet",
     why: "No front runs in this cluster",
     fix: stopped
-      ? `Start the front: khutulun service start ${formatServiceRef(stopped)}`
-      : "Deploy a front: khutulun service deploy front library/front",
+      ? message("Start the front: ", suggest(`service start ${formatServiceRef(stopped)}`))
+      : message(
+        "Deploy a front: ",
+        suggest("service deploy front library/front", "defaultNamespace"),
+      ),
   });
 }
 

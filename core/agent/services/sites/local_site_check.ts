@@ -2,10 +2,12 @@
 import {
   formatServiceRef,
   formatSite,
+  message,
   type Problem,
   problem,
   sameJson,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import type { ServedSite } from "../../../mesh/mod.ts";
 import type { SiteFault } from "../../runtime/members/maintenance_requests.ts";
@@ -75,7 +77,7 @@ export function siteProblem(
       why: `${front} has not loaded ${
         kind === "no-route" ? "the site" : "any replica of the site"
       }`,
-      fix: "Look for a problem of the front or its host: khutulun cluster status",
+      fix: message("Look for a problem of the front or its host: ", suggest("cluster status")),
     });
   }
   const firewall = replica.host === frontHost
@@ -85,10 +87,10 @@ export function siteProblem(
     what,
     why:
       `${front} cannot connect to ${replica.id} at port ${replica.port} of host "${replica.host}": ${replica.detail}`,
-    fix:
-      `Check that the program listens on the site's port (in a container: the container's port), not only on 127.0.0.1${firewall}. ` +
-      `If it starts slowly, give it a health check. See its log: khutulun service logs ${
-        formatServiceRef(ref)
-      } ${replica.id}`,
+    fix: message(
+      `Check that the program listens on the site's port (in a container: the container's port), not only on 127.0.0.1${firewall}. `,
+      "If it starts slowly, give it a health check. See its log: ",
+      suggest(`service logs ${formatServiceRef(ref)} ${replica.id}`),
+    ),
   });
 }

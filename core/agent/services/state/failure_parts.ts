@@ -1,3 +1,4 @@
+import { withParts } from "../../../base/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import { observedHere, phaseOf, type ServiceState } from "./service_state.ts";
 import type { FailureParts } from "./views.ts";
@@ -7,8 +8,8 @@ import { whyNotReady } from "./why_not_ready.ts";
 export function failurePartsOf(state: ServiceState, instance: Instance): FailureParts {
   const phase = phaseOf(state, instance);
   if (phase !== "failed" && phase !== "degraded") return {};
-  const { end, fix } = observedHere(state, instance) ?? {};
-  const advice = fix === undefined ? {} : { fix };
+  const { end, fix, parts } = observedHere(state, instance) ?? {};
+  const advice = fix === undefined ? {} : withParts({ fix, parts });
   if (end === undefined) return { reason: whyNotReady(state, instance), ...advice };
   const { how, exitCode, givenUp, log } = end;
   return {

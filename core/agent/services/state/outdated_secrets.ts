@@ -2,7 +2,13 @@
  * Finds the instances that still run with an earlier value of a secret. `secret set` records the process of each
  * instance that reads the secret, and an instance is outdated until that process is replaced. No clocks are compared.
  */
-import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { SecretRef, SecretSpec, Store } from "../../../store/mod.ts";
 import { secretPropertiesOf, secretsNamedIn, secretsOf, usersOfSecret } from "./secrets_read.ts";
@@ -54,8 +60,8 @@ export async function explainOutdatedSecrets(
   state: ServiceState,
   store: Pick<Store, "secret">,
   only?: string,
-): Promise<{ readonly lines: readonly string[]; readonly fix?: string }> {
-  const lines: string[] = [];
+): Promise<{ readonly lines: readonly Message[]; readonly fix?: Message }> {
+  const lines: Message[] = [];
   const all = new Set<string>();
   // These instances get the new value when the update continues, and a restart would wait for that too.
   const onHold = new Set(state.instances.filter((each) => each.onHold).map(({ id }) => id));
@@ -66,15 +72,18 @@ export async function explainOutdatedSecrets(
     if (ids.length === 0) continue;
     for (const id of ids) all.add(id);
     lines.push(
-      `${ids.join(", ")} started with an earlier value of secret "${name}". ` +
-        `To use the new value: ${restartCommand(state.ref, ids)}`,
+      message(
+        `${ids.join(", ")} started with an earlier value of secret "${name}". `,
+        "To use the new value: ",
+        restartCommand(state.ref, ids),
+      ),
     );
   }
   return { lines, ...(all.size > 0 && { fix: restartCommand(state.ref, [...all]) }) };
 }
 
-function restartCommand(ref: ServiceRef, ids: readonly string[]): string {
-  return `khutulun service restart ${formatServiceRef(ref)} ${ids.join(" ")}`;
+function restartCommand(ref: ServiceRef, ids: readonly string[]): Message {
+  return suggest(`service restart ${formatServiceRef(ref)} ${ids.join(" ")}`);
 }
 
 /** Returns the ids of the instances whose processes are among the recorded `readers` of a secret. */

@@ -1,4 +1,4 @@
-import { didYouMean, fail } from "../../../base/mod.ts";
+import { didYouMean, fail, message, suggest } from "../../../base/mod.ts";
 import type { MembersContext } from "../../runtime/members/members_context.ts";
 import { hideSecretInputs } from "./secret_inputs.ts";
 import { readServiceStates, type ServiceState } from "./service_state.ts";
@@ -26,7 +26,7 @@ export async function readNamedServices(
   const among = namespace === undefined ? "" : ` in namespace "${namespace}"`;
   fail("AGENT_SERVICE_UNKNOWN", {
     what: `There is no service "${service}"${among}`,
-    fix: didYouMean(service, all) ?? "See: khutulun service list",
+    fix: didYouMean(service, all) ?? message("See: ", suggest("service list")),
   });
 }
 

@@ -1,4 +1,12 @@
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  type ServiceRef,
+  suggest,
+  withParts,
+} from "../../../base/mod.ts";
 import { type Instance, type InstanceChange, partsOfInstanceId } from "../../../plan/mod.ts";
 import type { GraphSpec, ServiceSpec } from "../../../store/mod.ts";
 import {
@@ -112,15 +120,15 @@ export function rollingBackProblem(...facts: Parameters<typeof rolledBackProblem
   const [ref, { isRestart, keptSecrets = [], secrets = [] }] = facts;
   const found = rolledBackProblem(...facts);
   if (isRestart) return found;
-  const watch = `khutulun why ${formatServiceRef(ref)}`;
+  const watch = suggest(`why ${formatServiceRef(ref)}`);
   const restored = [
     ...secrets.map((name) => `, with the earlier value of the secret "${name}"`),
     ...keptSecrets.map((name) => `, but the secret "${name}" keeps its new value`),
   ].join("");
-  return {
+  return withParts({
     ...found,
-    fix: `${found.fix}. The previous version is being restored${restored}; see: ${watch}`,
-  };
+    fix: message(`${found.fix}. The previous version is being restored${restored}; see: `, watch),
+  });
 }
 
 /** Returns the problem that reports a rolled-back change. */

@@ -1,4 +1,11 @@
-import { didYouMean, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import {
+  didYouMean,
+  message,
+  type Problem,
+  problem,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { isCertificate, isWorkload, readBackups, sitesIn } from "../../../plan/mod.ts";
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
@@ -96,17 +103,16 @@ export async function missingSecrets(
   if (wanted.size === 0) return [];
   const names = [...provided, ...(await store.secrets(namespace)).map(({ name }) => name)];
   return [...wanted].filter(([name]) => !names.includes(name)).map(([name, vertex]) => {
-    const command = (secretCommandOf(clout, vertex, name) ?? defaultSecretCommand)
-      .replaceAll("{name}", () => name).replaceAll("{namespace}", namespace);
+    const command = secretCommandOf(clout, vertex, name)?.replaceAll("{name}", () =>
+      name).replaceAll("{namespace}", namespace) ??
+      suggest(`secret set ${name} --namespace ${namespace} < FILE`);
     const similar = didYouMean(name, names);
     return problem("TRUST_SECRET_UNKNOWN", {
       what: `Cannot run "${vertex}": there is no secret "${name}" in namespace "${namespace}"`,
-      fix: similar === undefined ? `Set it: ${command}` : `${similar} If not, set it: ${command}`,
+      fix: message(similar === undefined ? "Set it: " : `${similar} If not, set it: `, command),
     });
   });
 }
-
-const defaultSecretCommand = "khutulun secret set {name} --namespace {namespace} < FILE";
 
 /**
  * Returns the template's command for creating a secret. The node metadata `khutulun.secret_commands` maps the variables

@@ -7,9 +7,11 @@ import {
   formatServiceRef,
   type InstancePhase,
   mapConcurrently,
+  message,
   type ObservedPhase,
   type ServicePhase,
   type ServiceRef,
+  suggest,
 } from "../../../base/mod.ts";
 import {
   type Instance,
@@ -178,7 +180,7 @@ export async function requireService(
   if (state.asked === undefined && state.graph === undefined) {
     fail("AGENT_SERVICE_UNKNOWN", {
       what: `There is no service "${formatServiceRef(ref)}"`,
-      fix: "See: khutulun service list",
+      fix: message("See: ", suggest("service list")),
     });
   }
   return state;

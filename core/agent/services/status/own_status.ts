@@ -1,5 +1,11 @@
 /** The part of a service's status that depends only on its own documents, and is therefore cached in its summary. */
-import { formatServiceRef, type InstancePhase } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type InstancePhase,
+  message,
+  messageOf,
+  suggest,
+} from "../../../base/mod.ts";
 import { type Instance, isProgram, scheduleOf } from "../../../plan/mod.ts";
 import { rolledBackProblem } from "../state/rolled_back.ts";
 import {
@@ -54,11 +60,12 @@ function instanceCauses(state: ServiceState): ServiceCause[] {
 /** A program that has exited without an error, or was stopped with `systemctl`, is not restarted, so no change waits for it. */
 function exitCause(state: ServiceState, instance: Instance): ServiceCause {
   const service = formatServiceRef(state.ref);
-  const { why, fix, since } = observedHere(state, instance)!;
+  const { why, since, ...advice } = observedHere(state, instance)!;
   const cause = causeOf("exited", service, {
     what: `${instance.id} no longer runs`,
     why,
-    fix: fix ?? `To start it: khutulun service restart ${service} ${instance.id}`,
+    fix: messageOf(advice, "fix") ??
+      message("To start it: ", suggest(`service restart ${service} ${instance.id}`)),
   });
   return { ...cause, host: instance.host, since };
 }

@@ -1,5 +1,5 @@
 /** Reads the YAML documents of a compose file with Compose's rules for scalars, merge keys and tags. */
-import { fail, Float, ProblemError } from "../../../base/mod.ts";
+import { fail, Float, message, ProblemError, suggest } from "../../../base/mod.ts";
 import {
   parseRawDocuments,
   positionOf,
@@ -151,7 +151,7 @@ function checkKind(root: YamlNode, file: string): YamlMap {
   if (names.every((name) => /^(name$|version$|x-)/.test(name))) return root;
   const where = { position: positionOf(root) };
   if (root.get("tosca_definitions_version")) {
-    const fix = `Deploy it: khutulun service deploy NAME ${file}`;
+    const fix = message("Deploy it: ", suggest(`service deploy NAME ${file}`));
     fail("IMPORT_FORM", { what, where, why: "It is a template already", fix });
   }
   if (root.get("apiVersion")) {

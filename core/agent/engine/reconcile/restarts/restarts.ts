@@ -7,10 +7,12 @@ import {
   formatServiceRef,
   inComposeTerms,
   isCompose,
+  message,
   parseDurationMs,
   policySetting,
   type Problem,
   problem,
+  suggest,
 } from "../../../../base/mod.ts";
 import { readRunningRules } from "../../../../plan/mod.ts";
 import type { BuiltItem } from "../../../services/items/built_item.ts";
@@ -86,7 +88,10 @@ export function recordFailure(pass: PassState, id: string, failure: Problem): vo
     } has failed and will not be restarted: ${record.givenUp.why}`,
     where: failure.where,
     why: failure.why,
-    fix: `Fix the error in its log, then run: khutulun service restart ${service} ${id}`,
+    fix: message(
+      "Fix the error in its log, then run: ",
+      suggest(`service restart ${service} ${id}`),
+    ),
   });
 }
 

@@ -1,11 +1,18 @@
 /** Records failed backups and repository warnings, both in the series' record and as causes of alerts. */
 import { withoutLogin } from "../../../../backup/mod.ts";
-import { formatServiceRef, type ProblemParts, toProblem } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  messageOf,
+  type ProblemParts,
+  suggest,
+  toProblem,
+} from "../../../../base/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import { changeSeries, clusterKeyOf, readRecord, type Series } from "./series.ts";
 
-type Fault = Pick<ProblemParts, "what" | "why" | "fix">;
+type Fault = Pick<ProblemParts, "what" | "why" | "fix" | "parts">;
 
 export async function recordFailure(
   context: AgentContext,
@@ -79,13 +86,13 @@ function causeOf(
   title: string,
   fault: Fault,
 ): Parameters<typeof recordMaintenanceFailure>[2] {
-  const retry = `khutulun data backup ${formatServiceRef(ref)}`;
-  const { fix } = fault;
+  const retry = suggest(`data backup ${formatServiceRef(ref)}`);
+  const fix = messageOf(fault, "fix");
   return {
     kind: "backup",
     of: { ref, name: rule.policy, instance: directory.id },
     title,
     why: reasonOf(fault),
-    fix: `${fix ? `${fix}. To try again` : "Try again"}: ${retry}`,
+    fix: message(fix ? message(fix, ". To try again") : "Try again", ": ", retry),
   };
 }

@@ -3,7 +3,10 @@ import {
   formatDurationMs,
   formatServiceRef,
   listOf,
+  message,
   type ServiceRef,
+  suggest,
+  withParts,
 } from "../../../../base/mod.ts";
 import type { StatusNotes } from "../../../engine/feature.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
@@ -103,8 +106,15 @@ export async function backupNotes(
     ...warning ? [warning] : [],
   ]));
   const lost = views.find(({ host, last }) => last && state.away.has(host));
-  const fix = lost && `Start host "${lost.host}". If it does not return: khutulun data restore ` +
-      `${formatServiceRef(state.ref)} ${lost.directory} --backup latest --to HOST --confirm`;
+  const fix = lost &&
+    message(
+      `Start host "${lost.host}". If it does not return: `,
+      suggest(
+        `data restore ${
+          formatServiceRef(state.ref)
+        } ${lost.directory} --backup latest --to HOST --confirm`,
+      ),
+    );
   return {
     lines: [
       ...restores.slice(-linesMax),
@@ -138,16 +148,26 @@ export async function examineBackups(context: AgentContext): Promise<DoctorFindi
     }
   }
   const warnings = ([
-    [found.failed, "The last backup has failed for", "See why: khutulun data backups"],
-    [found.warned, "The last backup has a warning for", "See why: khutulun data backups"],
-    [found.none, "No backup is configured for", "Add a policy: khutulun type show Backup"],
+    [found.failed, "The last backup has failed for", message("See why: ", suggest("data backups"))],
+    [
+      found.warned,
+      "The last backup has a warning for",
+      message("See why: ", suggest("data backups")),
+    ],
+    [
+      found.none,
+      "No backup is configured for",
+      message("Add a policy: ", suggest("type show Backup")),
+    ],
     [found.near, "Backups are on the same disk as", 'Set "to" to another disk, or mount that disk'],
-  ] as const).filter(([names]) => names.length > 0).map(([names, prefix, fix]) => ({
-    check: "backups",
-    status: "warning" as const,
-    message: `${prefix} ${listOf(names)}`,
-    fix,
-  }));
+  ] as const).filter(([names]) => names.length > 0).map(([names, prefix, fix]) =>
+    withParts({
+      check: "backups",
+      status: "warning" as const,
+      message: `${prefix} ${listOf(names)}`,
+      fix,
+    })
+  );
   if (warnings.length > 0 || count === 0) return warnings;
   return [{
     check: "backups",

@@ -8,7 +8,15 @@ import {
   whyFailed,
   withoutLogin,
 } from "../../../../backup/mod.ts";
-import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  type Message,
+  message,
+  type Problem,
+  suggest,
+  toProblem,
+} from "../../../../base/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { redactOutput } from "../../../runtime/context/commands.ts";
 import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
@@ -245,7 +253,10 @@ export class BackupRun {
     fail("AGENT_BACKUP_FAILED", {
       what: `The command "${name}" of policy "${rule.policy}" failed`,
       why: whyFailed(policyCommand[0], redactOutput(result, redactor)),
-      fix: `Try it: khutulun service exec ${service} ${user.id} -- ${policyCommand[0]} …`,
+      fix: message(
+        "Try it: ",
+        suggest(`service exec ${service} ${user.id} -- ${policyCommand[0]} …`),
+      ),
     });
   }
 
@@ -288,7 +299,7 @@ export class BackupRun {
     const paths = new Map<Series, string>();
     for (const each of this.#group) {
       const { ref, directory: { id }, rule: { to } } = each;
-      const refuse = (why: string, fix: string): never =>
+      const refuse = (why: string, fix: Message): never =>
         fail("AGENT_BACKUP_FAILED", { what: `Cannot back up ${id}`, why, fix });
       const { path } = await findCopySource(this.#context, copySourceId(ref, id)) ??
         refuse(
@@ -308,7 +319,7 @@ export class BackupRun {
       if (hadFiles && (await files.list(path).catch(() => [])).length === 0) {
         refuse(
           `"${path}" had files, and has none now`,
-          `See: khutulun why ${formatServiceRef(ref)}`,
+          message("See: ", suggest(`why ${formatServiceRef(ref)}`)),
         );
       }
       paths.set(each, path);

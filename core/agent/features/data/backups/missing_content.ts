@@ -1,5 +1,5 @@
 /** Detects backups that succeed but lack the data that their user expects. */
-import { formatServiceRef, type ProblemParts } from "../../../../base/mod.ts";
+import { formatServiceRef, message, type ProblemParts, suggest } from "../../../../base/mod.ts";
 import type { Files } from "../../../../ports/mod.ts";
 import { observedItem, type ServiceState } from "../../../services/state/service_state.ts";
 import { usersOfData } from "../restore/restore_data.ts";
@@ -44,7 +44,7 @@ export function unmovedFault(state: ServiceState, group: readonly Series[]): Fau
     return {
       what: `The backup lacks the data in "${paths[0]}" of ${id}`,
       why: "That data is in an anonymous volume until the next restart",
-      fix: `Run: khutulun service restart ${formatServiceRef(state.ref)} ${id}`,
+      fix: message("Run: ", suggest(`service restart ${formatServiceRef(state.ref)} ${id}`)),
     };
   }
 }

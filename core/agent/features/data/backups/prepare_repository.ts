@@ -5,7 +5,13 @@ import {
   type StoredBackup,
   withoutLogin,
 } from "../../../../backup/mod.ts";
-import { describeOtherService, fail, formatServiceRef } from "../../../../base/mod.ts";
+import {
+  describeOtherService,
+  fail,
+  formatServiceRef,
+  message,
+  suggest,
+} from "../../../../base/mod.ts";
 import { readServiceStates } from "../../../services/state/service_state.ts";
 import { type BackupContext, repositoryOf } from "./backup_context.ts";
 import type { ReportWait } from "./backup_queue.ts";
@@ -100,8 +106,10 @@ async function refuseIfRecorded(
     what: `Cannot use "${to}"`,
     why: `The earlier backups of ${describeOtherService(missing.ref, ref, directory)} ` +
       `are missing there; the last was ${kept.at(-1)}`,
-    fix: `${to.startsWith("/") ? "Mount the disk" : "Check the server"} that has the backups. ` +
-      "If they are lost, start over: " +
-      `khutulun data backup ${formatServiceRef(ref)} --policy ${rule.policy} --new-repository`,
+    fix: message(
+      `${to.startsWith("/") ? "Mount the disk" : "Check the server"} that has the backups. `,
+      "If they are lost, start over: ",
+      suggest(`data backup ${formatServiceRef(ref)} --policy ${rule.policy} --new-repository`),
+    ),
   });
 }

@@ -12,7 +12,9 @@ import {
   fail,
   formatBytes,
   formatServiceRef,
+  message,
   parentOf,
+  suggest,
   visibleLine,
 } from "../../../../base/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
@@ -136,11 +138,10 @@ async function selectBackup(
   const names = all.slice(-suggestionsMax).reverse().map(({ backup }) => backup);
   fail("AGENT_BACKUP_UNKNOWN", {
     what: `There is no backup ${wanted === "latest" ? "" : `${wanted} `}${place}`,
-    fix: all.length > 0
-      ? `Use latest, or one of: ${names.join(", ")}`
-      : `Check that the repository's disk is mounted, or make a backup: khutulun data backup ${
-        formatServiceRef(ref)
-      }`,
+    fix: all.length > 0 ? `Use latest, or one of: ${names.join(", ")}` : message(
+      "Check that the repository's disk is mounted, or make a backup: ",
+      suggest(`data backup ${formatServiceRef(ref)}`),
+    ),
   });
 }
 

@@ -1,4 +1,4 @@
-import { didYouMean, fail, formatServiceRef } from "../../../../base/mod.ts";
+import { didYouMean, fail, formatServiceRef, message, suggest } from "../../../../base/mod.ts";
 import { partsOfInstanceId, readBackups } from "../../../../plan/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { type Series, seriesOf } from "./series.ts";
@@ -14,7 +14,7 @@ export function selectSeries(
   if (rules.length === 0) {
     fail("AGENT_BACKUP_UNKNOWN", {
       what: `${service} has no policy for backups`,
-      fix: "Add one to its template: khutulun type show Backup",
+      fix: message("Add one to its template: ", suggest("type show Backup")),
     });
   }
   const refuseUnknown = (kind: string, wanted: string, names: readonly string[]): never =>
@@ -47,7 +47,7 @@ function refuseUnused({ graph, ref }: ServiceState, node: string): never {
     what: `No replica of "${service}" uses "${node}"`,
     why: "Backups are made and restored only for directories that a replica uses",
     fix: user
-      ? `Scale up first: khutulun service scale ${service} ${user.name}=1`
+      ? message("Scale up first: ", suggest(`service scale ${service} ${user.name}=1`))
       : `Add a requirement for "${node}" to a node of the template`,
   });
 }

@@ -1,8 +1,11 @@
 import {
   formatServiceRef,
   isMemoryFileSystem,
+  joinMessages,
+  message,
   type Problem,
   problem,
+  suggest,
 } from "../../../../base/mod.ts";
 import type { Clout, Vertex } from "../../../../clout/mod.ts";
 import { contentKind, type Instance, mountedType } from "../../../../plan/mod.ts";
@@ -47,13 +50,13 @@ export function changedSources(
       where: { host: each.host, subject: each.id },
       why:
         `The service's data is on "${from}", but the service would start using the contents of ${next}`,
-      fix: [
-        `Stop it: khutulun service stop ${service}`,
+      fix: joinMessages([
+        message("Stop it: ", suggest(`service stop ${service}`)),
         to === undefined
           ? `Deploy again, and copy the files from "${from}" to the directory`
           : `Copy the files to "${to}", and deploy again`,
-        `Then start it: khutulun service start ${service}`,
-      ].join("\n"),
+        message("Then start it: ", suggest(`service start ${service}`)),
+      ], "\n"),
     });
   });
 }

@@ -1,10 +1,13 @@
 /** The data of replicas that were scaled down. No step of a plan mentions such data, because it has no instance. */
 import {
   formatServiceRef,
+  joinMessages,
+  message,
   type Problem,
   problem,
   sameJson,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import {
@@ -52,12 +55,12 @@ export function idleDataOn(state: ServiceState, host: { id: string; name: string
       what: `The data in ${directory.id} of "${service}" stays on host "${host.name}"`,
       where: { host: host.id, subject: directory.id },
       why: `It is kept for ${users.join(", ")} after a scale-down, and moves only with an instance`,
-      fix: [
+      fix: joinMessages([
         "If you will remove the host and need the data:",
-        `khutulun host uncordon ${host.name}`,
-        `khutulun service scale ${service} ${node}=COUNT`,
-        `khutulun host drain ${host.name} --with-data`,
-      ].join("\n"),
+        suggest(`host uncordon ${host.name}`),
+        suggest(`service scale ${service} ${node}=COUNT`),
+        suggest(`host drain ${host.name} --with-data`),
+      ], "\n"),
     });
   });
 }
@@ -136,7 +139,10 @@ function lossOf(ref: ServiceRef, data: HeldData, after?: PlacedGraph): Directory
   const [why, keep] = isElsewhere
     ? [
       `The data is kept on host "${data.host}" after a scale-down, but other data binds the replica to another host`,
-      `first move the other replicas back: khutulun service move ${service} INSTANCE --to ${data.host}`,
+      message(
+        "first move the other replicas back: ",
+        suggest(`service move ${service} INSTANCE --to ${data.host}`),
+      ),
     ]
     : [
       "The data is kept after a scale-down, under the old names of its node and of the nodes that use it",
@@ -145,7 +151,7 @@ function lossOf(ref: ServiceRef, data: HeldData, after?: PlacedGraph): Directory
   const setAside = isElsewhere ? "The kept data" : "The data of a removed node";
   const confirm =
     `To start without the data, repeat the command with --confirm. ${setAside} is set aside`;
-  return { why, fix: `To keep the data, ${keep}\n${confirm}` };
+  return { why, fix: message("To keep the data, ", keep, `\n${confirm}`) };
 }
 
 function nodeOf(instance: string): string {

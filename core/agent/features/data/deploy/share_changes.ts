@@ -2,11 +2,15 @@
 import {
   formatServiceRef,
   isMemoryFileSystem,
+  joinMessages,
+  type Message,
+  message,
   parentOf,
   type Problem,
   problem,
   type ServiceRef,
   shellLine,
+  suggest,
 } from "../../../../base/mod.ts";
 import type { Clout, Edge, Vertex } from "../../../../clout/mod.ts";
 import {
@@ -110,7 +114,7 @@ async function movedVolumes(
       why: `A deploy does not move them from "${from}"${local ? ` on host "${local.host}"` : ""}`,
       fix: isMistyped
         ? "Correct the path first, or repeat the command on a host that has the share"
-        : movingSteps(state.ref, next, from, old !== undefined).join("\n"),
+        : joinMessages(movingSteps(state.ref, next, from, old !== undefined), "\n"),
     } as const;
     moves.set(next.id, { from, loss });
   }
@@ -118,11 +122,10 @@ async function movedVolumes(
 }
 
 /** The steps leave no outdated copy that a later deploy could return to. `mv -T` refuses a target that has files. */
-function movingSteps(ref: ServiceRef, next: Vertex, from: string, isDeployed: boolean): string[] {
+function movingSteps(ref: ServiceRef, next: Vertex, from: string, isDeployed: boolean): Message[] {
   const [service, to] = [formatServiceRef(ref), pathOf(next)];
   const deploy = "Repeat this command with --confirm";
   const restore = [
-    "khutulun",
     "data",
     "restore",
     service,
@@ -138,12 +141,12 @@ function movingSteps(ref: ServiceRef, next: Vertex, from: string, isDeployed: bo
       }`,
       deploy,
     ]
-    : [deploy, `Copy the files: ${shellLine(restore)}`];
+    : [deploy, message("Copy the files: ", suggest(shellLine(restore)))];
   return isDeployed
     ? [
-      `Stop the service: khutulun service stop ${service}`,
+      message("Stop the service: ", suggest(`service stop ${service}`)),
       ...steps,
-      `Start the service: khutulun service start ${service}`,
+      message("Start the service: ", suggest(`service start ${service}`)),
     ]
     : steps;
 }

@@ -1,4 +1,11 @@
-import { fail, formatServiceRef, toProblem } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  type Message,
+  message,
+  suggest,
+  toProblem,
+} from "../../../../base/mod.ts";
 import { StreamWithResult } from "../../../../copy/mod.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
 import type { BackupAnswer, BackupRequest } from "../../../runtime/members/peers.ts";
@@ -33,7 +40,7 @@ export class ArchiveImporter {
     signal: AbortSignal,
   ): Promise<CreatedCopy> {
     const { setAsideStore: copies, copying, files, membership, options, store } = this.#context;
-    const refuse = (why: string, fix: string): never =>
+    const refuse = (why: string, fix: Message): never =>
       fail("AGENT_DATA_BACKUP", {
         what: `Cannot restore ${directory} from "${from}"`,
         where: { host: options.hostName, subject: directory },
@@ -53,8 +60,10 @@ export class ArchiveImporter {
     if ((await copying.mountsAt(path)).isMount) {
       refuse(
         `A file system is mounted at "${path}": it cannot be replaced`,
-        "Stop the service, put the files there by hand, and start it: " +
-          `khutulun service stop ${formatServiceRef(ref)}`,
+        message(
+          "Stop the service, put the files there by hand, and start it: ",
+          suggest(`service stop ${formatServiceRef(ref)}`),
+        ),
       );
     }
     const real = await files.realPath(from);

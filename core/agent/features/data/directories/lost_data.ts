@@ -1,5 +1,5 @@
 /** Lost data: directories that a host has reported in shared storage, and of which it has neither records nor files any more. */
-import { type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
+import { joinMessages, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
 import { mayHoldData } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import type { HeldDirectorySpec, LocalStore } from "../../../../store/mod.ts";
@@ -92,9 +92,9 @@ export function missingData(
     what: `The data of ${id} is missing`,
     where: { host: options.hostName, subject: id },
     why,
-    fix: [
+    fix: joinMessages([
       `Mount its disk${isLost ? "" : ", or put its files back"}. The agent then starts the service`,
       ...restoreAdvice(state, host, id),
-    ].join("\n"),
+    ], "\n"),
   });
 }

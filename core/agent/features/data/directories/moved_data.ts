@@ -1,4 +1,11 @@
-import { fail, formatServiceRef, isDnsLabel, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  isDnsLabel,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../../base/mod.ts";
 import { type HeldData, insideEdges, type Instance } from "../../../../plan/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
 import { heldData } from "../../../services/data/held_data.ts";
@@ -77,7 +84,7 @@ export async function findCopySource(
   if (found?.isLost) {
     fail("AGENT_DATA_MISSING", {
       what: `Cannot copy the data of ${found.directory.id}: it is missing`,
-      fix: `See: khutulun why ${formatServiceRef(ref)}`,
+      fix: message("See: ", suggest(`why ${formatServiceRef(ref)}`)),
     });
   }
   if (found?.mount === undefined) return found;

@@ -5,7 +5,13 @@
  * restored or removed. Until then the directory is neither moved nor backed up: a move would lose the notice, and a backup would displace
  * the newer backups.
  */
-import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  joinMessages,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../../plan/mod.ts";
 import {
   type FailureSpec,
@@ -49,10 +55,10 @@ export async function reportOldData(context: AgentContext): Promise<void> {
         title: `The data of ${id} of "${service}" on host "${options.hostName}" may be old`,
         why:
           "The host's own records are older than its last report, as after a return to a snapshot",
-        fix: [
+        fix: joinMessages([
           ...restoreAdvice(state, host, id),
-          `To keep the current data: khutulun data restore ${service} ${id} --accept`,
-        ].join("\n"),
+          message("To keep the current data: ", suggest(`data restore ${service} ${id} --accept`)),
+        ], "\n"),
       });
       await recorder.record({ ref, item: id, type: "data-old", data: { host } });
     }

@@ -1,4 +1,10 @@
-import { formatServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  joinMessages,
+  type Message,
+  message,
+  suggest,
+} from "../../../../base/mod.ts";
 import {
   copiesOf,
   describeCopies,
@@ -9,7 +15,7 @@ import {
 import type { ServiceState } from "../../../services/state/service_state.ts";
 
 /** Returns the lines of a fix that replace the missing or outdated data of a directory on a host that is up. */
-export function restoreAdvice(state: ServiceState, host: string, id: string): string[] {
+export function restoreAdvice(state: ServiceState, host: string, id: string): Message[] {
   const service = formatServiceRef(state.ref);
   const { clout } = state.graph!.spec;
   const copies = copiesOf(
@@ -19,15 +25,18 @@ export function restoreAdvice(state: ServiceState, host: string, id: string): st
   );
   const commands = copies && replacementCommands(copies, service, id, host);
   if (copies && commands) {
-    return [`${describeCopies(copies)}. To replace this copy: ${commands.join("; ")}`];
+    return [
+      message(`${describeCopies(copies)}. To replace this copy: `, joinMessages(commands, "; ")),
+    ];
   }
-  const restore = `khutulun data restore ${service} ${id}`;
+  const restore = (source: string): Message =>
+    suggest(`data restore ${service} ${id} ${source} --confirm`);
   return [
     ...readBackups(clout).some(({ templates }) => templates.includes(partsOfInstanceId(id).node))
-      ? [`To restore the newest backup: ${restore} --backup latest --confirm`]
+      ? [message("To restore the newest backup: ", restore("--backup latest"))]
       : [],
-    `To restore a folder or a tar file: ${restore} --from BACKUP --confirm`,
-    `To start with an empty directory: ${restore} --empty --confirm`,
+    message("To restore a folder or a tar file: ", restore("--from BACKUP")),
+    message("To start with an empty directory: ", restore("--empty")),
   ];
 }
 

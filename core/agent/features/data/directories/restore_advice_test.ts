@@ -28,7 +28,7 @@ function adviceFor(...missing: string[]): string[] {
       missing.map((id) => [hostOf(id), { items: [{ id, code: "AGENT_DATA_MISSING" }] }]),
     ),
   } as unknown as ServiceState;
-  return restoreAdvice(state, hostOf("data-0"), "data-0");
+  return restoreAdvice(state, hostOf("data-0"), "data-0").map(String);
 }
 
 Deno.test("a replicated directory is replaced from the other copies, as long as one of them has data", () => {

@@ -2,7 +2,14 @@
  * Decides the race between a restore from a backup and the user's Ctrl-C. A request continues in the agent after its client has gone,
  * so the client may report "nothing was restored" only after the agent has confirmed the cancellation.
  */
-import { fail, formatServiceRef, LruCache, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  LruCache,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../../base/mod.ts";
 
 export class RestoreCancellations {
   readonly #states = new LruCache<"reading" | "cancelled" | "committed">({ entriesMax: 1_000 });
@@ -20,7 +27,7 @@ export class RestoreCancellations {
     fail("AGENT_DATA_RESTORE", {
       what: "Cannot cancel the restore",
       why: state ? "It has begun to replace the data" : "This agent has not received the request",
-      fix: `See: khutulun event list ${formatServiceRef(ref)}`,
+      fix: message("See: ", suggest(`event list ${formatServiceRef(ref)}`)),
     });
   }
 

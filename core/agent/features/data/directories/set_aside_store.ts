@@ -1,10 +1,13 @@
 import {
   absoluteParentOf,
   formatServiceRef,
+  message,
   Mutex,
   ProblemError,
   type ServiceRef,
+  suggest,
   toProblem,
+  withParts,
 } from "../../../../base/mod.ts";
 import type { RemoveEffect } from "../../../../plan/mod.ts";
 import { removalWrappers } from "../../../../plugin/mod.ts";
@@ -97,10 +100,13 @@ export class SetAsideStore {
       await this.#records.add(record).catch((error) => {
         if (!isDiskFull(error)) throw error;
         const name = formatServiceRef({ namespace, service });
-        const fix =
-          "Free space there; or delete data that was set aside earlier (khutulun data list), " +
-          `or this data too: khutulun service delete ${name} --purge`;
-        throw new ProblemError({ ...error.problem, fix });
+        const fix = message(
+          "Free space there; or delete data that was set aside earlier (",
+          suggest("data list"),
+          "), or this data too: ",
+          suggest(`service delete ${name} --purge`),
+        );
+        throw new ProblemError(withParts({ ...error.problem, fix }));
       });
       await files.rename(path, aside);
       await files.syncDirectory(absoluteParentOf(path));

@@ -3,7 +3,9 @@ import {
   fail,
   formatBytes,
   formatServiceRef,
+  message,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import { type CopyRequest, CopySource, receiveResponse } from "../../../../copy/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
@@ -269,7 +271,7 @@ function findDirectory(state: ServiceState, wanted: string): Instance {
     what: `Service "${service}" has no data in "${wanted}"`,
     ...(found && { why: "No host reports a data directory for this instance" }),
     fix: didYouMean(wanted, ids) ??
-      (ids.length > 0 ? `It has: ${ids.join(", ")}` : "See: khutulun data list"),
+      (ids.length > 0 ? `It has: ${ids.join(", ")}` : message("See: ", suggest("data list"))),
   });
 }
 

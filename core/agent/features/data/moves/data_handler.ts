@@ -2,10 +2,12 @@ import {
   fail,
   formatServiceRef,
   hasErrors,
+  message,
   type Problem,
   ProblemError,
   refuseOlderAgent,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
@@ -129,7 +131,10 @@ export class DataHandler {
     if (directory === undefined || copy !== undefined) {
       fail("AGENT_DATA_RESTORE", {
         what: "Cannot start with an empty directory: no directory is named, or --copy is given",
-        fix: `Name it: khutulun data restore ${formatServiceRef(ref)} DIRECTORY --empty`,
+        fix: message(
+          "Name it: ",
+          suggest(`data restore ${formatServiceRef(ref)} DIRECTORY --empty`),
+        ),
       });
     }
     const { clock, store } = this.#context;
@@ -160,8 +165,10 @@ export class DataHandler {
     if (directory === undefined || copy !== undefined || empty) {
       fail("AGENT_DATA_RESTORE", {
         what: "Cannot restore from a backup: no directory is named, or options conflict",
-        fix:
-          `Name it, without --copy and --empty: khutulun data restore ${service} DIRECTORY --from BACKUP`,
+        fix: message(
+          "Name it, without --copy and --empty: ",
+          suggest(`data restore ${service} DIRECTORY --from BACKUP`),
+        ),
       });
     }
     const { membership, store } = this.#context;

@@ -8,8 +8,11 @@ import {
   fail,
   formatServiceRef,
   hasErrors,
+  type Message,
+  message,
   ProblemError,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import { type HeldData, type Instance, isProgram, mountedType } from "../../../../plan/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
@@ -176,9 +179,10 @@ export class MoveHandler {
       where: { subject: instance },
       why: cause?.why ?? "No other host is alive",
       // An error would also occur with a named host, so suggest the error's own fix.
-      fix: cause?.severity === "error" && cause.fix !== undefined
-        ? cause.fix
-        : `Name a host: khutulun service move ${formatServiceRef(ref)} ${instance} --to HOST`,
+      fix: cause?.severity === "error" && cause.fix !== undefined ? cause.fix : message(
+        "Name a host: ",
+        suggest(`service move ${formatServiceRef(ref)} ${instance} --to HOST`),
+      ),
     });
   }
 
@@ -262,12 +266,15 @@ function refuseMissing(state: ServiceState, instance: Instance): void {
   const { holds = [] } = state.observed.get(host) ?? {};
   for (const { directory } of movedWith(state, instance).directories) {
     const held = holds.find((each) => each.directory.id === directory.id);
-    const restore = `khutulun data restore ${formatServiceRef(state.ref)} ${directory.id}`;
+    const restore = (source: string): Message =>
+      suggest(
+        `data restore ${formatServiceRef(state.ref)} ${directory.id} ${source} --to HOST --confirm`,
+      );
     if (held?.isLost) {
       fail("AGENT_MOVE", {
         what: `Cannot move ${id}: the data of ${directory.id} is missing`,
         where: { host, subject: id },
-        fix: `Restore it on the new host: ${restore} --from BACKUP --to HOST --confirm`,
+        fix: message("Restore it on the new host: ", restore("--from BACKUP")),
       });
     }
     if (held?.unmounted === undefined) continue;
@@ -275,9 +282,10 @@ function refuseMissing(state: ServiceState, instance: Instance): void {
       what: `Cannot move ${id}: the disk with its data is missing`,
       where: { host, subject: id },
       why: `"${held.path}" is on the file system of "${held.unmounted}", which is not mounted`,
-      fix:
-        "Mount it, then try again. If the disk will not return, start with an empty directory: " +
-        `${restore} --empty --to HOST --confirm`,
+      fix: message(
+        "Mount it, then try again. If the disk will not return, start with an empty directory: ",
+        restore("--empty"),
+      ),
     });
   }
 }
@@ -287,12 +295,15 @@ function refuseHidden({ id }: Instance, there: readonly SetAsideDirectory[]): vo
   const hidden = there.find(({ unmounted }) => unmounted !== undefined);
   if (hidden === undefined) return;
   const { host, item, unmounted, namespace, service } = hidden;
-  const purge = `khutulun data purge ${formatServiceRef({ namespace, service })} ${item} --confirm`;
+  const purge = suggest(`data purge ${formatServiceRef({ namespace, service })} ${item} --confirm`);
   fail("AGENT_MOVE", {
     what: `Cannot move ${id}: a disk of its new host is missing`,
     where: { host, subject: id },
     why: `Earlier data of ${item} is on the disk of "${unmounted}", which is not mounted`,
-    fix: `Mount it, then try again. If the disk will not return, delete that data: ${purge}`,
+    fix: message(
+      "Mount it, then try again. If the disk will not return, delete that data: ",
+      purge,
+    ),
   });
 }
 

@@ -3,9 +3,11 @@ import {
   fail,
   formatBytes,
   formatServiceRef,
+  message,
   type Problem,
   problem,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import { type Instance, mayHoldData, type RestoredData } from "../../../../plan/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
@@ -33,7 +35,9 @@ export function chooseCopies(
         : `Service "${service}" has no set-aside data of "${directory}"`,
       ...(copy !== undefined && all.length > 0 && { why: `There is no copy "${copy}"` }),
       fix: didYouMean(directory ?? "", names) ??
-        (all.length > 0 ? `See: khutulun data list ${service}` : "See: khutulun data list"),
+        (all.length > 0
+          ? message("See: ", suggest(`data list ${service}`))
+          : message("See: ", suggest("data list"))),
     });
   }
   return [...Map.groupBy(matching, ({ item }) => item).values()].map((candidates) => {
@@ -46,7 +50,7 @@ export function chooseCopies(
       why: `It was set aside ${candidates.length} times: ${
         candidates.map(describeCopy).join(", ")
       }`,
-      fix: `Name one: khutulun data restore ${service} ${item} --copy ${newest.copy}`,
+      fix: message("Name one: ", suggest(`data restore ${service} ${item} --copy ${newest.copy}`)),
     });
   });
 }
@@ -76,8 +80,10 @@ export function warnOfOtherCopies(
       why: `This copy was used most recently. Other set-aside copies: ${
         others.map(describeCopy).join(", ")
       }`,
-      fix: "To use another copy: " +
-        `khutulun data restore ${formatServiceRef(ref)} ${item} --copy ${others.at(-1)!.copy}`,
+      fix: message(
+        "To use another copy: ",
+        suggest(`data restore ${formatServiceRef(ref)} ${item} --copy ${others.at(-1)!.copy}`),
+      ),
     })];
   });
 }
@@ -98,7 +104,7 @@ export function refuseUnused(
     what: `Cannot restore the data of ${unused.item}`,
     where: { subject: unused.item },
     why: `Service "${service}" has no instance "${unused.item}" now`,
-    fix: `Deploy it again, then: khutulun data restore ${service}`,
+    fix: message("Deploy it again, then: ", suggest(`data restore ${service}`)),
   });
 }
 

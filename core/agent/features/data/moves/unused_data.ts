@@ -2,7 +2,15 @@
  * The part of `service delete --volumes` that no step covers: data that was set aside or kept earlier, which may be on hosts
  * without an instance of the service.
  */
-import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  type ServiceRef,
+  suggest,
+  withParts,
+} from "../../../../base/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
 import { listKept } from "../../../services/data/kept_data.ts";
 import { listSetAside } from "../../../services/data/set_aside.ts";
@@ -34,11 +42,13 @@ export async function purgeUnusedData(
   ref: ServiceRef,
 ): Promise<Problem[]> {
   const { problems } = await data.purge({ ...ref, volumes: true });
-  const command = `khutulun data purge ${formatServiceRef(ref)} --volumes --confirm`;
+  const command = suggest(`data purge ${formatServiceRef(ref)} --volumes --confirm`);
   // The command lists the directories that stay, once the hosts have removed the service.
-  return problems.filter(({ code }) => code !== "AGENT_DATA_KEPT").map((each) => ({
-    ...each,
-    severity: "warning",
-    fix: `When the host is reachable, run: ${command}`,
-  }));
+  return problems.filter(({ code }) => code !== "AGENT_DATA_KEPT").map((each) =>
+    withParts({
+      ...each,
+      severity: "warning",
+      fix: message("When the host is reachable, run: ", command),
+    })
+  );
 }

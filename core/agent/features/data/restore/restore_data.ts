@@ -5,11 +5,14 @@
 import {
   fail,
   formatServiceRef,
+  type Message,
+  message,
   parentOf,
   type Problem,
   problem,
   ProblemError,
   type ProblemParts,
+  suggest,
   toProblem,
 } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
@@ -104,9 +107,11 @@ function adoptionProblem(
     what: `The data of ${id} is missing`,
     where: { host: options.hostName, subject: id },
     why: why === undefined ? what : `${what}: ${why}`,
-    fix:
-      "Mount its disk: the agent tries again automatically; or use the data that its previous host has set " +
-      "aside: khutulun data list",
+    fix: message(
+      "Mount its disk: the agent tries again automatically; or use the data that its previous host has set ",
+      "aside: ",
+      suggest("data list"),
+    ),
   });
 }
 
@@ -180,9 +185,10 @@ export class Restore {
     if (await deviceOf(files, path) === device) return;
     this.#fail({
       why: `"${aside}" is on another file system than "${path}"`,
-      fix:
-        `Stop the instances that use the directory, and copy the data: cp -a ${aside}/. ${path}; or continue without it: ` +
+      fix: message(
+        `Stop the instances that use the directory, and copy the data: cp -a ${aside}/. ${path}; or continue without it: `,
         this.#restartCommand(),
+      ),
     });
   }
 
@@ -232,9 +238,11 @@ export class Restore {
     this.#fail({
       why: `"${path}" cannot be replaced: ${stays[0].why}`,
       fix: this.#copy
-        ? `Copy it by hand: cp -a ${this.#copy.aside}/. ${path}; or continue without it: ` +
-          this.#restartCommand()
-        : `Remove it by hand, then: ${this.#restartCommand()}`,
+        ? message(
+          `Copy it by hand: cp -a ${this.#copy.aside}/. ${path}; or continue without it: `,
+          this.#restartCommand(),
+        )
+        : message("Remove it by hand, then: ", this.#restartCommand()),
     });
   }
 
@@ -276,8 +284,8 @@ export class Restore {
     });
   }
 
-  #restartCommand(): string {
-    return `khutulun service restart ${formatServiceRef(this.#snapshot.ref)} ${this.#instance.id}`;
+  #restartCommand(): Message {
+    return suggest(`service restart ${formatServiceRef(this.#snapshot.ref)} ${this.#instance.id}`);
   }
 
   #fail(parts: Partial<ProblemParts>): never {

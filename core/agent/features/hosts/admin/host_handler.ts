@@ -8,9 +8,12 @@ import {
   fail,
   formatDurationMs,
   formatServiceRef,
+  type Message,
+  message,
   type Problem,
   sameJson,
   type ServiceRef,
+  suggest,
   toProblem,
 } from "../../../../base/mod.ts";
 import { changeDocument, type HostWantedSpec } from "../../../../store/mod.ts";
@@ -237,7 +240,7 @@ export class HostHandler {
         : `Its agent is alive: its heartbeat changed within the last ${
           formatDurationMs(heartbeatTimeoutMs)
         }`,
-      fix: `Drain it: khutulun host drain ${name}; then stop its agent`,
+      fix: message("Drain it: ", suggest(`host drain ${name}`), "; then stop its agent"),
     });
   }
 }
@@ -257,18 +260,22 @@ function refuseUsed(
   });
 }
 
-function fixForStuckService({ id, liveness, lost }: HostView, service: string): string {
+function fixForStuckService({ id, liveness, lost }: HostView, service: string): Message {
   const forget = liveness === "alive" || lost ? "" : ` --forget ${id}`;
-  return `Add a host that can run them, or deploy a template with lower requirements: khutulun why ` +
-    `${service}; or delete the service: khutulun service delete ${service}${forget}`;
+  return message(
+    "Add a host that can run them, or deploy a template with lower requirements: ",
+    suggest(`why ${service}`),
+    "; or delete the service: ",
+    suggest(`service delete ${service}${forget}`),
+  );
 }
 
-function fixForUsedHost({ name, drained, lost }: HostView): string {
-  if (lost) return `Wait until they have moved: khutulun host show ${name}`;
-  const markLost = `if the host will not return: khutulun host lost ${name} --confirm`;
+function fixForUsedHost({ name, drained, lost }: HostView): Message {
+  if (lost) return message("Wait until they have moved: ", suggest(`host show ${name}`));
+  const markLost = message("if the host will not return: ", suggest(`host lost ${name} --confirm`));
   return drained
-    ? `Wait until they have moved: khutulun host show ${name}; or ${markLost}`
-    : `Move them first: khutulun host drain ${name}; or ${markLost}`;
+    ? message("Wait until they have moved: ", suggest(`host show ${name}`), "; or ", markLost)
+    : message("Move them first: ", suggest(`host drain ${name}`), "; or ", markLost);
 }
 
 /** Uncordoning a host also clears its `drained` and `lost` flags. */

@@ -4,6 +4,8 @@ import {
   fail,
   formatServiceRef,
   mapConcurrently,
+  message,
+  suggest,
 } from "../../../../base/mod.ts";
 import { replicaOfSlot } from "../../../../plan/mod.ts";
 import type { HostSpec } from "../../../../store/mod.ts";
@@ -88,6 +90,6 @@ export function findHost<Host extends { readonly id: string; readonly name: stri
   if (found) return found;
   fail("AGENT_NO_SUCH_HOST", {
     what: `There is no host "${wanted}"`,
-    fix: didYouMean(wanted, hosts.map(({ id }) => id)) ?? "See: khutulun host list",
+    fix: didYouMean(wanted, hosts.map(({ id }) => id)) ?? message("See: ", suggest("host list")),
   });
 }

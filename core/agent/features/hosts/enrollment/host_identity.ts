@@ -1,6 +1,6 @@
 /** Checks of a host's identity: its machine, mode and name, and whether an agent with that name is alive. */
 
-import { fail, problem } from "../../../../base/mod.ts";
+import { fail, message, problem, suggest } from "../../../../base/mod.ts";
 import type { Clock, Files, Logger } from "../../../../ports/mod.ts";
 import {
   type AgentSpec,
@@ -65,9 +65,14 @@ export function withClusterHostName(
       `This machine was renamed to "${machine}", but its cluster still knows it as host "${host}"`,
     why:
       "A host keeps the name with which it joined: its certificate and its instances use that name",
-    fix:
-      `Nothing to do. To rename the host to "${machine}": khutulun host drain ${host}, and there ` +
-      "khutulun leave, then khutulun join TOKEN",
+    fix: message(
+      `Nothing to do. To rename the host to "${machine}": `,
+      suggest(`host drain ${host}`),
+      ", and there ",
+      suggest("leave", "host"),
+      ", then ",
+      suggest("join TOKEN", "host"),
+    ),
   });
   logger.log("warning", renamed.what, { why: renamed.why, fix: renamed.fix });
   const machineProblems = [...options.machineProblems ?? [], renamed];

@@ -1,9 +1,11 @@
 import {
   fail,
   formatDurationMs,
+  message,
   nfsSetupLines,
   type ProblemCode,
   ProblemError,
+  suggest,
 } from "../../../../base/mod.ts";
 import {
   type AgentSpec,
@@ -155,9 +157,12 @@ function refuseSecondCluster(options: AgentOptions, cluster: ClusterSpec): never
     what: `Cannot join cluster "${cluster.name}"`,
     where: { host: options.hostName },
     why: `"${options.config}/agent.yaml" says that this host belongs to another cluster`,
-    fix:
-      "Leave that cluster first: khutulun leave. If that cluster no longer exists, and the agent cannot start: " +
+    fix: message(
+      "Leave that cluster first: ",
+      suggest("leave"),
+      ". If that cluster no longer exists, and the agent cannot start: ",
       forgetClusterCommand(options),
+    ),
   });
 }
 

@@ -1,4 +1,11 @@
-import { fail, formatEndpoint, parseEndpoint, ProblemError } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatEndpoint,
+  message,
+  parseEndpoint,
+  ProblemError,
+  suggest,
+} from "../../../../base/mod.ts";
 import type { Endpoint } from "../../../../ports/mod.ts";
 import {
   clusterServerName,
@@ -127,7 +134,7 @@ function refuseMember(
     fail("TRUST_HOST_BELONGS", {
       what: `Cannot join: host "${host}" belongs to this cluster already`,
       why: "It has joined before",
-      fix: "Run its agent: khutulun seed",
+      fix: message("Run its agent: ", suggest("seed")),
     });
   }
   fail("TRUST_HOST_BELONGS", {

@@ -1,5 +1,12 @@
 /** The warnings of `join` about data that an earlier host of the same name has reported. */
-import { formatServiceRef, type Problem, problem, toProblem } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  suggest,
+  toProblem,
+} from "../../../../base/mod.ts";
 import { openStore, type Store } from "../../../../store/mod.ts";
 import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
 import { listKept } from "../../../services/data/kept_data.ts";
@@ -58,7 +65,10 @@ async function missingKeptData(
         `The kept data of ${id} of "${service}" is missing, so a new deploy would wait for a restore`,
       where: { host, subject: id },
       why: notFound(path),
-      fix: `If the data is not needed: khutulun data purge ${service} ${id} --volumes --confirm`,
+      fix: message(
+        "If the data is not needed: ",
+        suggest(`data purge ${service} ${id} --volumes --confirm`),
+      ),
     }));
   }
   return problems;

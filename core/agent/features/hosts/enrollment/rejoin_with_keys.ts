@@ -1,4 +1,11 @@
-import { type Problem, type ProblemCode, ProblemError } from "../../../../base/mod.ts";
+import {
+  message,
+  type Problem,
+  type ProblemCode,
+  ProblemError,
+  suggest,
+  withParts,
+} from "../../../../base/mod.ts";
 import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
 import { forgetClusterCommand } from "../../../runtime/context/forget.ts";
 import { HostTrust } from "../../security/trust/host_trust.ts";
@@ -37,22 +44,26 @@ const wrongStateCodes: readonly ProblemCode[] = [
 function explain(problem: Problem, options: AgentOptions, cluster: string): Problem {
   const { own, state } = options;
   if (problem.code === "AGENT_NAME_ALIVE") {
-    const fix =
+    const fix = message(
       `If this machine is a copy of that one, remove its membership of that cluster: ${
         forgetClusterCommand(options)
-      }; ` +
-      "then khutulun join TOKEN";
-    return { ...problem, fix };
+      }; `,
+      "then ",
+      suggest("join TOKEN"),
+    );
+    return withParts({ ...problem, fix });
   }
   if (!wrongStateCodes.includes(problem.code)) return problem;
-  return {
+  return withParts({
     ...problem,
     code: "TRUST_HOST_BELONGS",
     what: "Cannot seed a cluster: the host already has the keys of a cluster",
     why:
       `The keys in "${own}/trust" belong to cluster ${cluster}, whose state is not in "${state}"`,
-    fix:
-      "Name the directory of that cluster's state: khutulun seed --state DIR. To make the host " +
-      `forget that cluster: ${forgetClusterCommand(options)}`,
-  };
+    fix: message(
+      "Name the directory of that cluster's state: ",
+      suggest("seed --state DIR"),
+      `. To make the host forget that cluster: ${forgetClusterCommand(options)}`,
+    ),
+  });
 }

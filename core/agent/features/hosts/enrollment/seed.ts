@@ -3,7 +3,7 @@
  * starts.
  */
 
-import { fail, isDnsLabel } from "../../../../base/mod.ts";
+import { fail, isDnsLabel, message, suggest } from "../../../../base/mod.ts";
 import {
   type AgentSpec,
   type ClusterSpec,
@@ -87,8 +87,13 @@ async function openInterruptedSeed(
   fail("AGENT_ALREADY_SEEDED", {
     what: `Cannot seed cluster "${wanted}" in "${root}"`,
     why: `Cluster "${name}" is there already`,
-    fix: "To add this host to it: khutulun cluster token create on one of its hosts, then here: " +
-      "khutulun join TOKEN. For a new cluster name another directory: --state DIR",
+    fix: message(
+      "To add this host to it: ",
+      suggest("cluster token create", "host"),
+      " on one of its hosts, then here: ",
+      suggest("join TOKEN"),
+      ". For a new cluster name another directory: --state DIR",
+    ),
   });
 }
 

@@ -1,5 +1,5 @@
 /** Prepares a quarantined copy for joining as a new host. */
-import { fail } from "../../../../base/mod.ts";
+import { fail, message, suggest } from "../../../../base/mod.ts";
 import { FileError, ifMissing } from "../../../../ports/mod.ts";
 import { type DuplicateMarkerSpec, removeTree } from "../../../../store/mod.ts";
 import { shortBootId } from "../../../runtime/members/boot_id.ts";
@@ -48,6 +48,9 @@ function refuseMove(error: unknown, path: string): never {
   fail("AGENT_DUPLICATE_HOST", {
     what: `Cannot move "${path}" of the original host aside`,
     why: error.message,
-    fix: "If the path is a mount point, unmount it. Then run again: khutulun join TOKEN",
+    fix: message(
+      "If the path is a mount point, unmount it. Then run again: ",
+      suggest("join TOKEN"),
+    ),
   });
 }

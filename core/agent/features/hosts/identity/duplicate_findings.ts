@@ -1,5 +1,5 @@
 /** Reports the copies that hosts have listed in their documents. */
-import { mapConcurrently } from "../../../../base/mod.ts";
+import { mapConcurrently, message, suggest } from "../../../../base/mod.ts";
 import { type DuplicateSpec, skipDamaged, type Store } from "../../../../store/mod.ts";
 import { failed, warning } from "../../../services/overview/finding.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
@@ -26,17 +26,20 @@ export async function examineDuplicates(store: Store): Promise<DoctorFinding[]> 
 }
 
 function findingOf(host: string, { address, name, api }: DuplicateSpec): DoctorFinding {
-  const convert = "give it a name of its own, and run there: khutulun join TOKEN";
+  const convert = message(
+    "give it a name of its own, and run there: ",
+    suggest("join TOKEN", "host"),
+  );
   if (api === undefined) {
     return warning(
       "identity",
       `Machine "${name}" at ${address} has the identity of host "${host}", and runs no instances`,
-      `Switch that machine off; or ${convert}`,
+      message("Switch that machine off; or ", convert),
     );
   }
   return failed(
     "identity",
     `A machine at ${address} has the identity of host "${host}", and may run its instances a second time`,
-    `Switch that machine off; or upgrade its agent, ${convert}`,
+    message("Switch that machine off; or upgrade its agent, ", convert),
   );
 }

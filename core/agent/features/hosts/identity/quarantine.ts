@@ -3,10 +3,12 @@
  * administrator ends it, so that a copy never takes over with old data when its original goes down.
  */
 import {
+  message,
   type Problem,
   problem,
   ProblemError,
   shellQuote,
+  suggest,
   toProblem,
 } from "../../../../base/mod.ts";
 import { type DuplicateMarkerSpec, isDamaged, type LocalStore } from "../../../../store/mod.ts";
@@ -55,9 +57,12 @@ export function duplicateProblem(
     what: `This machine is a copy of host "${host}", and runs none of that host's instances`,
     where: { host },
     why,
-    fix:
-      "To add this machine as a new host, give it a name of its own (hostnamectl hostname NAME), " +
-      `then run: khutulun join TOKEN. To run "${host}" here instead, with data that may be old, ` +
+    fix: message(
+      "To add this machine as a new host, give it a name of its own (hostnamectl hostname NAME), ",
+      "then run: ",
+      suggest("join TOKEN"),
+      `. To run "${host}" here instead, with data that may be old, `,
       `switch the other machine off, then run: rm ${shellQuote(duplicateMarkerPath(options))}`,
+    ),
   });
 }

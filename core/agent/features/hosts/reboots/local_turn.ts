@@ -1,4 +1,10 @@
-import { formatDurationMs, formatServiceRef, listOf, type Problem } from "../../../../base/mod.ts";
+import {
+  formatDurationMs,
+  formatServiceRef,
+  listOf,
+  type Problem,
+  suggest,
+} from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
@@ -107,7 +113,7 @@ export class LocalTurn {
       return `${service}/${stayed.id} could not leave host "${host}" with its data. ` +
         (error
           ? [error.what, error.why].filter(Boolean).join(": ")
-          : `See: khutulun event list ${service}`);
+          : `See: ${suggest(`event list ${service}`)}`);
     }
     return undefined;
   }

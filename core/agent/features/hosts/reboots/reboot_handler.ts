@@ -1,4 +1,4 @@
-import { compareStrings, fail, mapConcurrently } from "../../../../base/mod.ts";
+import { compareStrings, fail, mapConcurrently, message, suggest } from "../../../../base/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
@@ -130,13 +130,18 @@ function refuseRunning(round: RebootSpec | undefined): void {
   fail("AGENT_REBOOT_CONFLICT", {
     what: "Cannot start a rolling reboot: another one is in progress",
     why: `${round.by} began it at ${round.at}, and it is at host "${currentTurn(round)?.host}"`,
-    fix: "Follow it: khutulun host reboot --status; or end it: khutulun host reboot --cancel",
+    fix: message(
+      "Follow it: ",
+      suggest("host reboot --status"),
+      "; or end it: ",
+      suggest("host reboot --cancel"),
+    ),
   });
 }
 
 function refuseNone(): never {
   fail("AGENT_REBOOT_UNKNOWN", {
     what: "No rolling reboot is in progress",
-    fix: "Begin one: khutulun host reboot --needed",
+    fix: message("Begin one: ", suggest("host reboot --needed")),
   });
 }

@@ -3,7 +3,13 @@
  * and each host's `RebootController` runs its `LocalTurn`.
  */
 
-import { formatServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  message,
+  suggest,
+  withParts,
+} from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
@@ -49,20 +55,25 @@ export async function withoutRebooting(
   return causes.filter(({ kind, host }) => kind !== "host" || host !== name);
 }
 
-export function fixOf(round: RebootSpec): string {
+export function fixOf(round: RebootSpec): Message {
   const turn = currentTurn(round);
   const left = round.hosts.filter(({ stage }) => stage !== "done").map(({ host }) => host);
-  return `${turn?.before ? `Host "${turn.host}" may still be drained. ` : ""}Fix the cause, then ` +
-    `continue: khutulun host reboot ${left.join(" ")}${round.ifNeeded ? " --needed" : ""}` +
-    `${round.withData ? " --with-data" : ""}${
-      round.run ? " --run …" : ""
-    }; or undo the drain: khutulun host reboot --cancel`;
+  return message(
+    `${turn?.before ? `Host "${turn.host}" may still be drained. ` : ""}Fix the cause, then `,
+    "continue: ",
+    suggest(
+      `host reboot ${left.join(" ")}${round.ifNeeded ? " --needed" : ""}` +
+        `${round.withData ? " --with-data" : ""}${round.run ? " --run …" : ""}`,
+    ),
+    "; or undo the drain: ",
+    suggest("host reboot --cancel"),
+  );
 }
 
 export function viewOf(round: RebootSpec): RebootView {
   return {
     ...round,
     hosts: round.hosts.map(({ host, stage, note }) => ({ host, stage, ...(note && { note }) })),
-    ...(round.state === "stopped" && { fix: fixOf(round) }),
+    ...(round.state === "stopped" && withParts({ fix: fixOf(round) })),
   };
 }

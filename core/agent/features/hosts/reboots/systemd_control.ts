@@ -1,4 +1,10 @@
-import { fail, transientServiceCommand, visibleLine } from "../../../../base/mod.ts";
+import {
+  fail,
+  message,
+  suggest,
+  transientServiceCommand,
+  visibleLine,
+} from "../../../../base/mod.ts";
 import type { CommandResult } from "../../../../ports/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
@@ -34,8 +40,12 @@ export class SystemdControl implements HostControl {
         what: `Cannot reboot host "${host}"`,
         where: { host },
         why: "Its agent does not run as root under systemd",
-        fix:
-          `Run khutulun host drain ${host}, reboot the host yourself, then run khutulun host uncordon ${host}`,
+        fix: message(
+          "Run ",
+          suggest(`host drain ${host}`),
+          ", reboot the host yourself, then run ",
+          suggest(`host uncordon ${host}`),
+        ),
       });
     }
     for (const flag of ["/run/reboot-required", "/run/reboot-needed"]) {

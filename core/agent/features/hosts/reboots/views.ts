@@ -1,7 +1,7 @@
 /** Schemas of rolling reboots. */
 
 import * as z from "zod";
-import { type Infer, shortText, texts } from "../../../runtime/api/schemas.ts";
+import { type Infer, messageParts, shortText, texts } from "../../../runtime/api/schemas.ts";
 
 export const rebootRequest = z.strictObject({
   hosts: z.array(shortText).min(1).optional(),
@@ -34,5 +34,6 @@ export const rebootView = z.strictObject({
   state: z.enum(["running", "done", "stopped", "canceled"]),
   why: z.string().optional(),
   fix: z.string().optional(),
+  parts: messageParts.optional(),
 }).meta({ id: "Reboot", description: "A rolling reboot, one host after the other" });
 export type RebootView = Infer<typeof rebootView>;

@@ -1,4 +1,4 @@
-import { formatServiceRef, type Problem, problem } from "../../../../base/mod.ts";
+import { formatServiceRef, message, type Problem, problem, suggest } from "../../../../base/mod.ts";
 import { isDownOrLeft } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { askHosts } from "../../../runtime/members/ask_hosts.ts";
@@ -114,6 +114,6 @@ function unmeasured(host: string, { code, what, why }: Problem): Problem {
     what: `Cannot read the memory that programs use on host "${host}"`,
     where: { host },
     why: isOlder ? "Its agent is of an older version" : why ?? what,
-    ...(isOlder && { fix: "Run khutulun install on that host" }),
+    ...(isOlder && { fix: message("Run ", suggest("install", "host"), " on that host") }),
   });
 }

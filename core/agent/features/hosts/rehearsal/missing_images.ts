@@ -1,4 +1,11 @@
-import { formatServiceRef, type Problem, problem, sameJson } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  type Problem,
+  problem,
+  sameJson,
+  suggest,
+} from "../../../../base/mod.ts";
 import { type HostInventory, partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { Outcome } from "../../../../rehearse/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
@@ -52,9 +59,10 @@ export async function findMissingImages(
           }. Unless that host has the image, it must ${
             kind === "built" ? "build it" : "pull it from its registry"
           }`,
-          fix: `Wait until the image is published, or see the cause: khutulun why ${
-            formatServiceRef(ref)
-          }`,
+          fix: message(
+            "Wait until the image is published, or see the cause: ",
+            suggest(`why ${formatServiceRef(ref)}`),
+          ),
         }));
       }
     }

@@ -8,9 +8,11 @@ import {
   formatServiceRef,
   hasErrors,
   mapConcurrently,
+  message,
   type Problem,
   problem,
   sameJson,
+  suggest,
 } from "../../../../base/mod.ts";
 import {
   type HostInventory,
@@ -69,7 +71,7 @@ export async function rehearse(
       what: `The rehearsal needs more than ${
         formatDurationMs(withinMs)
       } to predict where instances would go`,
-      fix: "To wait for it: khutulun rehearse",
+      fix: message("To wait for it: ", suggest("rehearse")),
     })]);
   }
 }

@@ -3,7 +3,15 @@
  * from an ACME server. `ChallengeServer` answers HTTP-01 challenges, and `SealedKeys` stores the private keys for all
  * hosts.
  */
-import { fail, formatServiceRef, stableJson, toProblem } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  joinMessages,
+  message,
+  stableJson,
+  suggest,
+  toProblem,
+} from "../../../../base/mod.ts";
 import { changeDocument, type KeySpec, type ServedSpec } from "../../../../store/mod.ts";
 import {
   AcmeClient,
@@ -131,7 +139,7 @@ export class CertificateController {
       fail("TRUST_CERTIFICATE_UNKNOWN", {
         what,
         why: "No instance on a live host has this certificate yet",
-        fix: `See: khutulun why ${formatServiceRef(ref)}`,
+        fix: message("See: ", suggest(`why ${formatServiceRef(ref)}`)),
       });
     }
   }
@@ -290,13 +298,13 @@ export class CertificateController {
       : isStandIn
       ? "is not issued"
       : `is not renewed, and expires at ${formatRfc3339(expiryMs(atOrderStart))}`;
-    const retry = `To retry at once: khutulun certificate renew ${name} ${site}`;
+    const retry = message("To retry at once: ", suggest(`certificate renew ${name} ${site}`));
     await recordMaintenanceFailure(this.#context, failureKey(subject), {
       kind: "certificate",
       of: { ref, name: node },
       title: `The certificate of ${name} for ${wish.names[0]} ${outcome}`,
       why,
-      fix: retryAfterMs > 0 ? fix : [...fix ? [fix] : [], retry].join(". "),
+      fix: retryAfterMs > 0 ? fix : joinMessages([...fix ? [fix] : [], retry], ". "),
     });
   }
 

@@ -1,4 +1,4 @@
-import { fail, Redactor, visibleLine } from "../../../../base/mod.ts";
+import { fail, message, Redactor, suggest, visibleLine } from "../../../../base/mod.ts";
 import type { HttpClient, Processes } from "../../../../ports/mod.ts";
 import { changeDocument, type KeySpec, type SecretRef } from "../../../../store/mod.ts";
 import {
@@ -115,8 +115,10 @@ async function externalAccountOf(
     fail("TRUST_ACME", {
       what: "Cannot read the key of the external account",
       why: `The value of secret "${secret}" is not base64url`,
-      fix: `Set the HMAC key from the CA: khutulun secret set ${secret} ` +
-        `--namespace ${subject.ref.namespace}`,
+      fix: message(
+        "Set the HMAC key from the CA: ",
+        suggest(`secret set ${secret} --namespace ${subject.ref.namespace}`),
+      ),
     });
   }
   return { id, macKey: Uint8Array.fromBase64(text, { alphabet: "base64url" }) };

@@ -3,7 +3,9 @@ import {
   fail,
   formatServiceRef,
   mapConcurrently,
+  message,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
@@ -44,7 +46,7 @@ export async function renewCertificates(
     const known = new Set(all.flatMap(({ node, site }) => site ? [node, site] : [node]));
     fail("TRUST_CERTIFICATE_UNKNOWN", {
       what: `Service "${formatServiceRef(ref)}" has no certificate${name ? ` "${name}"` : ""}`,
-      fix: (name && didYouMean(name, [...known])) || "See: khutulun certificate list",
+      fix: (name && didYouMean(name, [...known])) || message("See: ", suggest("certificate list")),
     });
   }
   // A certificate that cannot be renewed now must not keep the other certificates from being renewed.
@@ -70,7 +72,7 @@ function refuseOwnCertificate({ graph, ref }: ServiceState, name: string | undef
     fail("TRUST_CERTIFICATE_UNKNOWN", {
       what: `Cannot renew the certificate of ${site.name}`,
       why: `It comes from the secret "${secret}"`,
-      fix: `Replace it: ${setCommand({ namespace: ref.namespace, name: secret })}`,
+      fix: message("Replace it: ", setCommand({ namespace: ref.namespace, name: secret })),
     });
   }
 }

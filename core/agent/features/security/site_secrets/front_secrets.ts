@@ -1,5 +1,12 @@
 /** Gives a front the logins and own certificates of its sites, and reports those that are unusable or about to expire. */
-import { formatServiceRef, formatSite, type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  formatSite,
+  message,
+  type ServiceRef,
+  toProblem,
+  withParts,
+} from "../../../../base/mod.ts";
 import { sitesIn } from "../../../../plan/mod.ts";
 import { type FailureSpec, skipDamaged } from "../../../../store/mod.ts";
 import type { OwnCertificate } from "../../../../trust/mod.ts";
@@ -18,7 +25,7 @@ const expiryWarningMs = 21 * 24 * 60 * 60_000;
 
 type Context = Pick<AgentContext, "clock" | "host" | "store">;
 type Use = SiteSecretUse<ClusterSite>;
-type Finding = Pick<FailureSpec, "host" | "title" | "why" | "fix">;
+type Finding = Pick<FailureSpec, "host" | "title" | "why" | "fix" | "parts">;
 
 /** One site's secret never holds back another site: an unusable login admits nobody, and an unusable certificate is left out. */
 export async function readFrontSecrets(
@@ -81,13 +88,13 @@ function expiryFinding(
     return undefined;
   }
   const verb = notAfterMs > nowMs ? "expires" : "expired";
-  return {
+  return withParts({
     title: `The certificate of ${formatServiceRef(site)} for ${site.name} ${verb} at ${
       formatRfc3339(notAfterMs)
     }`,
     why: `It comes from the secret "${secret}", so Khutulun cannot renew it`,
-    fix: `Replace it: ${setCommand({ namespace: site.namespace, name: secret })}`,
-  };
+    fix: message("Replace it: ", setCommand({ namespace: site.namespace, name: secret })),
+  });
 }
 
 /** The failure belongs to the site's service, so that its team sees it. */

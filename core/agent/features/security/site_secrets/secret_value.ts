@@ -2,10 +2,12 @@
 import {
   formatSite,
   type InvalidSite,
+  type Message,
   parseLogins,
   type Problem,
   problem,
   ProblemError,
+  suggest,
 } from "../../../../base/mod.ts";
 import type { SecretRef } from "../../../../store/mod.ts";
 import { type OwnCertificate, parseOwnCertificate } from "../../../../trust/mod.ts";
@@ -35,6 +37,6 @@ export function unusableSecret(
   });
 }
 
-export function setCommand({ namespace, name }: SecretRef): string {
-  return `khutulun secret set ${name} --namespace ${namespace} --file FILE`;
+export function setCommand({ namespace, name }: SecretRef): Message {
+  return suggest(`secret set ${name} --namespace ${namespace} --file FILE`);
 }

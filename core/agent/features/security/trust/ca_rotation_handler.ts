@@ -1,4 +1,4 @@
-import { fail, mapConcurrently, ProblemError } from "../../../../base/mod.ts";
+import { fail, mapConcurrently, message, ProblemError, suggest } from "../../../../base/mod.ts";
 import type { RotationSpec, StateDocument } from "../../../../store/mod.ts";
 import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
@@ -93,9 +93,11 @@ export class CaRotationHandler {
           what: `Cannot rotate the certificate authority without host "${id}"`,
           where: { host: id },
           why,
-          fix:
-            `Nothing is lost. Start or upgrade that host, or remove it (khutulun host remove ${id}); ` +
-            "then run the command again",
+          fix: message(
+            "Nothing is lost. Start or upgrade that host, or remove it (",
+            suggest(`host remove ${id}`),
+            "); then run the command again",
+          ),
         });
       }
     });

@@ -4,7 +4,14 @@
  * Issuing and revoking both change one shared document by compare-and-swap, which orders them. Either a new context is
  * recorded first, and the revocation finds it; or the revocation is recorded first, and the revoked issuer is refused.
  */
-import { fail, isContextRole, ProblemError, toProblem } from "../../../../base/mod.ts";
+import {
+  fail,
+  isContextRole,
+  message,
+  ProblemError,
+  suggest,
+  toProblem,
+} from "../../../../base/mod.ts";
 import {
   changeDocument,
   type ContextsSpec,
@@ -67,7 +74,7 @@ export class ContextHandler {
       fail("TRUST_REQUEST_INVALID", {
         what: "Cannot create a context",
         why: "The request is for a host",
-        fix: "Use: khutulun context create",
+        fix: message("Use: ", suggest("context create")),
       });
     }
     const tokens = await this.tokens.list();

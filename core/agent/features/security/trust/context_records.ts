@@ -1,5 +1,5 @@
 /** Pure decisions about the record of issued contexts: status, issuer chains and pruning. */
-import { fail } from "../../../../base/mod.ts";
+import { fail, message, suggest } from "../../../../base/mod.ts";
 import type { IssuedContextSpec } from "../../../../store/mod.ts";
 import { type Revocation, revokedProblem } from "../../../../trust/mod.ts";
 import type { CallingContext } from "../../../runtime/api/operation.ts";
@@ -59,7 +59,7 @@ export function issuersThrough(
   fail("TRUST_CONTEXT_LIMIT", {
     what: `Cannot create a context with the context "${caller.name}"`,
     why: `The chain of issuers would have more than ${issuersMax} contexts`,
-    fix: "Run khutulun context create on a host",
+    fix: message("Run ", suggest("context create", "host"), " on a host"),
   });
 }
 
@@ -98,7 +98,10 @@ export function makeRoom(
   fail("TRUST_CONTEXT_LIMIT", {
     what: "Cannot create another context",
     why: `The cluster has reached its limit of ${issuedContextsMax} valid contexts`,
-    fix: "List them with khutulun context issued, and revoke unused ones; " +
-      "give short-lived contexts a shorter --ttl",
+    fix: message(
+      "List them with ",
+      suggest("context issued"),
+      ", and revoke unused ones; give short-lived contexts a shorter --ttl",
+    ),
   });
 }

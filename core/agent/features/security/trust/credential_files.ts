@@ -1,4 +1,4 @@
-import { fail, toProblem } from "../../../../base/mod.ts";
+import { fail, type Message, message, suggest, toProblem } from "../../../../base/mod.ts";
 import { FileError, type Files } from "../../../../ports/mod.ts";
 import {
   type Authority,
@@ -36,9 +36,15 @@ export function backupDirectoryOf({ own }: Pick<TrustOwner, "own">): string {
 }
 
 /** Returns the fix for a host that has lost its CA. The host cannot leave the cluster, because its agent cannot run. */
-export function restoreAdvice(owner: Pick<TrustOwner, "own">): string {
-  return `Restore "${directoryOf(owner)}" from a backup of any host of the cluster; or, while ` +
-    "another host is alive, join again: khutulun cluster token create there, khutulun join TOKEN here";
+export function restoreAdvice(owner: Pick<TrustOwner, "own">): Message {
+  return message(
+    `Restore "${directoryOf(owner)}" from a backup of any host of the cluster; or, while `,
+    "another host is alive, join again: ",
+    suggest("cluster token create", "host"),
+    " there, ",
+    suggest("join TOKEN"),
+    " here",
+  );
 }
 
 function refuseDamaged(owner: Pick<TrustOwner, "own" | "host">, error: unknown): never {

@@ -1,4 +1,12 @@
-import { assert, fail, type Problem, problem, ProblemError } from "../../../../base/mod.ts";
+import {
+  assert,
+  fail,
+  message,
+  type Problem,
+  problem,
+  ProblemError,
+  suggest,
+} from "../../../../base/mod.ts";
 import {
   addKey,
   certificateValidityMs,
@@ -101,7 +109,10 @@ export class GossipKeyHandler {
     return fail("TRUST_KEYS_UNFINISHED", {
       what: "Cannot complete the rotation of the gossip keys",
       why: "Other rotations are running at the same time",
-      fix: "Wait for the other rotations to finish, then check: khutulun cluster key list",
+      fix: message(
+        "Wait for the other rotations to finish, then check: ",
+        suggest("cluster key list"),
+      ),
     });
   }
 
@@ -214,7 +225,10 @@ function refuseUnfinished(missing: readonly HostRing[]): never {
   fail("TRUST_KEYS_UNFINISHED", {
     what: `Cannot send the gossip keys and the revocations to ${names}`,
     why: missing[0].problem && whyOf(missing[0].problem),
-    fix: "Nothing is lost: fix that host, then continue with: khutulun cluster key rotate",
+    fix: message(
+      "Nothing is lost: fix that host, then continue with: ",
+      suggest("cluster key rotate"),
+    ),
   });
 }
 

@@ -1,4 +1,4 @@
-import { fail, Mutex, type Problem } from "../../../../base/mod.ts";
+import { fail, message, Mutex, type Problem, suggest } from "../../../../base/mod.ts";
 import type { Clock, Files, Logger, Random } from "../../../../ports/mod.ts";
 import {
   type Authority,
@@ -383,9 +383,11 @@ export async function openTrust(
 /** The advice to log for each lost file. */
 const fixes: Readonly<Record<string, string>> = {
   "host.pem": "Nothing to do: the host has a new certificate",
-  "seal.json":
-    "Nothing to do if other hosts are alive: they encrypt the secrets for this host again. " +
-    "Otherwise restore the file from a backup, or set the secrets again: khutulun secret set",
+  "seal.json": String(message(
+    "Nothing to do if other hosts are alive: they encrypt the secrets for this host again. ",
+    "Otherwise restore the file from a backup, or set the secrets again: ",
+    suggest("secret set"),
+  )),
   "gossip.keys":
     "Nothing to do: this host fetches the gossip keys as soon as another host is reachable",
 };

@@ -2,6 +2,7 @@
  * Detects hosts that have missed a rotation of the CA, as after a return to a snapshot. Such a host is suspect, because
  * it writes heartbeats but cannot connect. The encryption certificate that each host publishes shows its CA.
  */
+import { message, suggest } from "../../../../base/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
 import type { Authority } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
@@ -54,6 +55,11 @@ export function outdatedKeysFinding(host: string): DoctorFinding {
   return failed(
     "authority",
     `Host "${host}" has outdated keys: the cluster has replaced its certificate authority, and rejects the host`,
-    `Create a token on another host (khutulun cluster token create), then run on "${host}": khutulun join TOKEN`,
+    message(
+      "Create a token on another host (",
+      suggest("cluster token create", "host"),
+      `), then run on "${host}": `,
+      suggest("join TOKEN", "host"),
+    ),
   );
 }

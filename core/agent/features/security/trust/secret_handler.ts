@@ -1,4 +1,12 @@
-import { defaultNamespace, fail, isDnsLabel, nearest, ProblemError } from "../../../../base/mod.ts";
+import {
+  defaultNamespace,
+  fail,
+  isDnsLabel,
+  message,
+  nearest,
+  ProblemError,
+  suggest,
+} from "../../../../base/mod.ts";
 import type { ImpactEntry } from "../../../../plan/mod.ts";
 import {
   changeDocument,
@@ -39,7 +47,7 @@ export class SecretHandler {
       const close = nearest(host, hosts);
       fail("AGENT_HOST_UNKNOWN", {
         what: `Cannot encrypt the secret "${ref.name}" for "${host}": there is no such host`,
-        fix: close ? `Did you mean "${close}"?` : "List the hosts: khutulun host list",
+        fix: close ? `Did you mean "${close}"?` : message("List the hosts: ", suggest("host list")),
       });
     }
     const value = Uint8Array.fromBase64(base64);
@@ -116,7 +124,7 @@ export class SecretHandler {
       fail("TRUST_SECRET_IN_USE", {
         what: `Cannot remove the secret "${nameOf(ref)}"`,
         why: `The alert receiver "${receiver}" needs it to send alerts`,
-        fix: `Remove the receiver first: khutulun alert remove ${receiver}`,
+        fix: message("Remove the receiver first: ", suggest(`alert remove ${receiver}`)),
       });
     }
     await this.#context.store.removeSecret(ref);
@@ -184,9 +192,10 @@ export class SecretHandler {
     const close = nearest(ref.name, names);
     return fail("TRUST_SECRET_UNKNOWN", {
       what: `There is no secret "${nameOf(ref)}"`,
-      fix: close
-        ? `Did you mean "${close}"?`
-        : `Set it: khutulun secret set ${ref.name} --namespace ${ref.namespace} --file FILE`,
+      fix: close ? `Did you mean "${close}"?` : message(
+        "Set it: ",
+        suggest(`secret set ${ref.name} --namespace ${ref.namespace} --file FILE`),
+      ),
     });
   }
 }

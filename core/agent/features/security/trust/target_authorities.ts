@@ -2,9 +2,11 @@ import {
   fail,
   formatServiceRef,
   LruCache,
+  message,
   ProblemError,
   sameJson,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import {
   changeDocument,
@@ -221,9 +223,10 @@ export class TargetAuthorities {
         why: isNew
           ? "This host joined after the node's certificate authority was created, and does not have its key yet"
           : "This host has a new encryption key, and cannot decrypt the node's certificate authority yet",
-        fix:
-          "Wait a minute: another host re-encrypts the key for this host. Check that other hosts are up: " +
-          "khutulun host list",
+        fix: message(
+          "Wait a minute: another host re-encrypts the key for this host. Check that other hosts are up: ",
+          suggest("host list"),
+        ),
       });
     }
   }

@@ -1,4 +1,4 @@
-import { fail } from "../../../../base/mod.ts";
+import { fail, message, suggest } from "../../../../base/mod.ts";
 import { changeDocument, type TokenSpec } from "../../../../store/mod.ts";
 import {
   checkTokenUse,
@@ -83,7 +83,7 @@ export class TokenHandler {
         why: others.length > 0
           ? `The existing tokens are ${others.join(", ")}`
           : "The cluster has no join tokens",
-        fix: "List the tokens: khutulun cluster token list",
+        fix: message("List the tokens: ", suggest("cluster token list")),
       });
     });
     return viewOf(written!.spec, nowMs);

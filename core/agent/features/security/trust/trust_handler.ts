@@ -8,8 +8,10 @@
 import {
   fail,
   formatServiceRef,
+  message,
   type Problem,
   ProblemError,
+  suggest,
   toProblem,
 } from "../../../../base/mod.ts";
 import { type AuditEntry, removeTree, type SecretRef } from "../../../../store/mod.ts";
@@ -107,8 +109,11 @@ export class TrustHandler {
       fail("TRUST_KEYS_UNFINISHED", {
         what:
           `Cannot join cluster "${cluster.name}" while its certificate authority is being replaced`,
-        fix:
-          "Finish the rotation: khutulun cluster authority rotate --confirm; then create a new token",
+        fix: message(
+          "Finish the rotation: ",
+          suggest("cluster authority rotate --confirm"),
+          "; then create a new token",
+        ),
       });
     }
     const proof = proofPath(options.state, request.proof);
@@ -156,9 +161,11 @@ export class TrustHandler {
       fail("TRUST_HOST_USED", {
         what: `Cannot leave: "${host}" is the last live host of its cluster`,
         why: "Its services would keep running without an agent",
-        fix:
-          "To end the cluster, delete its services and stop the agent (where it is installed: khutulun uninstall), then: " +
-          `rm -rf ${options.state} ${options.config}/agent.yaml ${options.own}/trust`,
+        fix: message(
+          "To end the cluster, delete its services and stop the agent (where it is installed: ",
+          suggest("uninstall"),
+          `), then: rm -rf ${options.state} ${options.config}/agent.yaml ${options.own}/trust`,
+        ),
       });
     }
     for (const ref of await store.services()) {
@@ -169,7 +176,7 @@ export class TrustHandler {
       fail("TRUST_HOST_USED", {
         what: `Cannot leave: instance "${here.id}" of service "${service}" is on this host`,
         why: "The instances of a host must move away first",
-        fix: `Drain it: khutulun host drain ${host}`,
+        fix: message("Drain it: ", suggest(`host drain ${host}`)),
       });
     }
     await recorder.record({ type: "host-left", by, data: { host: options.hostName } });

@@ -1,4 +1,12 @@
-import { defaultNamespace, didYouMean, fail, requireCapability } from "../../../../base/mod.ts";
+import {
+  defaultNamespace,
+  didYouMean,
+  fail,
+  type Message,
+  message,
+  requireCapability,
+  suggest,
+} from "../../../../base/mod.ts";
 import { zoneNamed } from "../../../../plan/mod.ts";
 import { changeDocument, type OutboxSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
@@ -30,7 +38,7 @@ export class AlertHandler {
         rejectReceiver(
           receiver,
           `The limit of ${receiversMax} receivers is reached`,
-          "Remove one: khutulun alert remove",
+          message("Remove one: ", suggest("alert remove")),
         );
       }
       return { receivers: [...others, receiver] };
@@ -56,9 +64,10 @@ export class AlertHandler {
       what: `Cannot send a message to "${name}"`,
       where: { host },
       why,
-      fix:
-        "Fix the cause on every host, because any host may send alerts. Or replace the receiver: " +
-        `khutulun alert add ${name}`,
+      fix: message(
+        "Fix the cause on every host, because any host may send alerts. Or replace the receiver: ",
+        suggest(`alert add ${name}`),
+      ),
     });
   }
 
@@ -100,7 +109,8 @@ function toReceiverView(receiver: Receiver, outbox: OutboxSpec | undefined): Rec
 function requireReceiver(receivers: readonly Receiver[], name: string): Receiver {
   return receivers.find((each) => each.name === name) ?? fail("AGENT_RECEIVER_UNKNOWN", {
     what: `There is no receiver "${name}"`,
-    fix: didYouMean(name, receivers.map((each) => each.name)) ?? "See: khutulun alert list",
+    fix: didYouMean(name, receivers.map((each) => each.name)) ??
+      message("See: ", suggest("alert list")),
   });
 }
 
@@ -152,7 +162,7 @@ function checkReceiver(receiver: Receiver, secrets: readonly string[]): void {
   }
   for (const secret of [webhookSecret, tokenSecret]) {
     if (secret === undefined || secrets.includes(secret)) continue;
-    const fix = didYouMean(secret, secrets) ?? `Set it: khutulun secret set ${secret}`;
+    const fix = didYouMean(secret, secrets) ?? message("Set it: ", suggest(`secret set ${secret}`));
     rejectReceiver(receiver, `There is no secret "${secret}" in namespace "default"`, fix);
   }
   if (quiet && zoneNamed(quiet.zone) === undefined) {
@@ -167,6 +177,6 @@ function checkReceiver(receiver: Receiver, secrets: readonly string[]): void {
   }
 }
 
-function rejectReceiver({ name }: Receiver, why: string, fix: string): never {
+function rejectReceiver({ name }: Receiver, why: string, fix: Message): never {
   fail("AGENT_RECEIVER_INVALID", { what: `Cannot add receiver "${name}"`, why, fix });
 }

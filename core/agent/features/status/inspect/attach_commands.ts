@@ -3,8 +3,10 @@ import {
   fail,
   formatServiceRef,
   type JsonObject,
+  message,
   ProblemError,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import { hasTrait, type ItemResponse } from "../../../../plugin/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
@@ -82,7 +84,7 @@ export async function findLocalCommands(
     fail("AGENT_CONFINEMENT", {
       what: `Cannot run a command in "${instance}"`,
       why: violation,
-      fix: `See: khutulun why ${formatServiceRef(ref)}`,
+      fix: message("See: ", suggest(`why ${formatServiceRef(ref)}`)),
     });
   }
   const requests = typeof options === "function"

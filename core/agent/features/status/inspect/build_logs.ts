@@ -1,5 +1,5 @@
 /** Finds the logs of a service's last builds. They are in shared storage, so the host that built need not be up. */
-import { fail, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import { fail, formatServiceRef, message, type ServiceRef, suggest } from "../../../../base/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
 import type { AttachCommand, LogOptions } from "../../../runtime/members/attach.ts";
 import { requireService } from "../../../services/state/service_state.ts";
@@ -31,7 +31,7 @@ export async function findBuildLogs(
         : "No build has ended on the cluster",
       fix: logs.size > 0
         ? "Name one of them. Nodes with the same inputs share a build"
-        : `See: khutulun why ${formatServiceRef(ref)}`,
+        : message("See: ", suggest(`why ${formatServiceRef(ref)}`)),
     });
   }
   return found.map(([instance, path]) => ({

@@ -1,4 +1,10 @@
-import { formatBytes, formatServiceRef } from "../../../../base/mod.ts";
+import {
+  formatBytes,
+  formatServiceRef,
+  type Message,
+  message,
+  suggest,
+} from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataView } from "../../data/moves/requests.ts";
@@ -8,7 +14,7 @@ export interface DataNotes {
   /** Whether an instance started without its previous data, although no user chose that. */
   readonly isMissed: boolean;
   readonly lines: readonly string[];
-  readonly fix?: string;
+  readonly fix?: Message;
 }
 
 /** The maximum number of unused directories that `why` lists. */
@@ -41,7 +47,10 @@ export function dataNotes(
   const [first] = moving;
   const service = formatServiceRef(state.ref);
   const fix = first
-    ? `To cancel the move: khutulun service move ${service} ${first.id} --to ${first.host}`
+    ? message(
+      "To cancel the move: ",
+      suggest(`service move ${service} ${first.id} --to ${first.host}`),
+    )
     : restoreFix(service, missed.at(-1));
   return { isMissed: missed.length > 0, lines, ...(fix !== undefined && { fix }) };
 }
@@ -73,14 +82,14 @@ function describeUnusedData(
   return `Data of ${directory} was set aside on host "${host}" at ${at}${size}, and is kept until ${until}`;
 }
 
-function restoreFix(service: string, missed: DataView | undefined): string | undefined {
+function restoreFix(service: string, missed: DataView | undefined): Message | undefined {
   if (missed === undefined) return undefined;
   const { directory, host, state, unmounted } = missed;
-  const restore = `khutulun data restore ${service} ${directory}`;
+  const restore = suggest(`data restore ${service} ${directory}`);
   if (unmounted !== undefined) {
-    return `To use that data, mount "${unmounted}" on host "${host}", then: ${restore}`;
+    return message(`To use that data, mount "${unmounted}" on host "${host}", then: `, restore);
   }
   return state === "left"
-    ? `To use that data, start host "${host}", then: ${restore}`
-    : `To use that data: ${restore}`;
+    ? message(`To use that data, start host "${host}", then: `, restore)
+    : message("To use that data: ", restore);
 }

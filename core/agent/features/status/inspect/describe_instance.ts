@@ -4,6 +4,7 @@ import {
   type Message,
   message,
   messageOf,
+  suggest,
   theTemplate,
 } from "../../../../base/mod.ts";
 import {
@@ -47,7 +48,7 @@ export function describeInstance(
     return {
       line:
         `${id} was on host "${host}", which is down; the host will stop that old instance when it returns`,
-      fix: `If host "${host}" will not return: khutulun host lost ${host} --confirm`,
+      fix: message(`If host "${host}" will not return: `, suggest(`host lost ${host} --confirm`)),
     };
   }
   if (want === "absent") {
@@ -70,8 +71,10 @@ export function describeInstance(
     if (hasData(state, instance)) {
       return {
         line: `${id} is lost: host "${host}", which has its data, is down`,
-        fix: `Start host "${host}": ${id} then resumes. If the host does not return: ` +
-          `khutulun why ${formatServiceRef(state.ref)}/${id}`,
+        fix: message(
+          `Start host "${host}": ${id} then resumes. If the host does not return: `,
+          suggest(`why ${formatServiceRef(state.ref)}/${id}`),
+        ),
       };
     }
     return {
@@ -109,7 +112,7 @@ function hasOnlyPerHostInstances({ graph, instances }: ServiceState, host: strin
 export function describeStopped(
   state: ServiceState,
   instance: Instance,
-): { readonly line: string; readonly fix: string } {
+): { readonly line: string; readonly fix: Message } {
   const stopped = stoppedBy(instance)!;
   const at = stopped.at && ` (${stopped.at})`;
   const { id } = instance;
@@ -121,10 +124,11 @@ export function describeStopped(
 }
 
 /** Returns the command that starts the given instances, or the whole service if none are given. */
-export function startFix({ ref }: ServiceState, ...instances: readonly string[]): string {
-  return `To start ${
-    instances.length === 1 ? "it" : "the whole service"
-  } again: khutulun service start ${[formatServiceRef(ref), ...instances].join(" ")}`;
+export function startFix({ ref }: ServiceState, ...instances: readonly string[]): Message {
+  return message(
+    `To start ${instances.length === 1 ? "it" : "the whole service"} again: `,
+    suggest(`service start ${[formatServiceRef(ref), ...instances].join(" ")}`),
+  );
 }
 
 /** Returns the advice for an instance that still has the status of a version that is being rolled back. */
@@ -140,10 +144,13 @@ export function rollbackFix(state: ServiceState, instance: Instance): string | u
 }
 
 /** `--forget` is for a deletion that waits for a dead host. A live host removes its instances without it. */
-function removalFix(state: ServiceState, { host }: Instance, phase: InstancePhase): string {
+function removalFix(state: ServiceState, { host }: Instance, phase: InstancePhase): Message {
   if (state.away.has(host)) {
     const service = formatServiceRef(state.ref);
-    return `If host "${host}" will not return: khutulun service delete ${service} --forget ${host}`;
+    return message(
+      `If host "${host}" will not return: `,
+      suggest(`service delete ${service} --forget ${host}`),
+    );
   }
   if (phase === "failed") return "Fix the problem above; the agent tries again automatically";
   return `Wait: host "${host}" removes the instance automatically. If the instance remains, check that the host's agent is running`;
@@ -187,7 +194,10 @@ function suggestFix(
   const reportedFix = messageOf(reported, "fix");
   if (hasOwnFix && reportedFix !== undefined) return reportedFix;
   if (whyOutdated(state, instance) !== undefined) {
-    return `Wait: the rolling update has not reached this instance. To see which instance delays the update: khutulun why ${service}`;
+    return message(
+      "Wait: the rolling update has not reached this instance. To see which instance delays the update: ",
+      suggest(`why ${service}`),
+    );
   }
   // A pending instance only waits for a dependency, so another deploy would not help.
   if (phase === "pending") {
@@ -195,29 +205,43 @@ function suggestFix(
     if (unreachableHost === undefined) {
       return "Wait: the agent starts the instance as soon as the cause above is resolved";
     }
-    return `Wait; or check that host "${unreachableHost}" is off, then: ` +
-      `khutulun host lost ${unreachableHost} --confirm`;
+    return message(
+      `Wait; or check that host "${unreachableHost}" is off, then: `,
+      suggest(`host lost ${unreachableHost} --confirm`),
+    );
   }
   if (observedHere(state, instance)?.busy !== undefined && phaseOf(state, instance) !== "failed") {
     return "Wait: the agent continues automatically";
   }
   if (reported.code === "AGENT_UNHEALTHY") {
     const update = state.graph?.spec.clout.service.inputs.size
-      ? `If an input is wrong: khutulun service update ${service} --input NAME=VALUE. `
+      ? message(
+        "If an input is wrong: ",
+        suggest(`service update ${service} --input NAME=VALUE`),
+        ". ",
+      )
       : "";
-    return `See its log: khutulun service logs ${service} ${id}. ${update}If it hangs: ` +
-      `khutulun service restart ${service} ${id}`;
+    return message(
+      "See its log: ",
+      suggest(`service logs ${service} ${id}`),
+      ". ",
+      update,
+      "If it hangs: ",
+      suggest(`service restart ${service} ${id}`),
+    );
   }
   if (phase === "stopped" && instance.want === "running") {
     return reportedFix ??
-      `It is not restarted automatically. To start it: khutulun service restart ${service} ${id}`;
+      message(
+        "It is not restarted automatically. To start it: ",
+        suggest(`service restart ${service} ${id}`),
+      );
   }
   return reportedFix ??
     message(
       "Fix the problem above: the agent tries again automatically. If you change ",
       theTemplate,
-      ", ",
-      "deploy it again",
+      ", deploy it again",
     );
 }
 

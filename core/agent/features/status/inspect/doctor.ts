@@ -1,4 +1,12 @@
-import { formatBytes, formatServiceRef, toProblem } from "../../../../base/mod.ts";
+import {
+  formatBytes,
+  formatServiceRef,
+  message,
+  messageOf,
+  suggest,
+  toProblem,
+  withParts,
+} from "../../../../base/mod.ts";
 import { probeMount } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Kernel } from "../../../engine/mod.ts";
@@ -32,10 +40,12 @@ export async function examine(
 ): Promise<DoctorFinding[]> {
   const local = [...await examineSystem(context), ...examineMachine(context)];
   const { problem } = isolation;
-  if (problem) return [...local, failed("state", problemMessage(problem), problem.fix)];
+  if (problem) {
+    return [...local, failed("state", problemMessage(problem), messageOf(problem, "fix"))];
+  }
   return [
     ...local,
-    ...await probeMount({
+    ...(await probeMount({
       clock: context.clock,
       random: ports.random,
       files: context.stateFiles,
@@ -45,7 +55,7 @@ export async function examine(
       local: context.files,
       processes: context.processes,
       uid: context.options.facts.uid as number | undefined,
-    }),
+    })).map((each) => withParts(each)),
     ...await examineTrust(context, trust),
     ...await examineAccess(context),
     ...await examineVersions(context),
@@ -68,7 +78,7 @@ async function examineData({ setAsideStore: copies }: DataContext): Promise<Doct
   if (directories.length === 0) return ok(check, "None on this host");
   const bytes = directories.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0);
   const count = `${directories.length} ${directories.length === 1 ? "directory" : "directories"}`;
-  return ok(check, `${count} on this host, ${formatBytes(bytes)}: khutulun data list`);
+  return ok(check, message(`${count} on this host, ${formatBytes(bytes)}: `, suggest("data list")));
 }
 
 function examineMachine({ options }: EngineContext): DoctorFinding[] {
@@ -92,9 +102,11 @@ async function examineVersions(context: EngineContext): Promise<DoctorFinding[]>
   if (others === undefined) {
     return [ok("versions", `All hosts run the same version: ${context.options.version}`)];
   }
-  const fix =
-    'On each outdated host, upgrade the package or run the new executable with "install"; ' +
-    "if a host will not return: khutulun host lost HOST --confirm";
+  const fix = message(
+    'On each outdated host, upgrade the package or run the new executable with "install"; ',
+    "if a host will not return: ",
+    suggest("host lost HOST --confirm"),
+  );
   return [warning("versions", others, fix)];
 }
 
@@ -115,7 +127,7 @@ async function examineLogs({ host, options, processes }: EngineContext): Promise
   if (options.systemd !== "user") return [];
   const argv = ["journalctl", "--quiet", "--no-pager", "--lines=1", "--output=cat"];
   const refused = refusedLog(argv, await processes.run({ argv, timeoutMs: 10_000 }), host);
-  if (refused) return [warning("logs", problemMessage(refused), refused.fix)];
+  if (refused) return [warning("logs", problemMessage(refused), messageOf(refused, "fix"))];
   return [ok("logs", "The agent may read the logs of its services")];
 }
 
@@ -147,7 +159,7 @@ async function examineServices({ membership, store }: EngineContext): Promise<Do
   for (const ref of services) {
     const state = await readServiceState(store, ref, membership).catch((error) => {
       const found = toProblem(error, "read a service");
-      unreadable.push(failed("services", problemMessage(found), found.fix));
+      unreadable.push(failed("services", problemMessage(found), messageOf(found, "fix")));
     });
     if (state === undefined) continue;
     const { asked, graph } = state;

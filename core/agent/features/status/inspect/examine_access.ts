@@ -1,5 +1,5 @@
 /** The `doctor` checks that workloads and other users cannot reach the control plane or the files of other services. */
-import { formatServiceRef, shellQuote, toProblem } from "../../../../base/mod.ts";
+import { formatServiceRef, message, shellQuote, suggest, toProblem } from "../../../../base/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import { FileError, type FileInfo, type Files, ifMissing } from "../../../../ports/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
@@ -55,9 +55,10 @@ async function examineKeys(parts: AccessParts): Promise<DoctorFinding> {
   const open = await openDirectories(parts, [`${own}/trust`, `${own}/trust.before`]);
   const check = "access: keys";
   if (open.length === 0) return ok(check, "Only the agent's user can read the keys");
-  const fix = `${
-    closeCommand(parts, open)
-  }. If a key may have been read: khutulun cluster authority rotate`;
+  const fix = message(
+    `${closeCommand(parts, open)}. If a key may have been read: `,
+    suggest("cluster authority rotate"),
+  );
   return failed(check, `Other users can enter ${list(open)}`, fix);
 }
 

@@ -1,5 +1,5 @@
 /** The `doctor` check of deployed library templates, which an upgrade of Khutulun does not change. */
-import { formatServiceRef } from "../../../../base/mod.ts";
+import { formatServiceRef, message, suggest } from "../../../../base/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { ok, warning } from "../../../services/overview/finding.ts";
@@ -22,7 +22,7 @@ export async function examineLibrary(
     findings.push(warning(
       check,
       `Service "${service}" runs ${template} of an earlier version, without the later fixes`,
-      `After all hosts are upgraded: khutulun service update ${service} ${template}`,
+      message("After all hosts are upgraded: ", suggest(`service update ${service} ${template}`)),
     ));
   }
   return findings.length > 0

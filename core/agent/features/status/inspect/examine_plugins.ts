@@ -1,5 +1,5 @@
 /** The `doctor` checks that plugins contribute. */
-import { formatServiceRef, toProblem, upperFirst } from "../../../../base/mod.ts";
+import { formatServiceRef, messageOf, toProblem, upperFirst } from "../../../../base/mod.ts";
 import {
   type HostRequirement,
   optional,
@@ -47,7 +47,7 @@ export async function examinePlugins(
       findings.push(...readFindings(await plugins.call(plugin, "doctor", { programs, instances })));
     } catch (error) {
       const found = toProblem(error, `run the checks of plugin "${name}"`);
-      findings.push(warning(`plugin ${name}`, problemMessage(found), found.fix));
+      findings.push(warning(`plugin ${name}`, problemMessage(found), messageOf(found, "fix")));
     }
     findings.push(...features);
   }

@@ -1,4 +1,4 @@
-import { formatDurationMs, type Problem } from "../../../../base/mod.ts";
+import { formatDurationMs, message, type Problem, suggest } from "../../../../base/mod.ts";
 import { type CertificateFacts, renewalOf } from "../../../../trust/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { clocksOfOthers } from "../../../runtime/members/other_hosts.ts";
@@ -20,7 +20,7 @@ const behindMs = 150_000;
 const unfinishedRotation: DoctorFinding = warning(
   "authority",
   "The rotation of the cluster's certificate authority (CA) is not finished: the old CA is still accepted",
-  "Finish it: khutulun cluster authority rotate --confirm",
+  message("Finish it: ", suggest("cluster authority rotate --confirm")),
 );
 
 /** Checks certificate expiry and clock skew, to warn long before either causes an outage. */
@@ -64,7 +64,14 @@ async function examineRemoved(
     warning(
       "removed hosts",
       `Host "${id}" was removed, and its agent was started again: the other hosts reject it`,
-      `On "${id}": khutulun leave; then khutulun join, or khutulun uninstall`,
+      message(
+        `On "${id}": `,
+        suggest("leave", "host"),
+        "; then ",
+        suggest("join", "host"),
+        ", or ",
+        suggest("uninstall", "host"),
+      ),
     )
   );
 }
@@ -102,10 +109,10 @@ export function examineAuthority(facts: CertificateFacts, nowMs: number): Doctor
     return ok(check, `The cluster's certificate authority is valid for ${days(leftMs)}`);
   }
   if (leftMs > 0) {
-    const message = `The cluster's certificate authority expires in ${
+    const expiry = `The cluster's certificate authority expires in ${
       days(leftMs)
     }, and all its certificates expire with it`;
-    return warning(check, message, "Replace it: khutulun cluster authority rotate");
+    return warning(check, expiry, message("Replace it: ", suggest("cluster authority rotate")));
   }
   const fix = "Create a new cluster, and move the services to it one host at a time";
   return failed(

@@ -1,11 +1,13 @@
 import {
   asClause,
+  distinctMessages,
   formatServiceRef,
   type Message,
   message,
   messageOf,
   type Problem,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import { competingWriters } from "../../../../mesh/mod.ts";
 import { type Instance, isAbout, partsOfInstanceId, stoppedBy } from "../../../../plan/mod.ts";
@@ -226,8 +228,12 @@ function explainService(
   );
   const hold = describeHold(state);
   if (serviceProgress(state).phase === "held") {
-    const fix = `To finish the update: khutulun service deploy ${subject} --continue. ` +
-      `To undo it: khutulun service rollback ${subject}`;
+    const fix = message(
+      "To finish the update: ",
+      suggest(`service deploy ${subject} --continue`),
+      ". To undo it: ",
+      suggest(`service rollback ${subject}`),
+    );
     return { subject, phase, lines: [hold!], fix, events };
   }
   const { rolledBack } = state.asked?.spec ?? {};
@@ -266,7 +272,7 @@ function explainService(
       line,
       ...perHost,
       ...[...stopped, ...left].map((each) => each.line),
-      ...new Set(losses),
+      ...distinctMessages(losses),
     ];
     const start = stopped.length > 1 ? startFix(state) : stopped[0]?.fix;
     const fix = state.graph ? data.fix ?? left[0]?.fix ?? start : "Deploy the service again";

@@ -1,4 +1,11 @@
-import { formatServiceRef, type Message, messageOf, type Problem } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  message,
+  messageOf,
+  type Problem,
+  suggest,
+} from "../../../../base/mod.ts";
 import { type Edge, edgeKey } from "../../../../clout/mod.ts";
 import { externalTargets, type Replica } from "../../../../mesh/mod.ts";
 import {
@@ -114,9 +121,10 @@ function connectionTargets(
   if (all.length > 0) {
     return all.map((copy) => {
       const target = `${service}/${copy.instance}`;
-      const fix = `See why: khutulun why ${
-        formatServiceRef(resolveName(service, { namespace }))
-      }/${copy.instance}`;
+      const fix = message(
+        "See why: ",
+        suggest(`why ${formatServiceRef(resolveName(service, { namespace }))}/${copy.instance}`),
+      );
       const diagnosis = copy.phase !== "ready" && { why: whyNotReady(copy), fix };
       return { copy, target, phase: copy.phase, ...diagnosis };
     });

@@ -70,12 +70,12 @@ Deno.test("the explanation of a connection to another service points to that ser
     "report-0 uses warehouse/db-0, at 10.0.0.2:5432",
     'db-0 is failed on host "b"',
   ]);
-  assert.equal(explained.fix, "See why: khutulun why warehouse/db-0");
+  assert.equal(String(explained.fix), "See why: khutulun why warehouse/db-0");
   assert.equal(explainExternalConnection("report-0.port", state, found("ready")), undefined);
 });
 
 Deno.test("the fix for a connection to another service includes the namespace", () => {
   const namespaced = { ...state, ref: { namespace: "team-a", service: "office" } };
   const explained = explainExternalConnection("report-0.connection", namespaced, found("failed"));
-  assert.equal(explained?.fix, "See why: khutulun why team-a/warehouse/db-0");
+  assert.equal(String(explained?.fix), "See why: khutulun why team-a/warehouse/db-0");
 });

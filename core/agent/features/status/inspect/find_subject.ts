@@ -1,4 +1,4 @@
-import { didYouMean, fail, formatServiceRef } from "../../../../base/mod.ts";
+import { didYouMean, fail, formatServiceRef, message, suggest } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 
@@ -32,9 +32,10 @@ export function findSubject(name: string, states: readonly ServiceState[]): Subj
       why: `Services ${
         [...services].map((each) => `"${each}"`).join(", ")
       } each have an instance or node with this name`,
-      fix: `Include the service's name: khutulun why ${
-        formatServiceRef(found[0].state.ref)
-      }/${name}`,
+      fix: message(
+        "Include the service's name: ",
+        suggest(`why ${formatServiceRef(found[0].state.ref)}/${name}`),
+      ),
     });
   }
   // Prefer the current instance to a previous instance that awaits removal on another host.
@@ -48,8 +49,8 @@ export function findSubject(name: string, states: readonly ServiceState[]): Subj
     ...instances.map(({ id }) => `${ref.service}/${id}`),
   ]);
   const lists = name.includes(".")
-    ? "For the names of connections see: khutulun connection list -o wide"
-    : "See: khutulun service list, khutulun instance list";
+    ? message("For the names of connections see: ", suggest("connection list -o wide"))
+    : message("See: ", suggest("service list"), ", ", suggest("instance list"));
   fail("AGENT_INSTANCE_UNKNOWN", {
     what: `There is no service or instance "${name}"`,
     fix: didYouMean(name, names) ?? lists,

@@ -2,10 +2,12 @@ import {
   formatServiceRef,
   isCompose,
   message,
+  messageOf,
   type Problem,
   problem,
   problemInComposeTerms,
   type ServiceRef,
+  suggest,
   theTemplate,
 } from "../../../../base/mod.ts";
 import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
@@ -258,18 +260,19 @@ function remoteFailure(
     const { id, host, want } = instance;
     const acted = state.observed.get(host)?.acted ?? 0;
     if (want === "absent" || acted < generation || phaseOf(state, instance) !== "failed") continue;
-    const { code, why, rollsBack = quietMs < olderRollbackWaitMs } = observedHere(state, instance)!;
+    const reported = observedHere(state, instance)!;
+    const { code, rollsBack = quietMs < olderRollbackWaitMs } = reported;
     // A lasting failure of a check is no problem of the local pass.
     if (rollsBack || host === self && code !== "PLUGIN_CANNOT_CHECK") continue;
     return problem("AGENT_INSTANCE_FAILED", {
       what: `Instance "${id}" has failed on host "${host}"`,
       where: { host, subject: id },
-      why,
+      why: messageOf(reported, "why"),
       fix: message(
         "Fix the problem above, and deploy ",
         theTemplate,
         " again if you change it. For details: ",
-        `khutulun why ${formatServiceRef(state.ref)}/${id}`,
+        suggest(`why ${formatServiceRef(state.ref)}/${id}`),
       ),
     });
   }

@@ -1,4 +1,11 @@
-import { fail, formatServiceRef, parseEndpoint, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  message,
+  parseEndpoint,
+  type ServiceRef,
+  suggest,
+} from "../../../../base/mod.ts";
 import { followsOf, type Instance } from "../../../../plan/mod.ts";
 import type { AttachedProcess, Processes, TerminalOptions } from "../../../../ports/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
@@ -99,7 +106,7 @@ async function addressOf(
     why: api === undefined
       ? `The instance is on host "${host}", whose agent has not published its address`
       : `The instance is on host "${host}", which is down`,
-    fix: `See: khutulun why ${formatServiceRef(ref)}/${instance}`,
+    fix: message("See: ", suggest(`why ${formatServiceRef(ref)}/${instance}`)),
   });
 }
 

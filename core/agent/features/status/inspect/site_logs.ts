@@ -1,5 +1,12 @@
 /** Finds the access log of a site. A front writes it to the journal, with the identifier `site:NAMESPACE/SERVICE/SITE`. */
-import { didYouMean, fail, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../../base/mod.ts";
 import { siteFeaturesOf } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { AttachCommand, LogOptions } from "../../../runtime/members/attach.ts";
@@ -24,7 +31,7 @@ export async function findSiteLogs(
   const owner = visible.find(({ sites }) => sites?.includes(site)) ?? fail("PLAN_SITE", {
     what: `Service "${formatServiceRef(ref)}" has no site "${site}"`,
     fix: didYouMean(site, visible.flatMap(({ sites = [] }) => sites)) ??
-      `See: khutulun service show ${formatServiceRef(ref)}`,
+      message("See: ", suggest(`service show ${formatServiceRef(ref)}`)),
   });
   const { all } = await readFronts({ store, presence: membership });
   const fronts = all.filter(({ instance: { host, id, vertex, want }, service }) =>
@@ -47,8 +54,9 @@ export async function findSiteLogs(
     why: name
       ? `"${name}" is not a running instance of a front with access logs`
       : "No running front writes access logs",
-    fix: name
-      ? "Leave out the instance"
-      : "Update the front: khutulun service update front library/front",
+    fix: name ? "Leave out the instance" : message(
+      "Update the front: ",
+      suggest("service update front library/front", "defaultNamespace"),
+    ),
   });
 }

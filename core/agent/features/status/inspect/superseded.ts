@@ -1,9 +1,11 @@
 import {
   formatServiceRef,
+  message,
   type Problem,
   problem,
   sameJson,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import { isUserRequest, type ServiceSpec, type Store } from "../../../../store/mod.ts";
 
@@ -37,7 +39,7 @@ export async function supersededProblem(
         what: `The deploy of "${service}" was superseded by ${action}`,
         why:
           `Request ${request}, by ${by}, replaced request ${own} before that request was complete`,
-        fix: `To follow the newer request: khutulun event list ${service} --watch`,
+        fix: message("To follow the newer request: ", suggest(`event list ${service} --watch`)),
       });
     }
     before = spec;

@@ -1,5 +1,6 @@
 import {
   formatServiceRef,
+  messageOf,
   type Problem,
   ProblemError,
   type ServiceRef,
@@ -90,9 +91,9 @@ function isStuck(
 /** Ignores `PLAN_DATA_STAYS`, because the user who drained the host chose to leave the data there. */
 function toPlacementFailure(
   ref: ServiceRef,
-  { code, what, why, fix, where }: Problem,
+  { code, what, why, where, ...advice }: Problem,
 ): PlacementFailure | undefined {
   const { host, subject, subjects = subject === undefined ? [] : [subject] } = where ?? {};
   if (code === "PLAN_DATA_STAYS") return undefined;
-  return { ref, host, instances: subjects, why: why ?? what, fix };
+  return { ref, host, instances: subjects, why: why ?? what, fix: messageOf(advice, "fix") };
 }

@@ -1,5 +1,5 @@
 /** Formats the causes of services for the overview. `findCauses` covers the traced causes. */
-import { formatServiceRef, listOf } from "../../../../base/mod.ts";
+import { formatServiceRef, listOf, suggest, withParts } from "../../../../base/mod.ts";
 import type { ServiceWithStatus } from "../../../engine/status/service_status.ts";
 import type { CauseView, OverviewHost } from "../../../services/overview/views.ts";
 import { isTraced } from "../../../services/status/service_cause.ts";
@@ -17,12 +17,12 @@ export function viewServiceCauses(
     const { why, host: hostId, ...cause } = group[0].cause;
     const names = [...new Set(group.map(({ name }) => name))];
     const host = hosts.find(({ name, id = name }) => id === hostId)?.name;
-    return {
+    return withParts({
       ...cause,
       reason: [...why ? [why] : [], `This affects ${listOf(names)}`].join(". "),
       ...{ log: [], failed: [], count: 0, waiting: [] },
       ...(host && { host }),
-      command: `khutulun why ${names[0]}`,
-    };
+      command: suggest(`why ${names[0]}`),
+    });
   });
 }

@@ -1,5 +1,12 @@
 /** Decides which disks of this host are nearly full. */
-import { formatBytes, shellLine, toProblem } from "../../../../base/mod.ts";
+import {
+  formatBytes,
+  message,
+  shellLine,
+  suggest,
+  toProblem,
+  withParts,
+} from "../../../../base/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { MeasuredDisk } from "../../../runtime/fencing/load_meter.ts";
@@ -56,16 +63,18 @@ export class DiskPressure {
           "-d3",
           disk.at,
         ]);
-        failures[key] = {
+        failures[key] = withParts({
           ...{ kind: "disk", host, ...(full.details && { details: full.details }) },
           title: `The ${
             unit === "bytes" ? "disk" : "inode table of"
           } "${disk.at}" on ${hostName} is ${percent < 100 ? "nearly " : ""}full`,
           why: `${percent} % of ${formatAmount(usage.total, unit)} are used`,
-          fix:
-            `Delete files; "${du} | sort -h | tail" on ${hostName} lists the largest directories. ` +
-            "A move frees space only after you purge the set-aside copy. See: khutulun data list",
-        };
+          fix: message(
+            `Delete files; "${du} | sort -h | tail" on ${hostName} lists the largest directories. `,
+            "A move frees space only after you purge the set-aside copy. See: ",
+            suggest("data list"),
+          ),
+        });
       }
     }
     for (const key of this.#full.keys()) if (!(key in failures)) this.#full.delete(key);

@@ -2,7 +2,7 @@
  * Finds recent out-of-memory kills. A unit's status is not enough: systemd restarts the unit within a second, and the victim may be only
  * one of its processes. The kernel's counter shows that there was a kill, and the journal names the victim.
  */
-import { formatServiceRef } from "../../../../base/mod.ts";
+import { formatServiceRef, withParts } from "../../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../../plan/mod.ts";
 import { ifMissing } from "../../../../ports/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
@@ -109,13 +109,13 @@ function describeKill(
   host: string,
   { ref, instance }: LocalResource,
   { program, scope }: Kill,
-): Pick<FailureSpec, "title" | "why" | "fix"> {
+): Pick<FailureSpec, "title" | "why" | "fix" | "parts"> {
   const because = {
     host: ", because the host had no free memory",
     limit: ", because the instance reached its memory limit",
     quota: `, because namespace "${ref.namespace}" reached its memory quota`,
   };
-  return {
+  return withParts({
     title: `${partsOfInstanceId(instance).node} of ${
       formatServiceRef(ref)
     } ran out of memory on ${host}`,
@@ -127,5 +127,5 @@ function describeKill(
       : scope === "quota"
       ? quotaFix(ref.namespace)
       : "Raise its memory limit, or reduce the program's memory use",
-  };
+  });
 }

@@ -1,5 +1,11 @@
 /** Finds the namespaces whose programs have recently been denied a process or thread, because of the task quota. */
-import { formatServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  message,
+  suggest,
+  withParts,
+} from "../../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../../plan/mod.ts";
 import { ifMissing } from "../../../../ports/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
@@ -10,8 +16,11 @@ import { localResources } from "./local_resources.ts";
 const parent = "/sys/fs/cgroup/system.slice";
 const recentMinutes = 5;
 
-export function quotaFix(namespace: string): string {
-  return `Use less, or ask an administrator for a larger quota. To see the largest users: khutulun namespace show ${namespace}`;
+export function quotaFix(namespace: string): Message {
+  return message(
+    "Use less, or ask an administrator for a larger quota. To see the largest users: ",
+    suggest(`namespace show ${namespace}`),
+  );
 }
 
 export class TaskQuotas {
@@ -41,13 +50,13 @@ export class TaskQuotas {
       if (clock.monotonicMs() - seen.reachedMs > recentMinutes * 60_000) continue;
       for (const { ref, instance } of await localResources(this.context, "unit:")) {
         if (sliceOf(ref.namespace) !== slice) continue;
-        failures[`tasks ${host} ${formatServiceRef(ref)}`] ??= {
+        failures[`tasks ${host} ${formatServiceRef(ref)}`] ??= withParts({
           ...{ kind: "tasks", host, of: { ref, name: partsOfInstanceId(instance).node } },
           title: `${formatServiceRef(ref)} may be unable to start processes on ${hostName}`,
           why:
             `Namespace "${ref.namespace}" reached its task quota of ${quota} in the last ${recentMinutes} minutes`,
           fix: quotaFix(ref.namespace),
-        };
+        });
       }
     }
     return failures;

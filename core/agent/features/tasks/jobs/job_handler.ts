@@ -2,8 +2,10 @@ import {
   didYouMean,
   fail,
   formatServiceRef,
+  message,
   requireCapability,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import {
   hasTimes,
@@ -67,7 +69,10 @@ export class JobHandler {
         what: `Run ${current.number} of ${id} is under way`,
         where: { host, subject: id },
         why: "A job never runs twice at the same time",
-        fix: `Wait for its end, or cancel it: khutulun job cancel ${formatServiceRef(ref)} ${id}`,
+        fix: message(
+          "Wait for its end, or cancel it: ",
+          suggest(`job cancel ${formatServiceRef(ref)} ${id}`),
+        ),
       });
     }
     const request = await this.#submit(state, { item: id, by });
@@ -83,7 +88,7 @@ export class JobHandler {
       fail("AGENT_JOB_IDLE", {
         what: `${id} is not running`,
         where: { host, subject: id },
-        fix: `See its runs: khutulun job history ${formatServiceRef(ref)} ${id}`,
+        fix: message("See its runs: ", suggest(`job history ${formatServiceRef(ref)} ${id}`)),
       });
     }
     await this.#checkHost(state, instance, `cancel run ${current.number} of ${id}`);
@@ -110,7 +115,10 @@ export class JobHandler {
     const where = { host, subject: id };
     const what = `Cannot ${task} now`;
     if (want === "stopped") {
-      const fix = `Start it first: khutulun service start ${formatServiceRef(ref)} ${id}`;
+      const fix = message(
+        "Start it first: ",
+        suggest(`service start ${formatServiceRef(ref)} ${id}`),
+      );
       fail("AGENT_JOB_AWAY", { what, where, why: "It is stopped", fix });
     }
     const spec = await this.#context.store.host(host).read();
@@ -195,7 +203,7 @@ export function findJob(state: ServiceState, name: string): Instance {
     fix: didYouMean(name, jobs.map(({ id }) => id)) ??
       (jobs.length > 0
         ? `Name one of: ${jobs.map(({ id }) => id).join(", ")}`
-        : "See: khutulun job list"),
+        : message("See: ", suggest("job list"))),
   });
 }
 

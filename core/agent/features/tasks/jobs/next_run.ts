@@ -1,4 +1,10 @@
-import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type Message,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../../base/mod.ts";
 import { hasTimes, nextTime, parseCalendar } from "../../../../plan/mod.ts";
 import type { Phase } from "../../../../plugin/mod.ts";
 import type { BeginningRun, JobRequestSpec, JobRunSpec, JobSpec } from "../../../../store/mod.ts";
@@ -103,10 +109,10 @@ function lastOf(runs: readonly JobRunSpec[]): JobRunSpec | undefined {
 /** A job's status, derived from its runs. */
 export interface JobState {
   readonly phase: Phase;
-  readonly why?: string;
-  readonly fix?: string;
+  readonly why?: Message;
+  readonly fix?: Message;
   /** Set while dependent instances are waiting for a run to finish. */
-  readonly busy?: string;
+  readonly busy?: Message;
 }
 
 /**
@@ -132,7 +138,10 @@ export function jobStatus(
   if (isUnderWay && schedule === "once") {
     const earlier = job.runs.find((run) => run.result === "running" && run.version !== version);
     const busy = earlier
-      ? `Run ${earlier.number} of an earlier version must end first. To cancel that run: khutulun job cancel ${target}`
+      ? message(
+        `Run ${earlier.number} of an earlier version must end first. To cancel that run: `,
+        suggest(`job cancel ${target}`),
+      )
       : last?.result === "running" && job.begins === undefined
       ? `Run ${last.number} of the job is in progress`
       : "The job is about to run";
@@ -141,8 +150,12 @@ export function jobStatus(
   return {
     phase: schedule === "once" ? "failed" : "degraded",
     why: formatRunResult(last!),
-    fix: `See its log: khutulun service logs ${target} --run ${last!.number}. To run it again: ` +
-      `khutulun job run ${target}`,
+    fix: message(
+      "See its log: ",
+      suggest(`service logs ${target} --run ${last!.number}`),
+      ". To run it again: ",
+      suggest(`job run ${target}`),
+    ),
   };
 }
 

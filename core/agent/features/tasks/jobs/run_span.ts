@@ -1,4 +1,4 @@
-import { fail, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import { fail, formatServiceRef, message, type ServiceRef, suggest } from "../../../../base/mod.ts";
 import type { JobRunSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { readJobs, runsOf } from "./run_records.ts";
@@ -33,7 +33,7 @@ export async function findRunSpan(
       why: runs.length > 0
         ? `The history has runs ${runs[0].number} to ${runs.at(-1)!.number}`
         : undefined,
-      fix: `See: khutulun job history ${job}`,
+      fix: message("See: ", suggest(`job history ${job}`)),
     });
   }
   if (run.host !== host || options.systemd === "none") {
@@ -44,7 +44,7 @@ export async function findRunSpan(
         ? "Without systemd, the runs of a job share one log without times"
         : `It ran on host "${run.host}", and the job has moved since`,
       fix: run.host === host
-        ? `For the whole log: khutulun service logs ${job}`
+        ? message("For the whole log: ", suggest(`service logs ${job}`))
         : `On host "${run.host}": journalctl INVOCATION_ID=${run.invocation} + ` +
           `_SYSTEMD_INVOCATION_ID=${run.invocation}`,
     });

@@ -1,4 +1,12 @@
-import { didYouMean, fail, Float, formatServiceRef, type Json } from "../../../../base/mod.ts";
+import {
+  didYouMean,
+  fail,
+  Float,
+  formatServiceRef,
+  type Json,
+  message,
+  suggest,
+} from "../../../../base/mod.ts";
 import type { Value, ValueMap, Workflow } from "../../../../clout/mod.ts";
 import { type Instance, type RunStep, tasksOf, topologicalOrder } from "../../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
@@ -59,7 +67,10 @@ export function buildSteps(
           : "problem" in found
           ? found.problem
           : undefined,
-        fix: `Check the service's status: khutulun why ${formatServiceRef(snapshot.ref)}`,
+        fix: message(
+          "Check the service's status: ",
+          suggest(`why ${formatServiceRef(snapshot.ref)}`),
+        ),
       });
     }
   }
@@ -72,7 +83,10 @@ function requireTasks({ ref }: ServiceSnapshot, name: string, steps: RunStep[]):
   fail("AGENT_RUN_REFUSED", {
     what: `Cannot run "${name}": it has no tasks`,
     why: "Its targets have no instances, or no scripts for the operations that it calls",
-    fix: `Compare the targets and operations with: khutulun instance list ${formatServiceRef(ref)}`,
+    fix: message(
+      "Compare the targets and operations with: ",
+      suggest(`instance list ${formatServiceRef(ref)}`),
+    ),
   });
 }
 
@@ -221,7 +235,7 @@ function refuseInstance(
   fail("AGENT_INSTANCE_UNKNOWN", {
     what: `There is no instance "${id}" in service "${formatServiceRef(ref)}"`,
     fix: didYouMean(id, present.map((each) => each.id)) ??
-      `See: khutulun instance list ${formatServiceRef(ref)}`,
+      message("See: ", suggest(`instance list ${formatServiceRef(ref)}`)),
   });
 }
 

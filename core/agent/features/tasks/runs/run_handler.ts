@@ -4,8 +4,10 @@ import {
   formatServiceRef,
   type JsonObject,
   mapConcurrently,
+  message,
   requireCapability,
   type ServiceRef,
+  suggest,
 } from "../../../../base/mod.ts";
 import { hasOperations, type RunStep, tasksOf } from "../../../../plan/mod.ts";
 import { changeDocument, isConflict, type RunSpec, type Store } from "../../../../store/mod.ts";
@@ -59,7 +61,7 @@ export class RunHandler {
       fail("AGENT_RUN_REFUSED", {
         what: `Cannot run "${request.name}" of service "${formatServiceRef(ref)}"`,
         why: state.graph ? "The service is being deleted" : "The service has not started yet",
-        fix: `See: khutulun why ${formatServiceRef(ref)}`,
+        fix: message("See: ", suggest(`why ${formatServiceRef(ref)}`)),
       });
     }
     const snapshot = await snapshotWithRunState(this.#context, state);
@@ -165,7 +167,10 @@ export class RunHandler {
     if (run.hasEnded) {
       fail("AGENT_RUN_REFUSED", {
         what: `Cannot change run "${id}" of service "${formatServiceRef(ref)}": the run has ended`,
-        fix: `Run it again: khutulun service run ${formatServiceRef(ref)} ${run.spec.name}`,
+        fix: message(
+          "Run it again: ",
+          suggest(`service run ${formatServiceRef(ref)} ${run.spec.name}`),
+        ),
       });
     }
     const hosts = await this.#hostsOf(change.forget);
@@ -190,7 +195,7 @@ export class RunHandler {
     fail("AGENT_RUN_UNKNOWN", {
       what: `Service "${formatServiceRef(ref)}" has no run "${id}"`,
       why: "Only the newest 20 runs and the runs of the last hour are kept",
-      fix: `See: khutulun service runs ${formatServiceRef(ref)}`,
+      fix: message("See: ", suggest(`service runs ${formatServiceRef(ref)}`)),
     });
   }
 

@@ -1,4 +1,10 @@
-import { formatServiceRef, sameJson, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  sameJson,
+  type ServiceRef,
+  suggest,
+} from "../../../../base/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { StatusNotes } from "../../../engine/feature.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
@@ -32,18 +38,21 @@ export function runNotes(
     if (state !== "running") return [];
     const lost = run.progress.due.map((task) => run.hostOf(task)).find(isAway);
     if (lost !== undefined) {
-      const command = `khutulun service runs ${formatServiceRef(run.ref)} ${id}`;
+      const command = `service runs ${formatServiceRef(run.ref)} ${id}`;
       return [{
         lines: [`${subject} waits for host "${nameOf(lost)}", which is down`],
-        fix: `Start the host, or skip its tasks: ${command} --forget ${nameOf(lost)}`,
+        fix: message(
+          "Start the host, or skip its tasks: ",
+          suggest(`${command} --forget ${nameOf(lost)}`),
+        ),
       }];
     }
     const waiting = tasks.find((each) => each.state === "waiting" && each.why !== undefined);
     return [{ lines: [`${subject} is running${because(waiting?.why)}`] }];
   });
   if (open.length > openMax) {
-    const command = `khutulun service runs ${formatServiceRef(open[0].ref)}`;
-    notes.push({ lines: [`… and ${open.length - openMax} more runs: ${command}`] });
+    const command = suggest(`service runs ${formatServiceRef(open[0].ref)}`);
+    notes.push({ lines: [message(`… and ${open.length - openMax} more runs: `, command)] });
   }
   const fix = notes.find((each) => each.fix !== undefined)?.fix;
   return { lines: notes.flatMap(({ lines }) => lines), ...(fix !== undefined && { fix }) };

@@ -21,7 +21,7 @@ Deno.test("runNotes() reports a waiting run even if a newer run with the same na
   assert.deepEqual(lines, [
     '"backup", which ada asked for (run r1), waits for host "down", which is down',
   ]);
-  assert.match(fix!, /r1 --forget down$/);
+  assert.match(String(fix), /r1 --forget down$/);
 });
 
 Deno.test("runNotes() reports a failed run until a newer run with the same name exists", () => {
@@ -31,5 +31,5 @@ Deno.test("runNotes() reports a failed run until a newer run with the same name 
 
 Deno.test("runNotes() lists twenty unfinished runs, and counts the rest", () => {
   const { lines } = notesOf(...Array.from({ length: 23 }, (_, at) => run(at, "down", "running")));
-  assert.deepEqual(lines.slice(20), ["… and 3 more runs: khutulun service runs shop"]);
+  assert.deepEqual(lines.slice(20).map(String), ["… and 3 more runs: khutulun service runs shop"]);
 });
