@@ -1,4 +1,4 @@
-import { fail } from "../base/mod.ts";
+import { fail, message, suggest } from "../base/mod.ts";
 
 /** The endpoints and credentials for a remote cluster. The certificate determines whether access is read-only. */
 export interface Context {
@@ -37,6 +37,9 @@ export function parseContext(text: string, file: string): Context {
   return fail("CLI_FILE", {
     what: `Cannot use "${file}" as a context`,
     why: "The file is not a context, or is from another version",
-    fix: "Create a new one on a host of the cluster: khutulun context create NAME --to FILE",
+    fix: message(
+      "Create a new one on a host of the cluster: ",
+      suggest("context create NAME --to FILE", "host"),
+    ),
   });
 }

@@ -198,6 +198,13 @@ export interface BuildView {
   readonly plugins: readonly string[];
 }
 
+/** The context, root and namespace that the running command uses, which the commands that it suggests must use too. */
+export interface CommandScope {
+  readonly context?: string;
+  readonly root?: string;
+  readonly namespace?: string;
+}
+
 /**
  * Everything that a command needs from the operating system. `main.ts` provides the real implementation, and tests
  * provide a fake.
@@ -208,8 +215,8 @@ export interface CliEnvironment {
   readonly program: string;
   /** The value of `--context`, if given. */
   readonly context?: string;
-  /** Adds this command's context, root and namespace to the commands in a text. Absent if there is nothing to add. */
-  readonly qualify?: (text: string) => string;
+  /** Absent if the running command uses the default context, root and namespace. */
+  readonly scope?: CommandScope;
   variable(name: string): string | undefined;
   /** Returns all environment variables, for the interpolation of compose files. */
   variables(): ReadonlyMap<string, string>;

@@ -2,7 +2,7 @@
  * The commands that reach an agent, by their group. A test compares these lists with the declarations, because loading all
  * declarations would add a third to the time of a command.
  */
-import type { FindOptions } from "./render/suggested_commands.ts";
+
 
 const inCluster = {
   "": "seed join leave install uninstall dashboard apply audit doctor",
@@ -53,9 +53,20 @@ export const scopeOptions: ReadonlyMap<string, readonly string[]> = new Map([
   ...entriesOf(inNamespace, ["root", "namespace"]),
 ]);
 
-export function findScopeOptions(words: readonly string[]): ReturnType<FindOptions> {
+/** The commands that act on the host on which they run, and so take no context. */
+const hostCommands = new Set(["seed", "join", "leave", "install", "uninstall", "cluster restore", "adopt"]);
+
+export interface ScopedCommand {
+  readonly name: string;
+  readonly options: readonly string[];
+  readonly actsOnHost: boolean;
+}
+
+/** Finds the command at the start of the words. Returns `undefined` if that command reaches no agent. */
+export function findScopedCommand(words: readonly string[]): ScopedCommand | undefined {
   for (let count = 1; count <= words.length; count++) {
-    const options = scopeOptions.get(words.slice(0, count).join(" "));
-    if (options) return { words: count, options };
+    const name = words.slice(0, count).join(" ");
+    const options = scopeOptions.get(name);
+    if (options) return { name, options, actsOnHost: hostCommands.has(name) };
   }
 }

@@ -1,10 +1,12 @@
 import type { DeployAnswer, Progress } from "../../api/mod.ts";
 import {
   formatServiceRef,
+  message,
   type Problem,
   problem,
   ProblemError,
   type ServiceRef,
+  suggest,
 } from "../../base/mod.ts";
 import type { VerboseFlags, WaitFlags } from "../parser/flags.ts";
 import type { Attempt } from "./reconnect.ts";
@@ -93,7 +95,11 @@ export async function followChange(
     unfinished: (when) => ({
       what: `The change of service "${formatServiceRef(ref)}" is not complete ${when}`,
       why: last && `Last progress: ${last.message}`,
-      fix: `See: khutulun why ${formatServiceRef(ref)}. The work continues in the agent`,
+      fix: message(
+        "See: ",
+        suggest(`why ${formatServiceRef(ref)}`),
+        ". The work continues in the agent",
+      ),
     }),
   });
   if (last?.kind === "settled" && last.phase === "stopped") return "stopped";
@@ -120,7 +126,10 @@ function notReady(ref: ServiceRef, progress: Progress): ProblemError {
   return new ProblemError(
     problem("CLI_NOT_READY", {
       what: `Service "${formatServiceRef(ref)}" failed: ${progress.message}`,
-      fix: `See: khutulun why ${formatServiceRef(ref)}${progress.item ? `/${progress.item}` : ""}`,
+      fix: message(
+        "See: ",
+        suggest(`why ${formatServiceRef(ref)}${progress.item ? `/${progress.item}` : ""}`),
+      ),
     }),
   );
 }

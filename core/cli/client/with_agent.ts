@@ -1,5 +1,13 @@
 import { Client, ProblemsError } from "../../api/mod.ts";
-import { fail, formatServiceRef, problem, ProblemError, type ServiceRef } from "../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  message,
+  problem,
+  ProblemError,
+  type ServiceRef,
+  suggest,
+} from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { poll } from "./poll.ts";
 
@@ -55,7 +63,7 @@ export async function awaitResponse<T>(
       new ProblemError(problem("CLI_INTERRUPTED", {
         what: "The command was interrupted before the agent answered",
         why: `The agent may have accepted the change of service "${name}"`,
-        fix: `See: khutulun event list ${name}`,
+        fix: message("See: ", suggest(`event list ${name}`)),
       })),
     )
   );
@@ -112,7 +120,7 @@ export function explainOldAgent(action: string): (error: unknown) => never {
     fail("API_NOT_FOUND", {
       what: `The agent cannot ${action}`,
       why: "The agent runs an older version of Khutulun",
-      fix: "Upgrade it: khutulun install",
+      fix: message("Upgrade it: ", suggest("install")),
     });
   };
 }

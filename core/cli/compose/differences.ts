@@ -1,5 +1,13 @@
 /** The differences between a compose project in Docker Compose and in Khutulun, and the refusal of unsupported settings. */
-import { composeNoteKeys, didYouMean, type Problem, problem, shellLine } from "../../base/mod.ts";
+import {
+  composeNoteKeys,
+  didYouMean,
+  message,
+  messageOf,
+  type Problem,
+  problem,
+  shellLine,
+} from "../../base/mod.ts";
 import type { Note } from "../../import/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import type { ConvertedProject } from "./convert.ts";
@@ -42,7 +50,10 @@ export function reviewNotes(
       }`,
       where: whereIs(env, result, note),
       why: note.what,
-      fix: `${note.fix ?? "Remove or change the setting"}\nTo continue anyway, ${remedy}`,
+      fix: message(
+        messageOf(note, "fix") ?? "Remove or change the setting",
+        `\nTo continue anyway, ${remedy}`,
+      ),
     })
   );
   // The command of the first deploy stays valid, although its local data no longer blocks a deploy.

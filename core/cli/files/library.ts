@@ -1,5 +1,5 @@
 /** Resolves `library/NAME`, the name of a template that is embedded in the executable. */
-import { fail, nearest } from "../../base/mod.ts";
+import { fail, message, nearest, suggest } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { isReachable } from "./user_files.ts";
 
@@ -40,7 +40,7 @@ export async function requireLibraryTemplate(
     why: `The library has only these templates: ${names.join(", ")}`,
     fix: similar !== undefined
       ? `Did you mean "${libraryPrefix}${similar}"?`
-      : "To see their descriptions: khutulun template list --library",
+      : message("To see their descriptions: ", suggest("template list --library")),
   });
 }
 

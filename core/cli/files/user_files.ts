@@ -1,4 +1,4 @@
-import { fail, ProblemError } from "../../base/mod.ts";
+import { fail, type Message, ProblemError } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 
@@ -6,7 +6,7 @@ import type { CliEnvironment } from "../environment.ts";
 interface FileMessage {
   /** For example, `Cannot read the plan "x"`. The default names only the path. */
   readonly what?: string;
-  readonly fix?: string;
+  readonly fix?: Message;
 }
 
 /** Reads a file that the user named. A failure becomes a `CLI_FILE` problem. */

@@ -30,7 +30,6 @@ export interface CliContext extends CommandContext {
 export interface ScopeFlags {
   readonly root?: string;
   readonly namespace?: string;
-  readonly output?: string;
 }
 
 /** Gives access to a command's help as data. `words` is the command's name, such as `["service", "show"]`. */

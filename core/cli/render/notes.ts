@@ -1,4 +1,6 @@
 import type { Note } from "../../import/mod.ts";
+import type { CliEnvironment } from "../environment.ts";
+import { renderSuggestions } from "./suggested_commands.ts";
 import type { Paint } from "./terminal/style.ts";
 
 const colours = { decide: "yellow", differs: "cyan", lost: "red" } as const;
@@ -15,8 +17,12 @@ export function formatNote(note: ShownNote, paint: Paint): string {
 }
 
 /** Formats the notes about a compose project. Unsupported settings that are not ignored are errors, and are left out. */
-export function formatDifferences(notes: readonly ShownNote[] = [], paint: Paint): string {
+export function formatDifferences(
+  env: Pick<CliEnvironment, "scope">,
+  notes: readonly ShownNote[] = [],
+  paint: Paint,
+): string {
   const lines = notes.filter(({ kind, isIgnored }) => kind !== "lost" || isIgnored)
-    .map((note) => formatNote(note, paint));
+    .map((note) => formatNote(renderSuggestions(env, note), paint));
   return lines.length === 0 ? "" : `Differences from Docker Compose:\n${lines.join("")}`;
 }

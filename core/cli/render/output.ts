@@ -1,5 +1,5 @@
 import type { Json } from "../../base/mod.ts";
-import { qualifyingReplacer } from "./suggested_commands.ts";
+
 import { painter, tableColumnsMax } from "./terminal/style.ts";
 import { type Column, table } from "./table/table.ts";
 import type { CliEnvironment } from "../environment.ts";
@@ -63,7 +63,7 @@ export async function printData(
   format: "json" | "yaml",
   value: unknown,
 ): Promise<void> {
-  const json = JSON.stringify(value, qualifyingReplacer(env), 2);
+  const json = JSON.stringify(value, null, 2);
   if (format === "json") return env.stdout.write(`${json}\n`);
   const { writeYaml } = await import("../../yaml/mod.ts");
   env.stdout.write(writeYaml(JSON.parse(json) as Json));

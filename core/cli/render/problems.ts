@@ -1,5 +1,6 @@
 import { formatWhere, type Problem, type SourcePosition } from "../../base/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
+import { renderSuggestions } from "./suggested_commands.ts";
 import { type Paint, painter } from "./terminal/style.ts";
 import { hangingIndent } from "./terminal/wrap.ts";
 
@@ -17,10 +18,15 @@ export async function printProblems(
   for (const problem of problems.slice(0, problemsMax)) {
     const file = problem.where?.position?.file;
     if (file && !sources.has(file)) sources.set(file, await readLines(env, file));
-    env.stderr.write(formatProblem(problem, paint, sources.get(file ?? "")));
+    env.stderr.write(formatProblem(withSuggestions(env, problem), paint, sources.get(file ?? "")));
   }
   const rest = problems.length - problemsMax;
   if (rest > 0) env.stderr.write(`… and ${rest} more\n`);
+}
+
+function withSuggestions(env: CliEnvironment, problem: Problem): Problem {
+  const { cause } = problem;
+  return { ...renderSuggestions(env, problem), ...(cause && { cause: withSuggestions(env, cause) }) };
 }
 
 /**

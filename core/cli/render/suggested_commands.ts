@@ -1,95 +1,109 @@
 /**
- * Makes suggested commands safe to paste: each gets the context, root and namespace of the command that prints it. The CLI does this
- * on the text, because agents of all versions and plugins suggest commands, and none of them knows how the CLI reached the agent.
+ * Makes suggested commands safe to paste: each gets the context, root and namespace of the command that prints it. Only the CLI
+ * can do this, because an agent does not know how the CLI has reached it.
  */
-import { shellLine } from "../../base/mod.ts";
-import type { CliEnvironment, TextOutput } from "../environment.ts";
+import {
+  type Message,
+  message,
+  messageOf,
+  type MessagePart,
+  partsOf,
+  renderFields,
+  shellLine,
+  type SuggestedCommand,
+  type SuggestionTarget,
+  type WithParts,
+  withParts,
+} from "../../base/mod.ts";
+import type { CommandScope } from "../environment.ts";
+import { findScopedCommand } from "../scoped_commands.ts";
 
-export interface CommandScope {
-  readonly context?: string;
-  readonly root?: string;
-  readonly namespace?: string;
+/** The part of `CliEnvironment` that this file needs. */
+interface Scoped {
+  readonly scope?: CommandScope;
 }
 
-/** Finds the command at the start of the words. Returns the number of words in its name, and the names of its options. */
-export type FindOptions = (
-  words: readonly string[],
-) => { readonly words: number; readonly options: readonly string[] } | undefined;
-
-/** The commands that act on the host on which they run. */
-const hostCommands = /^(seed|join|leave|install|uninstall|cluster restore|adopt)\b/;
-
-/** The words after a command that is meant for another host, whose root may differ. */
-const onOtherHost = /^( TOKEN)? (there|on)\b/;
-
-/** A command with the text up to the next command. A path or a unit name that ends with the program's name is no command. */
-const suggestion = /(?<![\w./-])khutulun (--context \S+ )?([a-z](?:(?!\bkhutulun [-a-z]).)*)/g;
-
-const sentenceLengthMax = 200;
-
-export function qualifyCommands(
-  text: string,
-  { context, root, namespace }: CommandScope,
-  find: FindOptions,
+/** Adds the options that a suggested command accepts and lacks. `command` and the result omit the program's name. */
+export function withScope(
+  { scope = {} }: Scoped,
+  command: string,
+  target?: SuggestionTarget,
 ): string {
-  return text.replace(suggestion, (whole, given: string | undefined, line: string, at: number) => {
-    const words = /^[a-z -]+/.exec(line)![0].split(" ");
-    const found = find(words);
-    if (!found?.options.includes("root")) return whole;
-    const name = words.slice(0, found.words).join(" ");
-    const rest = line.slice(name.length);
-    // The front belongs to the whole cluster.
-    const hasNamespace = /^ [\w-]+\/| (-n|--namespace)[ =]| library\/front/.test(rest) ||
-      // The suggestion corrects `-n 5` to `--lines 5`.
-      / --[a-z]+ (\d+)$/.exec(rest)?.[1] === namespace;
-    // An administrator has another context than the user who was refused. The sentence may be wrapped.
-    const isForOthers = /\b[Aa]sk\s+an\s+administrator([^.;\n]|\n )*$/.test(
-      text.slice(Math.max(0, at - sentenceLengthMax), at),
-    );
-    const before = context && !given && !isForOthers && !hostCommands.test(name)
-      ? ["--context", context]
-      : [];
-    const after = [
-      ...root && !context && !given && !rest.includes(" --root ") && !onOtherHost.test(rest)
-        ? ["--root", root]
-        : [],
-      ...namespace && !hasNamespace && found.options.includes("namespace")
-        ? ["--namespace", namespace]
-        : [],
-    ];
-    return `khutulun ${given ?? ""}${
-      [shellLine(before), name, shellLine(after)].filter(Boolean).join(" ")
-    }${rest}`;
-  });
+  const { name, before, after } = missingOptions(scope, { command, target });
+  const start = [shellLine(before), name, shellLine(after)].filter(Boolean).join(" ");
+  return start + command.slice(name.length);
 }
 
-/** Returns an environment that qualifies the commands on stderr, and on stdout unless stdout carries data. */
-export function withQualifiedCommands(
-  env: CliEnvironment,
-  qualify: (text: string) => string,
-  printsData: boolean,
-): CliEnvironment {
-  const wrap = (output: TextOutput): TextOutput => ({
-    isTerminal: output.isTerminal,
-    columns: () => output.columns(),
-    rows: () => output.rows(),
-    writeBytes: (bytes) => output.writeBytes(bytes),
-    write: (text) => output.write(qualify(text)),
-  });
-  return Object.create(env, {
-    qualify: { value: qualify, enumerable: true },
-    stdout: { value: printsData ? env.stdout : wrap(env.stdout), enumerable: true },
-    stderr: { value: wrap(env.stderr), enumerable: true },
-  });
+/** Renders the messages of a problem or view for the running command. A second call changes nothing. */
+export function renderSuggestions<View extends WithParts>({ scope }: Scoped, view: View): View {
+  if (scope === undefined) return view;
+  const render = (part: Exclude<MessagePart, string>): MessagePart =>
+    "command" in part
+      ? { ...part, command: withScope({ scope }, part.command, part.target) }
+      : part;
+  return withScopeNote(scope, renderFields(view, render));
 }
 
-/** Returns a replacer for `JSON.stringify` that qualifies the commands of problems and causes. */
-export function qualifyingReplacer(
-  { qualify }: CliEnvironment,
-): (this: object, key: string, value: unknown) => unknown {
-  return function (key, value) {
-    const isSuggestion = (key === "fix" || key === "command") &&
-      ["what", "reason", "lines", "check", "phase"].some((each) => each in this);
-    return qualify && isSuggestion && typeof value === "string" ? qualify(value) : value;
+function missingOptions(
+  { context, root, namespace }: CommandScope,
+  { command, target }: SuggestedCommand,
+): { readonly name: string; readonly before: string[]; readonly after: string[] } {
+  const [ownArguments] = command.split(" -- ");
+  const words = ownArguments.split(/\s+/);
+  const hasContext = words[0] === "--context";
+  const found = findScopedCommand(words.slice(hasContext ? 2 : 0));
+  if (found === undefined) return { name: "", before: [], after: [] };
+  const nameLength = (hasContext ? 2 : 0) + found.name.split(" ").length;
+  const has = (option: string): boolean => words.some((each) => each.split("=")[0] === option);
+  const addsContext = context && !hasContext && !found.actsOnHost && target !== "host" &&
+    target !== "administrator";
+  const addsRoot = root && !context && !hasContext && !has("--root") && target !== "host";
+  const hasNamespace = has("-n") || has("--namespace") || /^[\w-]+\//.test(words[nameLength] ?? "");
+  const addsNamespace = namespace && found.options.includes("namespace") && !hasNamespace &&
+    target !== "defaultNamespace";
+  return {
+    name: words.slice(0, nameLength).join(" "),
+    before: addsContext ? ["--context", context] : [],
+    after: [
+      ...addsRoot ? ["--root", root] : [],
+      ...addsNamespace ? ["--namespace", namespace] : [],
+    ],
   };
+}
+
+/** The fields of problems and views that hold a message, in the order in which they are shown. */
+const messageFields = ["what", "title", "message", "reason", "why", "fix"] as const;
+
+type Messages = WithParts & Partial<Record<typeof messageFields[number] | "lines", unknown>>;
+
+/** The program's name before a command. A path or a unit name that ends with the name is no command. */
+const programName = /(?<![\w./-])khutulun (?=[a-z])/;
+
+/**
+ * Plugins, older agents and stored events suggest commands as plain text, without a target. That text stays unchanged, and a
+ * separate line names the options that the commands omit.
+ */
+function withScopeNote<View extends Messages>(scope: CommandScope, view: View): View {
+  const fields = messageFields.filter((name) => typeof view[name] === "string");
+  const messages = fields.map((name) => messageOf(view, name) as Message);
+  const lines = Array.isArray(view.lines) ? view.lines.map(String) : [];
+  const omitted = [...messages, ...lines].map((each) =>
+    partsOf(each).flatMap((part) => typeof part === "string" ? omittedOptions(scope, part) : [])
+  );
+  const options = [...new Set(omitted.flat())].sort().join(" ");
+  if (options === "") return view;
+  const note = `Note: you used ${options}, which the suggested command omits`;
+  if ([...messages, ...lines].some((each) => String(each).endsWith(note))) return view;
+  const last = omitted.slice(0, fields.length).findLastIndex((each) => each.length > 0);
+  return last < 0
+    ? { ...view, lines: [...lines, note] }
+    : withParts({ ...view, [fields[last]]: message(messages[last], `\n${note}`) }) as View;
+}
+
+function omittedOptions(scope: CommandScope, text: string): string[] {
+  return text.split(programName).slice(1).flatMap((rest) => {
+    const command = rest.split(/[,;.)"](?:\s|$)|\n/)[0];
+    const { before, after } = missingOptions(scope, { command });
+    return [before, after.slice(0, 2), after.slice(2)].map(shellLine).filter(Boolean);
+  });
 }

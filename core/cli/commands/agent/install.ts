@@ -2,10 +2,12 @@ import { Client } from "../../../api/mod.ts";
 import {
   fail,
   formatDurationMs,
+  message,
   nfsSetupLines,
   type Problem,
   ProblemError,
   singleServerWarning,
+  suggest,
 } from "../../../base/mod.ts";
 import { poll } from "../../client/poll.ts";
 import { formatEffect } from "../../render/plan.ts";
@@ -15,6 +17,7 @@ import type {
   PlannedStep,
   SeedOptions,
 } from "../../environment.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 /** Long enough for a first start, which unpacks the executable and creates the cluster. */
 const startTimeoutMs = 60_000;
@@ -46,7 +49,7 @@ export async function seedInForeground(env: CliEnvironment, flags: SeedOptions):
   if (mayInstall) {
     env.stderr.write(
       "The agent runs in this terminal until Ctrl-C. To install it as a systemd unit: " +
-        `${env.program} seed --install\n`,
+        `${env.program} ${withScope(env, "seed --install")}\n`,
     );
   }
   return await env.seed(flags);
@@ -72,7 +75,9 @@ export async function waitForOtherHosts(env: CliEnvironment, flags: SeedOptions)
   } finally {
     client.close();
   }
-  env.stderr.write("The agent sees no other host yet. See why: khutulun cluster status\n");
+  env.stderr.write(
+    `The agent sees no other host yet. See why: khutulun ${withScope(env, "cluster status")}\n`,
+  );
 }
 
 /** Replaces the installed executable with this one and restarts the agent. Services keep running. */
@@ -134,8 +139,11 @@ export function refuseRoot(env: CliEnvironment, { root }: SeedOptions): void {
   fail("CLI_USAGE", {
     what: `Cannot install or uninstall an agent with ${isOption ? "--root" : "KHUTULUN_ROOT"}`,
     why: "An installed agent always uses the standard directories",
-    fix: `${isOption ? "Leave out --root" : "Unset KHUTULUN_ROOT"}, or run the agent without ` +
-      "installing it: khutulun seed --root DIR",
+    fix: message(
+      `${isOption ? "Leave out --root" : "Unset KHUTULUN_ROOT"}, or run the agent without `,
+      "installing it: ",
+      suggest("seed --root DIR"),
+    ),
   });
 }
 
@@ -147,7 +155,11 @@ async function printJoinInstructions(
   const client = new Client(installed.connect());
   try {
     const { cluster, isolated, state } = await client.call("status", {});
-    if (isolated) return env.stdout.write(`${isolated.what}. See: ${env.program} cluster status\n`);
+    if (isolated) {
+      return env.stdout.write(
+        `${isolated.what}. See: ${env.program} ${withScope(env, "cluster status")}\n`,
+      );
+    }
     const hosts = await client.call("hosts", {});
     if (hosts.length > 1) return;
     const body = { ttlMs: tokenTtlMs, isSingleUse: false };
@@ -172,11 +184,11 @@ async function printJoinInstructions(
         : `  2. Copy this program to the new host: scp ${installed.program} HOST:`,
       `  3. Run there, ${who}:`,
       "",
-      `${installed.isPackaged ? "" : "./"}khutulun join ${token}`,
+      `${installed.isPackaged ? "" : "./"}khutulun ${withScope(env, `join ${token}`, "host")}`,
       "",
-      `The token expires in ${
-        formatDurationMs(tokenTtlMs)
-      }. To create another one: khutulun cluster token create`,
+      `The token expires in ${formatDurationMs(tokenTtlMs)}. To create another one: khutulun ${
+        withScope(env, "cluster token create")
+      }`,
       "",
     ].join("\n"));
   } finally {

@@ -3,6 +3,7 @@ import type { CliEnvironment, JoinOptions } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
 import { printProblems } from "../../render/problems.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type JoinFlags = Omit<JoinOptions, "token" | "mayBeMember"> & { readonly install?: boolean };
 
@@ -56,6 +57,6 @@ export async function leave(env: CliEnvironment, flags: AgentFlags): Promise<voi
   await withAgent(env, flags, (client) => client.call("leave", {}));
   env.stdout.write(
     "The host has left its cluster, and its agent stops. To uninstall the agent: " +
-      "khutulun uninstall\n",
+      `khutulun ${withScope(env, "uninstall")}\n`,
   );
 }

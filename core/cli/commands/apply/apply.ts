@@ -188,7 +188,7 @@ async function printPlan(env: CliEnvironment, flags: ApplyFlags, plan: FolderPla
     return env.stdout.write(changing.map(({ ref }) => `${formatServiceRef(ref)}\n`).join(""));
   }
   const options = { leaving: removalMode(flags), isWide: output === "wide" };
-  env.stdout.write(formatFolder(plan, painter(env, env.stdout), options));
+  env.stdout.write(formatFolder(env, plan, painter(env, env.stdout), options));
   for (const { change, plan: shown } of plan.services) {
     if (shown && change !== "unchanged" && change !== "remove") {
       env.stderr.write(formatRootNotice(shown));

@@ -2,6 +2,7 @@ import { formatServiceRef } from "../../../base/mod.ts";
 import type { FolderPlan, PlannedService } from "./plan_folder.ts";
 import { formatCount } from "../../render/count.ts";
 import { formatDefaultedInputs, formatEntries } from "../../render/impact.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { formatDifferences } from "../../render/notes.ts";
 import { formatChanges, formatPlan, formatSecretChanges } from "../../render/plan.ts";
 import type { Paint } from "../../render/terminal/style.ts";
@@ -25,6 +26,7 @@ const removalTexts: Readonly<Record<RemovalMode, string>> = {
 
 /** Formats a folder's plan. With `isWide`, includes the steps on each host. */
 export function formatFolder(
+  env: Pick<CliEnvironment, "scope">,
   { name, services }: FolderPlan,
   paint: Paint,
   { leaving, isWide }: { readonly leaving: RemovalMode; readonly isWide: boolean },
@@ -39,7 +41,7 @@ export function formatFolder(
       paint(style, `${mark} ${formatServiceRef(each.ref)}  ${words}`),
       ...each.drift.map((line) => `    drift: ${line}`),
       ...formatDetails(each, paint, isWide).map((line) => `  ${line}`),
-      ...linesOf(formatDifferences(each.notes, paint)).map((line) => `    ${line}`),
+      ...linesOf(formatDifferences(env, each.notes, paint)).map((line) => `    ${line}`),
     ];
   });
   const count = (change: PlannedService["change"]) =>

@@ -8,6 +8,7 @@ import type { WaitFlags } from "../../parser/flags.ts";
 import type { ProgressView } from "../../render/terminal/progress.ts";
 import { showCluster } from "../status/cluster_status.ts";
 import { type CauseView, type ClusterStatus, toProblems } from "../../../api/mod.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 const pollMs = 1_000;
 
@@ -22,7 +23,7 @@ export async function awaitRecovery(
       withAllCauses: true,
       furtherCauses: (status) => retriedFailures(status, [...seen.values()]),
     });
-  const follow = `To follow it: ${env.program} cluster status`;
+  const follow = `To follow it: ${env.program} ${withScope(env, "cluster status")}`;
   // The restore has not used the agent so far. If the agent is stopped, no recovery is in progress.
   await withAgent(env, flags, (client) => client.call("status", {}));
   let shown = "";

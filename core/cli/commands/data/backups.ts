@@ -27,6 +27,7 @@ import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { waitUntilDone } from "../../client/wait.ts";
 import { explainOldAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type RestoreFlags = ChangeFlags & {
   readonly copy?: string;
@@ -63,8 +64,9 @@ export async function listBackups(
   const since = (at: string | undefined) => at ? `${ago(at, env.nowMs())} ago` : "never";
   await showRows(env, flags, (client) => client.call("backups", { query }), {
     plural: "backups",
-    emptyHint:
-      `A directory is listed if a replica uses it and it has a policy: ${env.program} type show Backup`,
+    emptyHint: `A directory is listed if a replica uses it and it has a policy: ${env.program} ${
+      withScope(env, "type show Backup")
+    }`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.directory}`,
     key: (row) => `${formatServiceRef(row.ref)} ${row.directory} ${row.policy}`,
     columns: [

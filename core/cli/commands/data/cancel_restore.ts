@@ -1,5 +1,5 @@
 import { type Client, toProblems } from "../../../api/mod.ts";
-import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, message, type ServiceRef, suggest } from "../../../base/mod.ts";
 import { type AgentFlags, withAgentNow } from "../../client/with_agent.ts";
 import type { CliEnvironment } from "../../environment.ts";
 
@@ -16,7 +16,12 @@ export async function cancelRestore(
     fail("CLI_INTERRUPTED", {
       what: "The command was interrupted, but the restore may continue in the agent",
       why: code === "AGENT_DATA_RESTORE" ? why : "The agent has not confirmed the cancellation",
-      fix: `See: khutulun event list ${name}. To undo a restore: khutulun data restore ${name}`,
+      fix: message(
+        "See: ",
+        suggest(`event list ${name}`),
+        ". To undo a restore: ",
+        suggest(`data restore ${name}`),
+      ),
     });
   });
 }

@@ -1,4 +1,11 @@
-import { fail, formatBytes, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import {
+  fail,
+  formatBytes,
+  formatServiceRef,
+  message,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import { type DataView, exitCodeOf, type PurgeDataFilter, toProblems } from "../../../api/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
 import { type NamespaceFlags, type OutputFlags, parseTimeout } from "../../parser/flags.ts";
@@ -53,13 +60,18 @@ export async function purgeData(
   if ((service ?? copy ?? olderThan) === undefined) {
     fail("CLI_USAGE", {
       what: "Cannot delete data without the name of a service, a copy or an age",
-      fix: "Usage: khutulun data purge SERVICE, or khutulun data purge --older-than 7d",
+      fix: message(
+        "Usage: ",
+        suggest("data purge SERVICE"),
+        ", or ",
+        suggest("data purge --older-than 7d"),
+      ),
     });
   }
   if (flags.volumes && (service === undefined || olderThan !== undefined)) {
     fail("CLI_USAGE", {
       what: "Cannot use --volumes without a service, or together with --older-than",
-      fix: "Usage: khutulun data purge SERVICE [DIRECTORY] --volumes",
+      fix: message("Usage: ", suggest("data purge SERVICE [DIRECTORY] --volumes")),
     });
   }
   const filter: PurgeDataFilter = {

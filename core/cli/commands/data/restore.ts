@@ -1,5 +1,5 @@
 import type { DeployAnswer, InputOf } from "../../../api/mod.ts";
-import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, message, type ServiceRef, suggest } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
 import { awaitChange } from "../service/await_change.ts";
 import { restoreBackup, type RestoreFlags } from "./backups.ts";
@@ -43,7 +43,7 @@ async function restore(
   if (flags.from !== undefined && (directory === undefined || copy !== undefined || empty)) {
     fail("CLI_USAGE", {
       what: "Cannot restore from a backup: give one directory, without --copy and --empty",
-      fix: "Usage: khutulun data restore SERVICE DIRECTORY --from BACKUP",
+      fix: message("Usage: ", suggest("data restore SERVICE DIRECTORY --from BACKUP")),
     });
   }
   if ((empty || flags.from !== undefined) && !flags.confirm) {
@@ -80,7 +80,7 @@ async function accept(
   if (empty || trial || (backup ?? copy ?? from ?? policy ?? to) !== undefined) {
     fail("CLI_USAGE", {
       what: "Cannot use --accept together with an option that replaces the data",
-      fix: "Usage: khutulun data restore SERVICE [DIRECTORY] --accept",
+      fix: message("Usage: ", suggest("data restore SERVICE [DIRECTORY] --accept")),
     });
   }
   const path = { namespace: ref.namespace, name: ref.service };

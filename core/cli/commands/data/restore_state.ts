@@ -4,6 +4,7 @@ import type { CliEnvironment, RestoreOutcome } from "../../environment.ts";
 import type { WaitFlags } from "../../parser/flags.ts";
 import { installAgent } from "../agent/install.ts";
 import { awaitRecovery } from "./await_recovery.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type RestoreStateFlags = AgentFlags & WaitFlags & { readonly state?: string };
 
@@ -23,12 +24,12 @@ export async function restoreState(
   if (file === undefined) print(`The backup was "${restored.backup}"`);
   const { isUnit } = restored;
   const seed = `${env.program} ${
-    shellLine(["seed", ...isUnit ? ["--install"] : [], "--state", restored.state])
+    withScope(env, shellLine(["seed", ...isUnit ? ["--install"] : [], "--state", restored.state]))
   }`;
   const isSwitched = !restored.isNewPath || file === undefined && isUnit;
   if (restored.isNewPath && isSwitched) await installAgent(env, { state: restored.state });
   const waits = wait && file === undefined && isUnit && !restored.waiting?.length;
-  const follow = waits ? "" : `. To follow: ${env.program} cluster status`;
+  const follow = waits ? "" : `. To follow: ${env.program} ${withScope(env, "cluster status")}`;
   print(
     isSwitched
       ? `The hosts now add their changes since the backup${follow}`

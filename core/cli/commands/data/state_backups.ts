@@ -7,6 +7,7 @@ import type { OutputFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
 import { printData } from "../../render/output.ts";
 import { ago, soon } from "../../render/times.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type ScheduleFlags = AgentFlags & OutputFlags & {
   readonly at?: string;
@@ -49,8 +50,9 @@ export async function listSchedules(
 ): Promise<void> {
   await showRows(env, flags, (client) => client.call("stateBackups", {}).catch(refuseOlder), {
     plural: "schedules",
-    emptyHint:
-      `To add one: ${env.program} cluster backup schedule DIR. For the automatic backups: ${env.program} doctor`,
+    emptyHint: `To add one: ${env.program} ${
+      withScope(env, "cluster backup schedule DIR")
+    }. For the automatic backups: ${env.program} ${withScope(env, "doctor")}`,
     name: (row) => row.host,
     columns: [
       { title: "HOST", of: (row) => row.host },

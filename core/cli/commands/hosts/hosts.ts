@@ -1,4 +1,13 @@
-import { fail, formatBytes, formatServiceRef, hasErrors, livenessText } from "../../../base/mod.ts";
+import {
+  fail,
+  formatBytes,
+  formatServiceRef,
+  hasErrors,
+  livenessText,
+  message,
+  messageOf,
+  suggest,
+} from "../../../base/mod.ts";
 import type { Explanation, HostAnswer, HostChange } from "../../../api/mod.ts";
 import { printHostDryRun } from "../service/dry_run.ts";
 import { formatFacts, instanceListing, percent } from "../status/inventory.ts";
@@ -170,7 +179,10 @@ export async function loseHost(
       what: `Cannot mark host "${host}" as lost without --confirm`,
       why:
         "Its instances start on other hosts at once. If they still run on this host, they run twice",
-      fix: `Make sure that the host is off, then: khutulun host lost ${host} --confirm`,
+      fix: message(
+        "Make sure that the host is off, then: ",
+        suggest(`host lost ${host} --confirm`),
+      ),
     });
   }
   await printPreview(env, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
@@ -282,9 +294,12 @@ async function waitUntilEmpty(
     unfinished: (when) => ({
       what: `Host "${host}" is not drained ${when}`,
       why: left ? [`It still has ${left}`, ...cause?.lines ?? []].join("\n") : undefined,
-      fix: `${
-        cause?.fix ? `${cause.fix}\n` : ""
-      }See: khutulun why NAME. The drain continues in the agents`,
+      fix: message(
+        cause?.fix ? message(messageOf(cause, "fix")!, "\n") : "",
+        "See: ",
+        suggest("why NAME"),
+        ". The drain continues in the agents",
+      ),
     }),
   });
   return left !== "";
@@ -307,7 +322,7 @@ async function checkMoves(
     fail("AGENT_MOVE", {
       what: `Cannot drain host "${host}": the data of "${formatServiceRef(ref)}" stays there`,
       why: failed.message,
-      fix: `Fix the cause, then run again: khutulun host drain ${host} --with-data`,
+      fix: message("Fix the cause, then run again: ", suggest(`host drain ${host} --with-data`)),
     });
   }
 }

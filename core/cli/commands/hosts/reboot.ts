@@ -1,5 +1,5 @@
 import type { RebootView } from "../../../api/mod.ts";
-import { fail, formatServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, message, suggest } from "../../../base/mod.ts";
 import { waitUntilDone } from "../../client/wait.ts";
 import { explainOldAgent, withAgent } from "../../client/with_agent.ts";
 import type { HostChangeFlags } from "./hosts.ts";
@@ -45,7 +45,7 @@ export async function reboot(
     fail("CLI_USAGE", {
       what:
         "Cannot combine --status or --cancel with hosts or with options that start a rolling reboot",
-      fix: `Use: khutulun host reboot ${status ? "--status" : "--cancel"}`,
+      fix: message("Use: ", suggest(`host reboot ${status ? "--status" : "--cancel"}`)),
     });
   }
   if (status) {

@@ -1,5 +1,12 @@
 import type { FoundService, InstanceView } from "../../../api/mod.ts";
-import { fail, formatServiceRef, ProblemError, type ServiceRef } from "../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  message,
+  ProblemError,
+  type ServiceRef,
+  suggest,
+} from "../../../base/mod.ts";
 import { deriveServiceName, generateTemplate, namedPorts } from "./adopted_template.ts";
 import { askToConfirm } from "../../render/terminal/prompt.ts";
 import { deployService } from "../service/deploy.ts";
@@ -9,6 +16,7 @@ import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type AdoptFlags = ServiceFlags & {
   readonly name?: string;
@@ -92,7 +100,7 @@ function checkAdoptable(
     fail("CLI_USAGE", {
       what,
       why: `It belongs to service "${formatServiceRef(owner.ref)}" already`,
-      fix: `See: khutulun service show ${formatServiceRef(owner.ref)}`,
+      fix: message("See: ", suggest(`service show ${formatServiceRef(owner.ref)}`)),
     });
   }
   const isTaken = instances.some((each) =>
@@ -154,6 +162,6 @@ async function reportAdopted(
     : `now runs as pid ${now.pid} instead of ${pid}`;
   env.stdout.write(
     `The program ${how}. It is pinned to ${host}: neither a drain nor a failover moves it. ` +
-      `To undo the adoption: khutulun eject ${formatServiceRef(ref)}\n`,
+      `To undo the adoption: khutulun ${withScope(env, `eject ${formatServiceRef(ref)}`)}\n`,
   );
 }

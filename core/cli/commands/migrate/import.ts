@@ -10,6 +10,7 @@ import { formatNote } from "../../render/notes.ts";
 import { printData } from "../../render/output.ts";
 import { painter } from "../../render/terminal/style.ts";
 import { checkImport } from "./check_import.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export interface ImportFlags {
   readonly to?: string;
@@ -160,7 +161,11 @@ function report(env: CliEnvironment, result: ImportResult, path: string, isRefus
   }
   if (isRefused || path === standardOutput) return;
   const given = inputs.map((name) => ` --input ${name}=…`).join("");
-  out.write(`\nNext: ${env.program} service plan ${project} ${shellQuote(path)}${given}\n`);
+  out.write(
+    `\nNext: ${env.program} ${
+      withScope(env, `service plan ${project} ${shellQuote(path)}${given}`)
+    }\n`,
+  );
 }
 
 function summarizeNotes(notes: readonly Note[]): string {

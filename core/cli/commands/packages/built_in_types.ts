@@ -1,6 +1,6 @@
 /** Reads types from the profiles in the executable, without an agent. */
 import type { TypeDetail, TypeKind, TypeSummary } from "../../../api/mod.ts";
-import { didYouMean, fail } from "../../../base/mod.ts";
+import { didYouMean, fail, message, suggest } from "../../../base/mod.ts";
 import {
   describeTypes,
   findProfiles,
@@ -37,7 +37,7 @@ export class BuiltInTypes {
     return fail("AGENT_NAME_AMBIGUOUS", {
       what: `The type name "${name}" is ambiguous`,
       why: `There is a ${found.map((each) => `${each.kind} type`).join(" and a ")} of that name`,
-      fix: `Specify the kind: khutulun type show ${name} --kind ${found[0].kind}`,
+      fix: message("Specify the kind: ", suggest(`type show ${name} --kind ${found[0].kind}`)),
     });
   }
 
@@ -48,8 +48,8 @@ export class BuiltInTypes {
       what: `There is no ${kind ? `${kind} ` : ""}type "${name}" in the built-in profiles`,
       ...(other && { why: `"${name}" is a ${other.kind} type` }),
       fix: other
-        ? `See it: khutulun type show ${name}`
-        : didYouMean(name, names) ?? "See: khutulun type list",
+        ? message("See it: ", suggest(`type show ${name}`))
+        : didYouMean(name, names) ?? message("See: ", suggest("type list")),
     });
   }
 }

@@ -16,6 +16,7 @@ import { formatValue, type Listing, printData, printRows } from "../../render/ou
 import { lineWidth, painter } from "../../render/terminal/style.ts";
 import { wrapText } from "../../render/terminal/wrap.ts";
 import { joinLines } from "../../render/table/one_line.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 interface LibraryInput {
   readonly name: string;
@@ -69,7 +70,7 @@ export async function showLibraryTemplate(
     ...(inputs.length > 0 ? ["", "Inputs:", ...inputs] : []),
     "",
     `Files: ${view.files.join(", ")}`,
-    `To deploy it: khutulun service deploy ${service} ${name}${options}`,
+    `To deploy it: khutulun ${withScope(env, `service deploy ${service} ${name}${options}`)}`,
     `To edit a copy: khutulun template copy ${name} FOLDER`,
   ];
   env.stdout.write(`${lines.join("\n")}\n`);
@@ -98,7 +99,9 @@ export async function copyLibraryTemplate(
   }
   const entry = shellQuote(normalPath(joinPath(folder, libraryEntry)));
   env.stdout.write(
-    `Copied "${name}" to "${folder}". To deploy the copy: khutulun service deploy NAME ${entry}\n`,
+    `Copied "${name}" to "${folder}". To deploy the copy: khutulun ${
+      withScope(env, `service deploy NAME ${entry}`)
+    }\n`,
   );
 }
 

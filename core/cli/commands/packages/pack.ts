@@ -22,6 +22,7 @@ import { addImages } from "../../images/add_images.ts";
 import { type ComposeFlags, rejectComposeFlags } from "../../parser/compose_flags.ts";
 import type { InputFlags } from "../../parser/flags.ts";
 import { reviewCompose } from "../service/plan.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type PackFlags = InputFlags & ComposeFlags & {
   readonly to: string;
@@ -69,12 +70,12 @@ export async function packTemplate(
       : names.length > 0
       ? [
         "It has no secrets. Pack it again with --with-secrets, or set them in the cluster first:",
-        ...names.map((each) => `  khutulun secret set ${each}`),
+        ...names.map((each) => `  khutulun ${withScope(env, `secret set ${each}`)}`),
       ]
       : [],
     ...Object.keys(inputs).length > 0 ? ["It has no inputs. Give them again when you deploy."] : [],
-    `To deploy it: khutulun service deploy ${name} ${
-      shellQuote(to.includes("/") ? to : `./${to}`)
+    `To deploy it: khutulun ${
+      withScope(env, `service deploy ${name} ${shellQuote(to.includes("/") ? to : `./${to}`)}`)
     }`,
     "",
   ].join("\n"));

@@ -1,4 +1,4 @@
-import { fail, formatServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, message, suggest } from "../../../base/mod.ts";
 import type { NamespaceFlags, OutputFlags, WatchFlags } from "../../parser/flags.ts";
 import { waitFor } from "../../client/wait.ts";
 import { printData } from "../../render/output.ts";
@@ -8,6 +8,7 @@ import { listScope, parseRef } from "../../parser/service_ref.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, explainOldAgent, withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export async function listCertificates(
   env: CliEnvironment,
@@ -17,7 +18,9 @@ export async function listCertificates(
   const query = listScope(flags, service);
   await showRows(env, flags, (client) => client.call("certificates", { query }), {
     plural: "certificates",
-    emptyHint: `To create one, add a node to a template: ${env.program} type show Certificate`,
+    emptyHint: `To create one, add a node to a template: ${env.program} ${
+      withScope(env, "type show Certificate")
+    }`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.site ?? row.node}`,
     comparable: ({ next: _, ...row }) => row,
     columns: [
@@ -69,7 +72,10 @@ export async function renewCertificates(
       unfinished: (when) => ({
         what: `Certificate "${late!.site ?? late!.node}" of "${name}" is not renewed ${when}`,
         why: rows.find(({ why }) => why)?.why,
-        fix: `The renewal continues in the agents. See: khutulun certificate list ${name}`,
+        fix: message(
+          "The renewal continues in the agents. See: ",
+          suggest(`certificate list ${name}`),
+        ),
       }),
     });
   }
@@ -78,7 +84,7 @@ export async function renewCertificates(
     fail("TRUST_ACME", {
       what: `Cannot renew certificate "${failed.site ?? failed.node}" of "${name}"`,
       why: failed.why,
-      fix: "See: khutulun cluster status. The agents retry the order",
+      fix: message("See: ", suggest("cluster status"), ". The agents retry the order"),
     });
   }
   if (flags.output === "json" || flags.output === "yaml") {

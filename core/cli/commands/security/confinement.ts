@@ -8,6 +8,7 @@ import { formatBytes } from "../../../base/mod.ts";
 import { table } from "../../render/table/table.ts";
 import { painter, tableColumnsMax } from "../../render/terminal/style.ts";
 import { usageColumns } from "../../render/usage.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type ConfineFlags = QueryFlags & {
   readonly ports?: ConfinementView["ports"];
@@ -62,7 +63,9 @@ export async function unconfineNamespace(
   await printView(env, flags, view);
   env.stderr.write(
     "warning: programs with a Control policy can now change their services without limits. " +
-      `Review the services that deployers wrote: ${env.program} service list --namespace ${namespace}\n`,
+      `Review the services that deployers wrote: ${env.program} ${
+        withScope(env, `service list --namespace ${namespace}`)
+      }\n`,
   );
 }
 
@@ -72,7 +75,7 @@ async function printView(
   view: ConfinementView,
 ): Promise<void> {
   if (output === "json" || output === "yaml") return await printData(env, output, view);
-  env.stdout.write(`${output === "name" ? view.namespace : describe(view, env.program)}\n`);
+  env.stdout.write(`${output === "name" ? view.namespace : describe(env, view)}\n`);
   await printProblems(env, view.problems);
 }
 
@@ -103,7 +106,7 @@ async function printUsage(
   await printProblems(env, problems.filter(({ code }) => code !== "API_NOT_FOUND"));
 }
 
-function describe(view: ConfinementView, program: string): string {
+function describe(env: CliEnvironment, view: ConfinementView): string {
   const { backupPlaces, certificateNames, namespace, ports, stage } = view;
   const quota = (
     name: string,
@@ -122,7 +125,9 @@ function describe(view: ConfinementView, program: string): string {
   return [
     stage === "confined"
       ? `Namespace "${namespace}" is confined`
-      : `Namespace "${namespace}" treats deployers as operators until this command has completed: ${program} namespace confine ${namespace}`,
+      : `Namespace "${namespace}" treats deployers as operators until this command has completed: ${env.program} ${
+        withScope(env, `namespace confine ${namespace}`)
+      }`,
     `  Fixed ports:       ${ports ? `${ports.from}-${ports.to}` : "none"}`,
     `  Backup places:     ${backupPlaces.join(", ") || "none"}`,
     `  Certificate names: ${certificateNames.join(", ") || "none"}`,

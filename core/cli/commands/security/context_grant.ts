@@ -9,7 +9,9 @@ import {
   type Grant,
   isContextRole,
   isLimitable,
+  message,
   refuseOlderAgent,
+  suggest,
 } from "../../../base/mod.ts";
 import { parseContext } from "../../context.ts";
 import type { CliEnvironment } from "../../environment.ts";
@@ -121,7 +123,7 @@ export function explainUnknownRole({ role }: Grant): (error: unknown) => never {
     if (code !== "TRUST_REQUEST_INVALID" || !isLimitable(role)) throw error;
     refuseOlderAgent(undefined, "roles", {
       what: `Cannot create a context with the role "${role}"`,
-      fix: "Upgrade all hosts first: khutulun install",
+      fix: message("Upgrade all hosts first: ", suggest("install")),
     });
   };
 }

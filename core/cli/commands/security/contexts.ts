@@ -9,6 +9,7 @@ import { formatCount } from "../../render/count.ts";
 import { type Listing, printRows } from "../../render/output.ts";
 import { parseSecretPath, storeAsSecret } from "./context_secret.ts";
 import { checkNotWidened, explainUnknownRole, type GrantFlags, grantOf } from "./context_grant.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type ContextCreateFlags = AgentFlags & GrantFlags & {
   readonly ttl: number;
@@ -149,7 +150,7 @@ export async function removeContext(
   await env.contexts.remove(name);
   env.stdout.write(
     `Removed context "${name}". Its certificate stays valid until it expires. ` +
-      `To revoke it: khutulun context revoke ${name}\n`,
+      `To revoke it: khutulun ${withScope(env, `context revoke ${name}`)}\n`,
   );
 }
 

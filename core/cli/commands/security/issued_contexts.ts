@@ -7,6 +7,7 @@ import type { CliEnvironment } from "../../environment.ts";
 import type { QueryFlags, WatchFlags } from "../../parser/flags.ts";
 import type { Listing } from "../../render/output.ts";
 import { checkName } from "./contexts.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type ContextRevokeFlags = QueryFlags & { readonly cascade?: boolean };
 
@@ -36,7 +37,7 @@ export async function revokeContext(
   env.stdout.write(
     `Revoked all contexts "${name}": ${knowing} of ${hosts.length} hosts know${rest}\n`,
   );
-  if (dependents !== undefined) return env.stdout.write(formatDependents(name, dependents));
+  if (dependents !== undefined) return env.stdout.write(formatDependents(env, name, dependents));
   // An older agent ignores the query, and revokes only the name.
   if (cascade) {
     refuseOlderAgent(undefined, "cascade", {
@@ -47,7 +48,7 @@ export async function revokeContext(
   env.stderr.write(`The agent cannot list the contexts that "${name}" issued: they stay valid\n`);
 }
 
-function formatDependents(name: string, dependents: Dependents): string {
+function formatDependents(env: CliEnvironment, name: string, dependents: Dependents): string {
   const { isRevoked, contexts, namesakes, tokens, hosts } = dependents;
   const verdict = isRevoked ? "Also revoked" : "Still valid";
   const list = (title: string, names: readonly string[]): string[] =>
@@ -56,7 +57,9 @@ function formatDependents(name: string, dependents: Dependents): string {
   return [
     ...list(`${verdict}, contexts issued through "${name}"`, contexts),
     ...list(`${verdict}, join tokens created through "${name}"`, tokens),
-    ...isLeft ? [`To revoke them too: khutulun context revoke ${name} --cascade`] : [],
+    ...isLeft
+      ? [`To revoke them too: khutulun ${withScope(env, `context revoke ${name} --cascade`)}`]
+      : [],
     ...list(
       `These names also have contexts from other issuers, which a cascade ${
         isRevoked ? "has revoked" : "revokes"
@@ -67,7 +70,7 @@ function formatDependents(name: string, dependents: Dependents): string {
     ...isRevoked
       ? [
         `${unrecorded}, and stay valid. If "${name}" was an administrator whom you do not trust, ` +
-        "also replace the CA: khutulun cluster authority rotate",
+        `also replace the CA: khutulun ${withScope(env, "cluster authority rotate")}`,
       ]
       : [],
   ].map((line) => `${line}\n`).join("");

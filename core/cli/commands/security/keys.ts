@@ -6,6 +6,7 @@ import { type Listing, printData, printRows } from "../../render/output.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { explainOldAgent, withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export async function listKeys(env: CliEnvironment, flags: QueryFlags & WatchFlags): Promise<void> {
   if (flags.watch) {
@@ -54,7 +55,7 @@ async function print(env: CliEnvironment, flags: QueryFlags, view: KeysView): Pr
     return env.stdout.write(view.keys.map(({ id }) => `${id}\n`).join(""));
   }
   const keys = view.keys.map(({ id, isPrimary }) => isPrimary ? `${id} (in use)` : id);
-  env.stdout.write(`Keys: ${keys.join(", ")}${stages[view.rotation]}\n\n`);
+  env.stdout.write(`Keys: ${keys.join(", ")}${formatRotation(env, view)}\n\n`);
   await printRows(env, flags.output, view.hosts, listing);
   if (view.revoked.length > 0) env.stdout.write("\nRevoked:\n");
   for (const { role, name, before } of view.revoked) {
@@ -63,11 +64,11 @@ async function print(env: CliEnvironment, flags: QueryFlags, view: KeysView): Pr
   }
 }
 
-const stages: Readonly<Record<KeysView["rotation"], string>> = {
-  none: "",
-  added: "; a rotation has added a key. To resume it: khutulun cluster key rotate",
-  used: "; a rotation uses a new key. To resume it: khutulun cluster key rotate",
-};
+function formatRotation(env: CliEnvironment, { rotation }: KeysView): string {
+  if (rotation === "none") return "";
+  const stage = rotation === "added" ? "has added a key" : "uses a new key";
+  return `; a rotation ${stage}. To resume it: khutulun ${withScope(env, "cluster key rotate")}`;
+}
 
 const listing: Listing<KeysView["hosts"][number]> = {
   plural: "hosts",

@@ -4,6 +4,7 @@ import { type Listing, printData, printRows } from "../../render/output.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type TokenFlags = QueryFlags & { readonly ttl: number; readonly singleUse?: boolean };
 
@@ -26,7 +27,9 @@ export async function createToken(
   // Keep the token out of the log of a script that captures stdout.
   const word = env.stdout.isTerminal ? token : "TOKEN";
   env.stderr.write(
-    `Expires at ${view.expires}, valid ${uses}. On the other host, run:\nkhutulun join ${word}\n`,
+    `Expires at ${view.expires}, valid ${uses}. On the other host, run:\nkhutulun ${
+      withScope(env, `join ${word}`, "host")
+    }\n`,
   );
 }
 

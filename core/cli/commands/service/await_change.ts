@@ -12,14 +12,20 @@ import type { SourcedRequest } from "../../client/deploy_request.ts";
 import type { RolloutFlags, ServiceFlags } from "../../parser/service_flags.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 /** Returns the command that undoes a deploy: delete for a new service, rollback for a changed one, else `undefined`. */
 export function undoCommand(
+  env: CliEnvironment,
   ref: ServiceRef,
   { generation, changed }: DeployAnswer,
 ): string | undefined {
-  if (generation === 1) return `khutulun service delete ${formatServiceRef(ref)}`;
-  return changed ? `khutulun service rollback ${formatServiceRef(ref)}` : undefined;
+  if (generation === 1) {
+    return `khutulun ${withScope(env, `service delete ${formatServiceRef(ref)}`)}`;
+  }
+  return changed
+    ? `khutulun ${withScope(env, `service rollback ${formatServiceRef(ref)}`)}`
+    : undefined;
 }
 
 /** Prints the problems of a service change, then waits for the change to complete. */
@@ -77,7 +83,7 @@ export async function awaitChange(
   env.stderr.write(formatWarnings(answer, painter(env, env.stderr)));
   const problems = [...answer.problems];
   const planned = messages.isRelease ? plannedRows(answer, flags) : undefined;
-  const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
+  const watch = `khutulun ${withScope(env, `event list ${formatServiceRef(ref)} --watch`)}`;
   const interrupted = `${messages.continues}. To follow it: ${watch}` +
     (messages.undo ? `\nTo undo it: ${messages.undo}` : "");
   const change = { ...answer, problems, planned, interrupted };
@@ -99,9 +105,11 @@ export async function awaitChange(
     const service = formatServiceRef(ref);
     env.stdout.write(
       `"${service}" is held (generation ${answer.generation})\n` +
-        `To finish the update: khutulun service deploy ${service} --continue\n` +
-        `To undo it: khutulun service rollback ${service}${
-          hasNewSecret ? " --restore-secrets" : ""
+        `To finish the update: khutulun ${
+          withScope(env, `service deploy ${service} --continue`)
+        }\n` +
+        `To undo it: khutulun ${
+          withScope(env, `service rollback ${service}${hasNewSecret ? " --restore-secrets" : ""}`)
         }\n`,
     );
   } else if (!answer.changed) env.stdout.write(`${messages.unchanged}\n${urls}`);

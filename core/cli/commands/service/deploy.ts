@@ -1,4 +1,4 @@
-import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, message, type ServiceRef, suggest } from "../../../base/mod.ts";
 import { ProblemsError, type SavedPlan, toProblems } from "../../../api/mod.ts";
 import { deployWithNote } from "../../client/release_note.ts";
 import { reportSetAsideData } from "../data/data.ts";
@@ -98,7 +98,7 @@ async function continueUpdate(
     fail("CLI_USAGE", {
       what: "Cannot use a template, inputs, a plan or update options together with --continue",
       why: "The held update continues with its own template, inputs and options",
-      fix: `Run: khutulun service deploy ${service} --continue`,
+      fix: message("Run: ", suggest(`service deploy ${service} --continue`)),
     });
   }
   rejectComposeFlags(flags, undefined);
@@ -109,7 +109,7 @@ async function continueUpdate(
   return await reportChange(env, flags, ref, answer, {
     unchanged: `No changes: "${service}" has no held update`,
     isRelease: true,
-    undo: answer.changed ? undoCommand(ref, answer) : undefined,
+    undo: answer.changed ? undoCommand(env, ref, answer) : undefined,
   });
 }
 
@@ -161,7 +161,7 @@ async function sendDeploy(
     }" is up to date (generation ${answer.generation})`,
     continues: "The deploy continues in the agent",
     isRelease: true,
-    undo: undoCommand(ref, answer),
+    undo: undoCommand(env, ref, answer),
     toLocalPaths: source?.toLocalPaths,
   }).catch((error) => {
     // The error of a rollback names the secrets itself.
@@ -211,7 +211,7 @@ export async function updateService(
   return await reportChange(env, flags, ref, answer, {
     ...request,
     isRelease: true,
-    undo: undoCommand(ref, answer),
+    undo: undoCommand(env, ref, answer),
   });
 }
 
@@ -326,7 +326,7 @@ export async function deleteService(
 async function readPlan(env: CliEnvironment, path: string, ref: ServiceRef): Promise<SavedPlan> {
   const words = {
     what: `Cannot read the plan "${path}"`,
-    fix: "Save a new plan: khutulun service plan NAME TEMPLATE --save FILE",
+    fix: message("Save a new plan: ", suggest("service plan NAME TEMPLATE --save FILE")),
   };
   const bytes = await readFile(env, path, words);
   let plan: SavedPlan;

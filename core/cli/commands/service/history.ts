@@ -82,7 +82,7 @@ export async function rollbackService(
     env.stderr.write(`Rolling back to request ${answer.request}\n`);
   }
   return await reportChange(env, flags, ref, answer, {
-    undo: undoCommand(ref, answer),
+    undo: undoCommand(env, ref, answer),
     isRelease: true,
   });
 }

@@ -1,5 +1,5 @@
 import type { JobRunView, JobView } from "../../../api/mod.ts";
-import { formatDurationMs, formatServiceRef } from "../../../base/mod.ts";
+import { formatDurationMs, formatServiceRef, message, suggest } from "../../../base/mod.ts";
 import { showRows } from "../../client/show_rows.ts";
 import { type Wait, waitAtMost, waitFor } from "../../client/wait.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
@@ -10,6 +10,7 @@ import { listScope, parseRef } from "../../parser/service_ref.ts";
 import { formatCount } from "../../render/count.ts";
 import { printData } from "../../render/output.ts";
 import { ago } from "../../render/times.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type JobListFlags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags;
 
@@ -29,8 +30,9 @@ export async function listJobs(
   const query = listScope(flags, service);
   await showRows(env, flags, (client) => client.call("jobs", { query }), {
     plural: "jobs",
-    emptyHint:
-      `To create one, set "schedule" on a node in a template: ${env.program} type show Process`,
+    emptyHint: `To create one, set "schedule" on a node in a template: ${env.program} ${
+      withScope(env, "type show Process")
+    }`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.job}`,
     columns: [
       { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },
@@ -84,14 +86,16 @@ export async function runJob(
   const name = `${serviceName} ${asked.job}`;
   const isAsked = ({ request }: JobRunView): boolean => request === asked.request;
   const interrupted = (): string =>
-    `The job keeps running. To cancel it: khutulun job cancel ${name}`;
+    `The job keeps running. To cancel it: khutulun ${withScope(env, `job cancel ${name}`)}`;
   const begun = await waitAtMost(env, flags, Math.min(startTimeoutMs, flags.timeout), {
     step: findRun(path, isAsked),
     interrupted,
   });
   if (begun === undefined) {
     env.stderr.write(
-      `${asked.job} has not started on host "${asked.host}" yet. It starts as soon as possible; see: khutulun why ${serviceName}\n`,
+      `${asked.job} has not started on host "${asked.host}" yet. It starts as soon as possible; see: khutulun ${
+        withScope(env, `why ${serviceName}`)
+      }\n`,
     );
   } else if (isTextOutput(flags)) {
     env.stdout.write(`Run ${begun.number} of ${asked.job} has started on host "${asked.host}"\n`);
@@ -105,7 +109,7 @@ export async function runJob(
     interrupted,
     unfinished: (when) => ({
       what: `${asked.job} has not finished ${when}`,
-      fix: `The job keeps running. See: khutulun job history ${name}`,
+      fix: message("The job keeps running. See: ", suggest(`job history ${name}`)),
     }),
   });
   if (isTextOutput(flags)) {
@@ -116,7 +120,9 @@ export async function runJob(
     );
   } else await printData(env, dataFormat(flags), ended);
   if (ended.result === "succeeded") return 0;
-  env.stderr.write(`See its log: khutulun service logs ${name} --run ${ended.number}\n`);
+  env.stderr.write(
+    `See its log: khutulun ${withScope(env, `service logs ${name} --run ${ended.number}`)}\n`,
+  );
   return 1;
 }
 

@@ -1,6 +1,6 @@
 import { hasPlaceOf, isLogPlace, LogDeduplicator, type LogLine } from "../../../api/mod.ts";
-import { fail, formatServiceRef } from "../../../base/mod.ts";
-import { commandLine } from "../../render/command_line.ts";
+import { fail, formatServiceRef, message, shellLine, suggest } from "../../../base/mod.ts";
+
 import { isCountAsNamespace } from "../status/inventory.ts";
 import { withReconnect } from "../../client/reconnect.ts";
 import { parseSince } from "../../parser/since.ts";
@@ -39,9 +39,10 @@ export async function showLogs(
       what: instance === undefined
         ? "Cannot use --run without the name of a job"
         : "--run and --since cannot be used together",
-      fix: `Usage: khutulun service logs ${formatServiceRef(ref)} ${
-        instance ?? "JOB"
-      } --run ${run}`,
+      fix: message(
+        "Usage: ",
+        suggest(`service logs ${formatServiceRef(ref)} ${instance ?? "JOB"} --run ${run}`),
+      ),
     });
   }
   const query = {
@@ -111,10 +112,10 @@ async function rejectCountAsNamespace(
   if (!await isCountAsNamespace(env, flags)) return;
   const words = [name, ...(instance === undefined ? [] : [instance])];
   const follow = flags.follow ? ["--follow"] : [];
-  const line = commandLine(env, flags, "service", "logs", ...words, "--lines", count, ...follow);
+  const line = shellLine(["service", "logs", ...words, "--lines", count, ...follow]);
   fail("AGENT_SERVICE_UNKNOWN", {
     what: `There is no namespace "${count}"`,
     why: "-n is short for --namespace",
-    fix: `For the last ${count} lines: ${line}`,
+    fix: message(`For the last ${count} lines: `, suggest(line, "defaultNamespace")),
   });
 }

@@ -10,6 +10,7 @@ import type { CliEnvironment } from "../../environment.ts";
 import { waitFor } from "../../client/wait.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 import { reportChange } from "./await_change.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type MoveFlags = ChangeFlags & {
   readonly to?: string;
@@ -42,7 +43,7 @@ export async function moveInstance(
   if (move === undefined) return await reportChange(env, flags, ref, answer);
   await printProblems(env, answer.problems);
   env.stderr.write(formatWarnings(answer, painter(env, env.stderr)));
-  const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
+  const watch = `khutulun ${withScope(env, `event list ${formatServiceRef(ref)} --watch`)}`;
   const continues = `The move continues in the agents. To follow it: ${watch}`;
   if (!flags.wait) {
     env.stdout.write(`${continues}\n`);

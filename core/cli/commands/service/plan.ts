@@ -14,6 +14,7 @@ import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitWrite, writePrivate } from "../../files/user_files.ts";
 import { explainRejectedSecrets, withSources } from "../../client/with_upload.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type PlanFlags = ServiceFlags & InputFlags & ComposeFlags & ImageFlags & OutputFlags & {
   readonly save?: string;
@@ -38,9 +39,9 @@ export async function planService(
         : env.files.write(flags.save, text),
     );
     env.stderr.write(
-      `Saved the plan. To deploy it: khutulun service deploy ${
-        formatServiceRef(request.ref)
-      } --plan ${flags.save}\n`,
+      `Saved the plan. To deploy it: khutulun ${
+        withScope(env, `service deploy ${formatServiceRef(request.ref)} --plan ${flags.save}`)
+      }\n`,
     );
   }
   return code;
@@ -74,7 +75,7 @@ export async function reviewCompose(
   { compose }: SourcedRequest,
 ): Promise<void> {
   if (compose === undefined) return;
-  env.stderr.write(formatDifferences(compose.notes, painter(env, env.stderr)));
+  env.stderr.write(formatDifferences(env, compose.notes, painter(env, env.stderr)));
   if (hasErrors(compose.problems)) throw new ProblemsError(compose.problems);
   await printProblems(env, compose.problems);
 }
@@ -122,7 +123,7 @@ export async function printPlan(
     const paint = painter(env, env.stdout);
     const parts = [
       hasErrors(problems) ? "" : formatPlan(plan, paint, { isWide: flags.output === "wide" }),
-      formatDifferences(compose?.notes, paint),
+      formatDifferences(env, compose?.notes, paint),
     ];
     env.stdout.write(parts.filter((part) => part !== "").join("\n"));
     if (!hasErrors(problems)) env.stderr.write(formatRootNotice(plan));

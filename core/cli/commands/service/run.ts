@@ -1,4 +1,4 @@
-import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, message, type ServiceRef, suggest } from "../../../base/mod.ts";
 import type { RunView } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { InputFlags, WatchFlags } from "../../parser/flags.ts";
@@ -12,6 +12,7 @@ import { parseRef } from "../../parser/service_ref.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type RunFlags = ChangeFlags & InputFlags & {
   readonly parallel?: number;
@@ -67,7 +68,7 @@ export async function showRuns(
     if (cancel || forget) {
       fail("CLI_USAGE", {
         what: `Cannot use ${cancel ? "--cancel" : "--forget"} without a run`,
-        fix: `Add the run: khutulun service runs ${formatServiceRef(ref)} RUN`,
+        fix: message("Add the run: ", suggest(`service runs ${formatServiceRef(ref)} RUN`)),
       });
     }
     return await showRows(env, flags, (client) => client.call("runs", { path }), runListing(env));
@@ -154,7 +155,7 @@ async function reportRun(env: CliEnvironment, flags: RunFlags, run: RunView): Pr
   const { id, name, state, ref, problem } = run;
   if (flags.output !== "table" && flags.output !== "wide") await showRun(env, flags, run);
   else if (state === "running") {
-    env.stdout.write(`The run continues in the agents. ${followHint(ref, id)}\n`);
+    env.stdout.write(`The run continues in the agents. ${followHint(env, ref, id)}\n`);
   } else if (state === "done") {
     env.stdout.write(`"${name}" of "${formatServiceRef(ref)}" is done (run ${id})\n`);
     for (const { instance, outputs = {} } of run.tasks) {
@@ -171,7 +172,7 @@ async function reportRun(env: CliEnvironment, flags: RunFlags, run: RunView): Pr
 /** Shows a run's progress until it finishes, and returns the finished run. */
 function followRun(env: CliEnvironment, flags: RunFlags, { id, ref }: RunView): Promise<RunView> {
   const path = { namespace: ref.namespace, name: ref.service, id };
-  const continues = `The run continues in the agents. ${followHint(ref, id)}`;
+  const continues = `The run continues in the agents. ${followHint(env, ref, id)}`;
   return waitFor(env, flags, {
     async step({ client, signal, markConnected }, view) {
       for await (const progress of client.stream("followRun", { path }, signal, markConnected)) {
@@ -179,7 +180,7 @@ function followRun(env: CliEnvironment, flags: RunFlags, { id, ref }: RunView): 
       }
       return await client.call("runOf", { path }, signal);
     },
-    interrupted: () => `${continues}\nTo cancel it: ${showRunCommand(ref, id)} --cancel`,
+    interrupted: () => `${continues}\nTo cancel it: ${showRunCommand(env, ref, id)} --cancel`,
     unfinished: (when) => ({
       what: `Run ${id} of service "${formatServiceRef(ref)}" has not finished ${when}`,
       fix: continues,
@@ -192,10 +193,10 @@ function formatDoneCount({ tasks }: RunView): string {
   return `${tasks.length - open}/${tasks.length}`;
 }
 
-function followHint(ref: ServiceRef, id: string): string {
-  return `To follow it: ${showRunCommand(ref, id)} --watch`;
+function followHint(env: CliEnvironment, ref: ServiceRef, id: string): string {
+  return `To follow it: ${showRunCommand(env, ref, id)} --watch`;
 }
 
-function showRunCommand(ref: ServiceRef, id: string): string {
-  return `khutulun service runs ${formatServiceRef(ref)} ${id}`;
+function showRunCommand(env: CliEnvironment, ref: ServiceRef, id: string): string {
+  return `khutulun ${withScope(env, `service runs ${formatServiceRef(ref)} ${id}`)}`;
 }

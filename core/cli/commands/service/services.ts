@@ -1,4 +1,4 @@
-import { fail, formatServiceRef, type Json } from "../../../base/mod.ts";
+import { fail, formatServiceRef, type Json, message, suggest } from "../../../base/mod.ts";
 import type { ServiceDetail, ServiceView } from "../../../api/mod.ts";
 import { connectionListing, instanceListing } from "../status/inventory.ts";
 import type { NamespaceFlags, OutputFlags } from "../../parser/flags.ts";
@@ -11,6 +11,7 @@ import { parseRef } from "../../parser/service_ref.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 type Flags = AgentFlags & NamespaceFlags & OutputFlags;
 
@@ -51,7 +52,7 @@ export async function showOutputs(
     fail("CLI_NOT_READY", {
       what: `Output "${output}" of service "${formatServiceRef(ref)}" has no value yet`,
       why: `It waits for ${waitsFor}`,
-      fix: `See its progress: khutulun service show ${formatServiceRef(ref)}`,
+      fix: message("See its progress: ", suggest(`service show ${formatServiceRef(ref)}`)),
     });
   }
   if (!Object.hasOwn(outputs, output)) {
@@ -88,7 +89,7 @@ async function printOutputs(
 export function serviceListing(env: CliEnvironment): Listing<ServiceView> {
   return {
     plural: "services",
-    emptyHint: `To deploy one: ${env.program} service deploy NAME TEMPLATE`,
+    emptyHint: `To deploy one: ${env.program} ${withScope(env, "service deploy NAME TEMPLATE")}`,
     name: (row) => formatServiceRef(row.ref),
     columns: [
       { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },

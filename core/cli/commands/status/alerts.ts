@@ -6,6 +6,7 @@ import { ago } from "../../render/times.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, explainOldAgent, withAgent } from "../../client/with_agent.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 export type AddAlertFlags = AgentFlags & OutputFlags & Omit<Receiver, "name">;
 
@@ -45,7 +46,7 @@ export async function listReceivers(
 ): Promise<void> {
   await showRows(env, flags, (client) => client.call("receivers", {}), {
     plural: "receivers",
-    emptyHint: `To add one: ${env.program} alert add NAME --mail ADDRESS`,
+    emptyHint: `To add one: ${env.program} ${withScope(env, "alert add NAME --mail ADDRESS")}`,
     name: (row) => row.name,
     columns: [
       { title: "NAME", of: (row) => row.name },

@@ -10,6 +10,7 @@ import { hangingIndent, wrapText } from "../../render/terminal/wrap.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
 import { showIsolatedCluster } from "./isolated_cluster.ts";
+import { withScope } from "../../render/suggested_commands.ts";
 
 /** Limits for the default output; `-o wide` shows everything. */
 const causesMax = 5;
@@ -88,7 +89,9 @@ function formatCauses(env: CliEnvironment, causes: readonly CauseView[], isWide:
     length === 1 ? "problem needs" : "problems need"
   } attention`;
   const more = length > shown.length
-    ? `\n… and ${length - shown.length} more: ${env.program} cluster status -o wide\n`
+    ? `\n… and ${length - shown.length} more: ${env.program} ${
+      withScope(env, "cluster status -o wide")
+    }\n`
     : "";
   return `\n${paint("bold", many)}\n${shown.map((each) => formatCause(env, each)).join("")}${more}`;
 }
@@ -141,5 +144,5 @@ async function printTruncated<Row>(
   env.stdout.write("\n");
   await printRows(env, output, shown, listing);
   const rest = rows.length - shown.length;
-  if (rest > 0) env.stdout.write(`… and ${rest} more: ${env.program} ${all}\n`);
+  if (rest > 0) env.stdout.write(`… and ${rest} more: ${env.program} ${withScope(env, all)}\n`);
 }

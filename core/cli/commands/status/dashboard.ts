@@ -1,5 +1,5 @@
 import type { Connection } from "../../../api/mod.ts";
-import { fail, refuseOlderAgent } from "../../../base/mod.ts";
+import { fail, message, refuseOlderAgent, suggest } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
 import type { CliEnvironment, DashboardOptions, SshSession } from "../../environment.ts";
 import { readLogin } from "./dashboard_login.ts";
@@ -82,7 +82,11 @@ function refuseFullAccess({ listen, behindProxy }: DashboardFlags): never {
   fail("CLI_USAGE", {
     what: "Cannot show the dashboard to other devices with a context that can make changes",
     why: "Anyone with access to such a device could change the cluster",
-    fix: `Use a read-only context: khutulun context create wall --read-only, then ${retryCommand}`,
+    fix: message(
+      "Use a read-only context: ",
+      suggest("context create wall --read-only"),
+      `, then ${retryCommand}`,
+    ),
   });
 }
 
@@ -94,8 +98,11 @@ async function checkPages(connection: Connection, host: string): Promise<void> {
   refuseOlderAgent({ name: host }, "dashboard", {
     what: `Cannot show the dashboard of host "${host}"`,
     detail: "If the agent runs from a checkout instead, its pages are not built",
-    fix:
-      "Copy this executable there, and run khutulun install with it; in a checkout, run deno task build",
+    fix: message(
+      "Copy this executable there, and run ",
+      suggest("install", "host"),
+      " with it; in a checkout, run deno task build",
+    ),
   });
 }
 

@@ -4,7 +4,7 @@ import { printRows } from "../../render/output.ts";
 import { hangingIndent } from "../../render/terminal/wrap.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
-import { fail } from "../../../base/mod.ts";
+import { fail, message, suggest } from "../../../base/mod.ts";
 
 /** Runs the agent's diagnostic checks. Exits with 1 if a check failed, for use in scripts. */
 export async function doctor(
@@ -18,7 +18,7 @@ export async function doctor(
         why: flags.report === ""
           ? "The file name is empty"
           : "The report is always plain text, so --output does not apply",
-        fix: "Run: khutulun doctor --report report.txt",
+        fix: message("Run: ", suggest("doctor --report report.txt")),
       });
     }
     await (await import("../../report/write_report.ts")).writeReport(env, flags, flags.report);

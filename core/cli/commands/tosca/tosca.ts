@@ -73,7 +73,7 @@ export async function validateTemplate(
     return code;
   }
   await printProblems(env, problems);
-  env.stdout.write(formatDifferences(compose?.notes, painter(env, env.stdout)));
+  env.stdout.write(formatDifferences(env, compose?.notes, painter(env, env.stdout)));
   if (code === 0 && value) {
     const parts = [
       formatCount(value.files, "file"),
