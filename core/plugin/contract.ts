@@ -17,8 +17,8 @@ export type ContractVersion = typeof contractVersions[number];
  *
  * `doctor`, `checkDrift` and `findContainer` are sent only if the manifest declares them under `host_checks`. Their
  * request has one item, `host`, and the result is the `data` of its answer: `{findings: [{check, status, message, fix}]}`
- * for `doctor`, `{lost: [resource]}` for `checkDrift`, and `{container: {name, pid, since, ports, cgroup}}` or `{}` for
- * `findContainer`.
+ * for `doctor`, `{lost: [resource], faults, watch, memo}` for `checkDrift`, and
+ * `{container: {name, pid, since, ports, cgroup}}` or `{}` for `findContainer`.
  */
 export type Verb =
   | "describe"
@@ -59,6 +59,7 @@ export interface Request {
    * and `types` of each instance of the plugin's node types that should run on the host.
    *
    * For `checkDrift`: `resources` lists the owned resources to check, and `output` is the probe's standard output.
+   * `owners` lists all resources of each instance that owns one of `resources`. `memo` is from the previous answer.
    *
    * For `findContainer`: `name` is the argument of `khutulun adopt`.
    *

@@ -53,10 +53,14 @@ export interface HostChecks {
   /** `programs` are looked up in the agent's `PATH` before the call. */
   readonly doctor?: { readonly programs: readonly string[] };
   /**
-   * While the host owns resources that start with `resources`, the agent runs the observing command `probe` periodically.
-   * The plugin is called only if the output or the resources have changed, so an idle host starts no plugin thread.
+   * While the host owns resources that start with one of `resources`, the agent runs the observing command `probe` periodically.
+   * The plugin is called only if the output, the resources or a result in its `DriftWatch` have changed, so an idle host starts
+   * no plugin thread.
    */
-  readonly checkDrift?: { readonly resources: string; readonly probe: readonly string[] };
+  readonly checkDrift?: {
+    readonly resources: readonly string[];
+    readonly probe?: readonly string[];
+  };
   /** Whether the plugin looks up containers that belong to no service, for `khutulun adopt`. */
   readonly findContainer?: boolean;
 }

@@ -37,6 +37,7 @@ export {
   type TimedLines,
   type Verb,
 } from "./contract.ts";
+export { type DriftFault, type DriftReport, readDriftReport } from "./drift_report.ts";
 export { appendsStep, type HostFunctionName, hostFunctionNames } from "./host_functions.ts";
 export type { CommandKind, CommandRule, HostRequirement, Manifest } from "./manifest.ts";
 export {

@@ -27,11 +27,14 @@ export function readHostChecks(value: unknown, manifest: Manifest): HostChecks {
     }),
     checkDrift: optional(map.checkDrift, "host_checks.checkDrift", (each, path) => {
       const drift = readMap(each, path, ["resources", "probe"]);
-      const probe = readTexts(drift.probe, `${path}.probe`);
-      if (classifyCommand(probe, manifest.commands) !== "observe") {
+      const probe = optional(drift.probe, `${path}.probe`, readTexts);
+      if (probe && classifyCommand(probe, manifest.commands) !== "observe") {
         throw new ShapeError(`${path}.probe`, 'must match an "observe" rule under "commands"');
       }
-      return { resources: readText(drift.resources, `${path}.resources`), probe };
+      const resources = Array.isArray(drift.resources)
+        ? readTexts(drift.resources, `${path}.resources`)
+        : [readText(drift.resources, `${path}.resources`)];
+      return { resources, probe };
     }),
   };
 }

@@ -1,6 +1,7 @@
 /**
  * The kit for plugins in AssemblyScript: messages, strict JSON, host functions and steps. See README.md.
  */
+export { Drift } from "./drift";
 export { Finding } from "./finding";
 export {
   callPlugin,

@@ -1,3 +1,4 @@
+import { Drift } from "./drift";
 import { Finding } from "./finding";
 import { Json } from "./json";
 import { parseJson } from "./json_parser";
@@ -58,6 +59,14 @@ export abstract class Plugin {
     return [];
   }
 
+  /** Like `checkDrift`, but with the whole request, and can also report and repair faults of the host. */
+  findDrift(request: Request): Drift {
+    const options = request.options;
+    return new Drift(
+      this.checkDrift(options.textsOr("resources", []), options.textOr("output", "")),
+    );
+  }
+
   /** Returns `{name, pid, since, ports, cgroup}` of a container to adopt. Needs `host_checks.findContainer` in the manifest. */
   findContainer(name: string): Json | null {
     return null;
@@ -88,11 +97,7 @@ function answer(plugin: Plugin, request: Request): Answer[] {
     for (let i = 0; i < found.length; i++) findings.push(found[i].json);
     return [new Answer("host").data(Json.object().set("findings", findings))];
   }
-  if (verb == "checkDrift") {
-    const options = request.options;
-    const lost = plugin.checkDrift(options.textsOr("resources", []), options.textOr("output", ""));
-    return [new Answer("host").data(Json.object().set("lost", Json.texts(lost)))];
-  }
+  if (verb == "checkDrift") return [new Answer("host").data(plugin.findDrift(request).json)];
   if (verb == "findContainer") {
     const container = plugin.findContainer(request.options.at("name").asText());
     const data = Json.object();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { EngineContext } from "../../core/agent/engine/engine_context.ts";
 import { DriftDetector } from "../../core/agent/engine/reconcile/drift.ts";
+import { hostFacts } from "../support/plugins/plugin_requests.ts";
 import { hostCheckPlugins } from "./host_checks.ts";
 
 /** Runs drift checks, and returns the reconcile requests and the numbers of commands and plugin calls. */
@@ -23,7 +24,9 @@ async function check(
   const context = {
     bus: { requestReconcile },
     catalog: { driftCheckers: [] },
+    options: { paths: hostFacts.paths },
     own: { ledger },
+    pathFaults: { report: () => Promise.resolve() },
     processes: { run },
   } as unknown as EngineContext;
   const plugins = await hostCheckPlugins(context, ["firewall"]);
@@ -33,7 +36,7 @@ async function check(
     return call(...args);
   };
   const detector = new DriftDetector(context, plugins);
-  for (let done = 0; done < times; done++) await detector.check();
+  for (let done = 0; done < times; done++) await detector.check(new AbortController().signal);
   return result;
 }
 
@@ -44,16 +47,16 @@ const owned = [
 ];
 const all = ["filter", "khutulun.shop.sql-0", "khutulun.shop.a/x2db-0"];
 
-Deno.test("each removed nftables table requests a reconcile of its service", async () => {
+Deno.test("a removed nftables table requests a reconcile of its service", async () => {
   assert.deepEqual((await check(owned, all)).requests, []);
   assert.deepEqual((await check(owned, all.slice(0, 2))).requests, ["shop firewall"]);
-  assert.equal((await check(owned, [])).requests.length, 2);
+  assert.deepEqual((await check(owned, [])).requests, ["shop firewall"]);
   assert.deepEqual((await check(owned, [], { exit: 1 })).requests, [], "if the probe fails");
 });
 
-Deno.test("a drift check calls the plugin only if the probe's output has changed", async () => {
-  assert.deepEqual(await check(owned, all, { times: 3 }), { requests: [], commands: 3, calls: 1 });
-  assert.equal((await check(owned, all.slice(0, 2), { times: 3 })).requests.length, 3);
+Deno.test("a drift check runs the probe in every second round, and calls the plugin only if the probe's output has changed", async () => {
+  assert.deepEqual(await check(owned, all, { times: 6 }), { requests: [], commands: 3, calls: 1 });
+  assert.equal((await check(owned, all.slice(0, 2), { times: 6 })).requests.length, 3);
 });
 
 Deno.test("a drift check runs no command and no plugin if no port has a table", async () => {

@@ -404,8 +404,9 @@ type Request struct {
 	// ignore this option. For `doctor`: `programs` maps each installed program that the manifest lists to its path.
 	// `instances` has the `name` and `types` of each instance of the plugin's node types that should run on the
 	// host. For `checkDrift`: `resources` lists the owned resources to check, and `output` is the probe's standard
-	// output. For `findContainer`: `name` is the argument of `khutulun adopt`. For a call from another plugin: any
-	// options that the caller passes.
+	// output. `owners` lists all resources of each instance that owns one of `resources`. `memo` is from the
+	// previous answer. For `findContainer`: `name` is the argument of `khutulun adopt`. For a call from another
+	// plugin: any options that the caller passes.
 	Options Object `json:"options,omitzero"`
 }
 
@@ -485,9 +486,10 @@ type TimedLines = string
 // `observe` reports the current state. `remove` deletes the items. `interact` and `logs` return the command to
 // run for `exec` and `logs`. `doctor`, `checkDrift` and `findContainer` are sent only if the manifest declares
 // them under `host_checks`. Their request has one item, `host`, and the result is the `data` of its answer:
-// `{findings: [{check, status, message, fix}]}` for `doctor`, `{lost: [resource]}` for `checkDrift`, and
-// `{container: {name, pid, since, ports, cgroup}}` or `{}` for `findContainer`. One of `describe`, `place`,
-// `reconcile`, `observe`, `remove`, `interact`, `logs`, `doctor`, `checkDrift`, `findContainer`.
+// `{findings: [{check, status, message, fix}]}` for `doctor`, `{lost: [resource], faults, watch, memo}` for
+// `checkDrift`, and `{container: {name, pid, since, ports, cgroup}}` or `{}` for `findContainer`. One of
+// `describe`, `place`, `reconcile`, `observe`, `remove`, `interact`, `logs`, `doctor`, `checkDrift`,
+// `findContainer`.
 type Verb = string
 
 // Want: The desired state of an instance. An `absent` instance is a tombstone, which is kept until its host has
