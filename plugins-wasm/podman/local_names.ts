@@ -47,6 +47,36 @@ export function withAliasSuffix(text: string, item: Item): string {
   return text.split(aliasSuffixMark).join(aliasSuffixWord) + lines;
 }
 
+/**
+ * Returns the command that restores a container's current names after a reload of its network, or an empty list.
+ *
+ * @param aliases The names that the container has had at its start.
+ */
+export function restoreNamesCommand(
+  host: Host,
+  network: string,
+  id: string,
+  aliases: string[],
+): string[] {
+  const lines = podmanLines(host, network);
+  for (let i = 0; i < lines.length; i++) {
+    const fields = lines[i].split(" ");
+    if (fields[0] != id || fields.length < 4 || !network.startsWith("khutulun.")) continue;
+    const names = fields[3].split(",");
+    let isEdited = false;
+    for (let n = 1; n < names.length; n++) {
+      isEdited = isEdited || !aliases.includes(names[n]) && !id.startsWith(names[n]);
+    }
+    if (!isEdited) continue;
+    const withheld = names.filter((name: string): bool => name.endsWith(withheldSuffix))
+      .map<string>((name: string): string => name.slice(0, -withheldSuffix.length));
+    const entry = withheld.length > 0 ? [names[0]].concat(withheld) : names;
+    const verb = withheld.length > 0 ? "withhold" : "publish";
+    return ["sh", "-ec", script, verb, runtimeRoot(host), network, entry.join(",")];
+  }
+  return [];
+}
+
 export class LocalNames {
   /** The containers whose names must change, each as `CONTAINER,NAME,…`. */
   private readonly toPublish: string[] = [];

@@ -1,14 +1,15 @@
 import {
   Answer,
   callPlugin,
+  Drift,
   Finding,
   Json,
   Plugin,
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { checkPodman } from "./doctor";
+import { findPathDrift } from "./drift/find_drift";
 import { elasticSuffix } from "./elastic_segment";
-import { lostForwardingRules } from "./forwarding";
 import { podmanName } from "./names";
 import { Network, networkPrefix } from "./podman_network";
 import { networkType } from "./network";
@@ -30,8 +31,8 @@ export class WithNetworks extends Plugin {
     return checkPodman(request);
   }
 
-  override checkDrift(resources: string[], output: string): string[] {
-    return lostForwardingRules(resources, output);
+  override findDrift(request: Request): Drift {
+    return findPathDrift(request);
   }
 
   override place(request: Request): Answer[] {

@@ -16,7 +16,12 @@ import { podmanPath } from "../_shared/podman_path";
 import { Container } from "./container";
 import { cleanupCommand, describeAddress, unitExecPrefix, userExecPrefix } from "./enter";
 import { ContainerFile, isPodInUnit, readContainerFiles } from "./container_file";
-import { Forwarding, forwardingPrefix, hasForwardingRules } from "./forwarding";
+import {
+  Forwarding,
+  forwardingPrefix,
+  hasForwardingRules,
+  removeForwardingRules,
+} from "./forwarding";
 import { ContainerRun } from "./container_run";
 import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
@@ -284,6 +289,7 @@ class Podman extends Plugin {
       }
       removeAll(item, item.owned, steps, pulled);
       removeLoopbackRules(item, steps);
+      removeForwardingRules(item, files[i].text, steps);
       answers.push(new Answer(item.id).phase("absent").owned([]));
     }
     return answers;
@@ -566,10 +572,11 @@ function answerOf(item: Item, form: ContainerFile, found: Json): Answer {
     each != runningMarker && !each.startsWith(forwardingPrefix) && !isLoopbackRule(each)
   ).concat(item.owned.filter((each: string) => isLoopbackRule(each)));
   // Jobs are not marked as running, so that their image is checked before each run.
-  if (phase == "ready" && !isJob(item)) {
-    current.push(runningMarker);
-    if (hasForwardingRules(form.text)) current.push(forwardingPrefix + podmanName(item.name));
-  }
+  const isRunning = phase == "ready" && !isJob(item);
+  if (isRunning) current.push(runningMarker);
+  // A repair adds the rules before the unit has them.
+  const rules = forwardingPrefix + podmanName(item.name);
+  if (hasForwardingRules(form.text) ? isRunning : item.owns(rules)) current.push(rules);
   return answer.owned(current);
 }
 

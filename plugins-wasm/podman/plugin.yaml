@@ -273,6 +273,39 @@ commands:
       "/khutulun\\..+/",
       "**",
     ]
+  - observe: [iptables, -w, -t, nat, -S]
+  - observe: [nft, --handle, "/list (table inet netavark|chain inet netavark POSTROUTING)/"]
+  - observe: [podman, network, ls, --format, "*"]
+  - observe: [
+      grep,
+      -RlsE,
+      "*",
+      "--include=*.conf",
+      /etc/sysctl.conf,
+      /etc/sysctl.d,
+      /run/sysctl.d,
+      /usr/local/lib/sysctl.d,
+      /usr/lib/sysctl.d,
+      /etc/ufw/sysctl.conf,
+    ]
+  - change: [nft, delete, chain, inet, netavark, '/nv_\w+/']
+  - change: [
+      sh,
+      -c,
+      'ports() { for index in $(nsenter --target "${1#*:}" --net ip -oneline link show type veth 2> /dev/null | grep -o "@if[0-9]*" | cut -c 4-); do port=$(grep -lsx "$index" /sys/class/net/*/ifindex); echo "${port%/*}"; done; }; ids= hairpins=; for each; do ids="$ids ${each%:*}"; for port in $(ports "$each"); do ! grep -qs 1 "$port/brport/hairpin_mode" || hairpins="$hairpins $each"; done; done; podman network reload $ids > /dev/null; status=$?; for each in $hairpins; do for port in $(ports "$each"); do ip link set dev "${port##*/}" type bridge_slave hairpin on; done; done; exit $status',
+      reload,
+      '/[\da-f]+:\d+/',
+      "**",
+    ]
+  - change: [
+      sh,
+      -ec,
+      'pid=$(cat "$1"); grep -q aardvark "/proc/$pid/comm"; kill -HUP "$pid"; touch -c "$1"',
+      reload-dns,
+      /run/containers/networks/aardvark-dns/aardvark.pid,
+    ]
+  - change: [rm, -f, '/\/run\/user\/\d+\/containers\/networks\/aardvark-dns\/aardvark\.pid/']
+  - change: [rm, -f, /run/containers/networks/aardvark-dns/aardvark.pid]
   - observe: [cat, "/\\/etc\\/sub[ug]id/"]
   - observe: [df, --block-size=1, --output=avail, "*"]
   - observe: [systemctl, is-active, firewalld, netavark-firewalld-reload]
@@ -294,6 +327,16 @@ reads:
   - "{data}/khutulun.images"
   - /run/containers/networks/aardvark-dns/*
   - /run/user/*/containers/networks/aardvark-dns/*
+  - /run/containers/networks
+  - /run/containers/networks/aardvark-dns
+  - /run/user/*/containers/networks/aardvark-dns
+  - /run/containers/networks/firewall/firewall-driver
+  - /run/containers/storage/*-containers/*/userdata/resolv.conf
+  - /etc/resolv.conf
+  - /run/systemd/resolve/resolv.conf
+  - /run/NetworkManager/no-stub-resolv.conf
+  - /proc/*/comm
+  - /proc/sys/net/ipv4/ip_forward
   - /run/*.withheld
   - /run/user/*/*.withheld
   - /usr/local/lib/systemd/system-generators
@@ -314,7 +357,7 @@ sees: service
 limits: { deadline: 60 s, memory: 128 MiB }
 host_checks:
   doctor: { programs: [newuidmap, ip] }
-  checkDrift: { resources: "rule:iptables:", probe: [iptables, -w, -S] }
+  checkDrift: { resources: ["other:container:ran", "rule:iptables:"] }
   requirements:
     podman: { programs: [podman], version: "4.3", apt: podman, dnf: podman }
     rootless_builds:

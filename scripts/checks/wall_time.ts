@@ -141,6 +141,12 @@ export const wallTimeUses: readonly WallTimeUse[] = [
   },
   {
     why:
+      "Compares the times of local files to find outdated name servers. A clock jump can cause one needless reload of " +
+      "podman's DNS server, or hide a report",
+    files: ["plugins-wasm/podman/drift/dns_server.ts", "plugins-wasm/podman/drift/name_servers.ts"],
+  },
+  {
+    why:
       "Jobs are scheduled by their host's clock, and the journal timestamps each run. A clock jump " +
       "may add or skip a run, as with systemd timers",
     files: [

@@ -1,5 +1,5 @@
 /** A model of podman's images, volumes and networks, driven by its argument vectors. */
-import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
+import type { FakeCommand, FakeMachine, MemoryDisk } from "../../../core/sim/mod.ts";
 import { overlaps } from "../../../core/plan/mod.ts";
 
 export class FakePodman {
@@ -50,6 +50,8 @@ export class FakePodman {
   readonly exportedLayers: string[] = [];
   /** The content of the builds that have begun, by lock and tag. */
   readonly #building = new Map<string, string>();
+  /** The lines of `iptables -S`, if the host has iptables. */
+  filterRules?: string[];
   version: string;
   /** Every command line that was run. */
   readonly lines: string[] = [];
@@ -64,11 +66,19 @@ export class FakePodman {
       this.timesOut?.test(argv.join(" "))
         ? { exit: undefined, failure: "timeout" }
         : this.run(argv, ...rest);
-    return { podman, flock: this.#locked, sh: this.#script };
+    const iptables: FakeCommand = () =>
+      this.filterRules
+        ? { stdout: this.filterRules.join("\n") }
+        : { exit: undefined, failure: "not-found" };
+    return { podman, flock: this.#locked, sh: this.#script, iptables };
   }
 
   /** sh -ec SCRIPT load FORMAT DIRECTORY NAME, or sh -ec SCRIPT export DIRECTORY ID */
-  readonly #script: FakeCommand = ([, , , verb, ...words], machine, command) => {
+  readonly #script: FakeCommand = ([, , script, verb, ...words], machine, command) => {
+    if (this.filterRules && script.includes("iptables-restore")) {
+      this.filterRules = [...this.filterRules.filter((it) => !it.includes(`"${verb} `)), ...words];
+      return {};
+    }
     if (verb === "stage-image") {
       const [kind, source, tag, name, , ...options] = words;
       const setting = this.refused.get(this.registry.get(source) ?? source);
@@ -157,7 +167,7 @@ export class FakePodman {
     return { ...(lines.length < names.length && noContainer), stdout: lines.join("") };
   }
 
-  readonly run: FakeCommand = (argv) => {
+  readonly run: FakeCommand = (argv, machine) => {
     this.lines.push(argv.join(" "));
     const name = argv.at(-1)!;
     const there = (names: Set<string>) => ({ exit: names.has(name) ? 0 : 1 });
@@ -199,6 +209,7 @@ export class FakePodman {
       case "container exists":
         return { exit: this.containers.has(name) ? 0 : 1 };
       case "container inspect":
+        if (argv[4]?.includes('"runs"')) return describeRunning(argv.slice(5), machine);
         if (argv[4]?.includes(".State.Health")) return this.#describeHealth(argv.slice(5));
         return {
           ...(!this.containers.has(name) && noContainer),
@@ -216,6 +227,8 @@ export class FakePodman {
       }
       case "update --help":
         return { stdout: this.version.startsWith("5.") ? "--restart string\n" : "" };
+      case "network ls":
+        return { stdout: [...this.networks].map((it) => `${it} bridge false true\n`).join("") };
       case "network exists":
         return there(this.networks);
       case "network create":
@@ -303,6 +316,16 @@ export class FakePodman {
     this.#subnets.set(name, subnet);
     return {};
   }
+}
+
+/** Describes the containers for the drift check, without their interfaces. `FakeNetavark` has those. */
+function describeRunning(names: readonly string[], machine: FakeMachine): ReturnType<FakeCommand> {
+  const lines = machine.running().flatMap(({ pid, unit }) =>
+    names.filter((name) => unit === `${name}.service`).map((name) =>
+      `${JSON.stringify({ name, id: idOf(name), runs: true, pid, mode: "bridge" })}\n`
+    )
+  );
+  return { ...(lines.length < names.length && noContainer), stdout: lines.join("") };
 }
 
 function layerIdOf(layer: string): string {
