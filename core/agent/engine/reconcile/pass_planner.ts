@@ -7,6 +7,7 @@ import { runningPhases } from "../../services/state/current_status.ts";
 import type { HostPlanner } from "../host_plan/host_planner.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { blockedStarts } from "./blocked_starts.ts";
+import { firewallRepairs, onlyRepaired } from "./firewall_repairs.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 import { holdForPredecessors } from "./predecessors.ts";
@@ -99,9 +100,10 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   const isReady = (id: string) => pass.isReady(id);
   const changed = [...itemsChanged(planned.plan.steps, planned.items)];
   const onHold = new Set(changed.filter((id) => keepsOldVersion(pass, id)));
-  const changing = new Set(
-    changed.filter((id) => isReady(id) && !entersFirstPod(pass, id) || onHold.has(id)),
-  );
+  const repairs = firewallRepairs(planned.plan.steps, planned.items);
+  const repaired = onlyRepaired(planned.plan.steps, repairs);
+  const takesTurn = (id: string) => isReady(id) && !entersFirstPod(pass, id) && !repaired.has(id);
+  const changing = new Set(changed.filter((id) => takesTurn(id) || onHold.has(id)));
   const forTurn = new Map([
     ...[...pass.networkWaits].filter(([id]) => changing.has(id)),
     ...await pass.rollingUpdate.waitingForTurn(changing, isReady, pass.signal),
@@ -121,7 +123,9 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   if (waiting.size === 0) return planned;
   pass.hold(waiting, planned.items);
   for (const [id, why] of waiting) pass.records.of(id).outdated = why;
-  return await planUnheld(pass, snapshot);
+  const rest = await planUnheld(pass, snapshot);
+  const steps = [...repairs.filter(({ item }) => waiting.has(item)), ...rest.plan.steps];
+  return { ...rest, plan: { ...rest.plan, steps } };
 }
 
 /** Whether a container moves into a pod for the first time. It gets no turn, because the new pod is unhealthy without the container. */

@@ -1,17 +1,23 @@
-/** Distinguishes the repair of a file that was changed outside Khutulun from the agent's own changes. */
+/** Distinguishes the repair of a file or a firewall rule that was changed outside Khutulun from the agent's own changes. */
 import { sameJson } from "../../../base/mod.ts";
 import { type HostPlan, type Step, stepText } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
+import { firewallRepairs } from "./firewall_repairs.ts";
 import type { PassState } from "./pass_state.ts";
 
 /**
  * Records a "repaired" event for each ready item whose input is unchanged, and whose files have changed since the last plan. The input can change
- * without a new generation, for example with the address of a server.
+ * without a new generation, for example with the address of a server. A restored firewall rule gets the event too.
  */
 export async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
   if (pass.subject.previousStatus?.acted !== pass.generation) return;
   const expected = new Set([...itemsRendered(plan.steps, pass.items), ...pass.portsToOpen()]);
+  for (const step of firewallRepairs(plan.steps, pass.items)) {
+    const { item } = step;
+    if (expected.has(item) || pass.previous(item)?.phase !== "ready") continue;
+    await pass.record({ item, type: "repaired", data: { why: stepText(step) } });
+  }
   for (const { item, do: effect } of plan.steps) {
     const record = pass.records.of(item);
     if (!("write" in effect) || record.isRewritten || record.observation?.phase !== "ready") {

@@ -24,6 +24,8 @@ async function isDrift(file) {
     steps: [{
       item: "db-0",
       why: "write the unit",
+      needs: [],
+      owns: [],
       do: { write: { path: "/unit", mode: "0644" } },
     }],
   });
