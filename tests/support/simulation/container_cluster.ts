@@ -106,7 +106,7 @@ export class ContainerCluster {
       name: "web",
       index,
       count: replicas,
-      types: [type("Container")],
+      types: [type("Container"), type("Workload")],
       properties,
       artifacts,
     }));

@@ -10,7 +10,7 @@ import { isPartOf, isUnknown, type ItemRecord, reasonOf } from "./item_records.t
 import { isServing } from "./observations.ts";
 import { InterimStatus } from "./interim_status.ts";
 import { planRollingUpdate, planRound, startedBy } from "./pass_planner.ts";
-import { reportPass } from "./pass_report.ts";
+import { forgetLostResources, reportPass } from "./pass_report.ts";
 import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
 import { markBusy, releaseRemoved, runPlan, settlePlan } from "./plan_run.ts";
@@ -136,6 +136,7 @@ async function observeExisting(pass: PassState): Promise<void> {
     want === "running" && (owned.length > 0 || reported.has(id))
   );
   await pass.observe(existing.map(({ id }) => id));
+  await forgetLostResources(pass);
   const idle = waitingForStopped(pass.items, pass.subject.snapshot.instances);
   await Promise.all(existing.map(async ({ id, kind, owned, properties }) => {
     const { observation } = pass.records.of(id);

@@ -1,5 +1,5 @@
 import { type Problem, toProblem } from "../../../base/mod.ts";
-import { servesSites, type Step } from "../../../plan/mod.ts";
+import { isWorkload, servesSites, type Step } from "../../../plan/mod.ts";
 import type { ObservedSpec } from "../../../store/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
@@ -174,6 +174,25 @@ async function updateLedger(pass: PassState): Promise<Problem | undefined> {
     await ledger.set(ref, owned);
   } catch (error) {
     return toProblem(error, "update this host's record of the service's resources");
+  }
+}
+
+/**
+ * Removes from the ledger the resources that a program has lost by its exit, such as the mark that its image is present. The plugin
+ * then checks them before the next start. `updateLedger` cannot do so, because it skips the items with a problem.
+ */
+export async function forgetLostResources({ context, items, records, subject }: PassState) {
+  const lost = items.flatMap(({ item }) => {
+    const { listed = [], owned, phase = "" } = records.of(item.id).observation ?? {};
+    if (!isWorkload(item) || !owned || !["failed", "starting", "stopped"].includes(phase)) {
+      return [];
+    }
+    const resources = listed.filter((each) => !owned.includes(each));
+    return resources.length > 0 ? [{ item: item.id, resources }] : [];
+  });
+  // On a full disk, the pass must go on. `updateLedger` reports the error.
+  if (lost.length > 0) {
+    await context.own.ledger.removeResources(subject.state.ref, lost).catch(() => {});
   }
 }
 
