@@ -76,7 +76,8 @@ export class Isolation {
 
   /** Returns the options for the step that creates the network, and records them in that step. */
   optionsFor(creation: Step): string[] {
-    if (!this.isWanted || !this.isRootless) return [];
+    // Netavark 2 isolates a network without the option, even from the published ports of other networks, and even after an upgrade.
+    if (!this.isWanted || !this.isRootless) return ["--opt=isolate=false"];
     creation.owning(optionMarker);
     return ["--opt=isolate=true"];
   }

@@ -139,10 +139,9 @@ commands:
   - change: [sh, "/\\/.+\\.volumes\\.sh/", "/keep|move/"]
   - change: [podman, pod, rm, "/[^-].*/"]
   - observe: [podman, network, exists, "/[^-].*/"]
-  - change: [podman, network, create, "/[^-].*/"]
-  - change: [podman, network, create, "/--(internal|subnet=.+|opt=isolate=true)/", "/[^-].*/"]
-  - change: [podman, network, create, --opt=isolate=true, "/--(internal|subnet=.+)/", "/[^-].*/"]
-  - change: [podman, network, create, --opt=isolate=true, --internal, "/--subnet=.+/", "/[^-].*/"]
+  - change: [podman, network, create, &isolate "/--opt=isolate=(true|false)/", "/[^-].*/"]
+  - change: [podman, network, create, *isolate, "/--(internal|subnet=.+)/", "/[^-].*/"]
+  - change: [podman, network, create, *isolate, --internal, "/--subnet=.+/", "/[^-].*/"]
   - observe: [nft, list, table, inet, "*"]
   - change: [
       sh,
@@ -170,11 +169,11 @@ commands:
       unload,
       '/khutulun\.[\w.-]+\.loopback/',
     ]
-  - change: [podman, network, create, --internal, "/--subnet=.+/", "/[^-].*/"]
   - change: [
       podman,
       network,
       create,
+      *isolate,
       --disable-dns,
       "/--interface-name=.+/",
       "/--opt=mtu=\\d+/",
@@ -187,6 +186,7 @@ commands:
       podman,
       network,
       create,
+      *isolate,
       --internal,
       --disable-dns,
       "/--interface-name=.+/",
@@ -200,6 +200,7 @@ commands:
       podman,
       network,
       create,
+      *isolate,
       "/--opt=mtu=\\d+/",
       "/--subnet=.+/",
       "/--ip-range=.+/",
@@ -210,6 +211,7 @@ commands:
       podman,
       network,
       create,
+      *isolate,
       --internal,
       "/--opt=mtu=\\d+/",
       "/--subnet=.+/",

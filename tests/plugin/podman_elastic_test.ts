@@ -57,7 +57,7 @@ for (const version of ["4.3.1", "5.4.2"]) {
       await host.apply("podman", "reconcile", [back(), container]);
       assert.equal(
         podman.lines.find((line) => line.startsWith("podman network create")),
-        `podman network create --opt=mtu=1430 --subnet=${subnet} --ip-range=10.48.32.192/26 ` +
+        `podman network create --opt=isolate=false --opt=mtu=1430 --subnet=${subnet} --ip-range=10.48.32.192/26 ` +
           `--gateway=10.48.32.1 ${name}.elastic`,
       );
       const [text] = Object.values(texts()).filter((each) => each.includes("db-0 of shop"));
@@ -89,7 +89,7 @@ for (const version of ["4.3.1", "5.4.2"]) {
 Deno.test("an elastic network replaces a plain network, which is removed after its last container has left", async () => {
   await withPodman({}, async (host, podman) => {
     await host.apply("podman", "reconcile", [back({}, {})]);
-    assert(podman.lines.includes(`podman network create ${name}`));
+    assert(podman.lines.includes(`podman network create --opt=isolate=false ${name}`));
     podman.networksInUse.add(name);
     await host.apply("podman", "reconcile", [back()]);
     assert.deepEqual([...podman.networks], [name, `${name}.elastic`]);

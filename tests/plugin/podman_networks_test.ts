@@ -41,7 +41,7 @@ for (
       const { steps } = await host.apply("podman", "reconcile", items);
       assert.deepEqual(
         podman.lines.filter((line) => line.startsWith("podman network create")),
-        [`podman network create --internal --subnet=10.78.0.0/24 ${name}`],
+        [`podman network create --opt=isolate=false --internal --subnet=10.78.0.0/24 ${name}`],
       );
       assert.equal(keys(steps).at(-1), `make network ${name}`);
       const text = host.machine.disk.texts()[path];
