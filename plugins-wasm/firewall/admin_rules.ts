@@ -1,6 +1,6 @@
 import { Answer } from "../../plugin-pdk/assemblyscript/mod";
 import { noPacketFilter } from "../_shared/packet_filter";
-import { probe } from "../_shared/probe";
+import { includesAny, noSuchPath, probe } from "../_shared/probe";
 import { Port } from "./port";
 
 /**
@@ -13,7 +13,7 @@ const redirected = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Pod"];
 const unrelatedMatches = ["ct ", 'iif "lo"', 'iifname "lo"', "icmp", "igmp", " sport "];
 
 /**
- * The administrator's nftables input and forward chains with a drop policy. Such a chain drops packets even if another table
+ * The administrator's nftables input and forward chains that deny by default. Such a chain drops packets even if another table
  * accepts them. The plugin never changes these chains, and only reports missing rules.
  */
 export class AdminRules {
@@ -27,7 +27,7 @@ export class AdminRules {
   /** Whether iptables drops forwarded traffic by default, as it does beside Docker. */
   iptablesDrops: bool = false;
 
-  /** Reads the chains that have a drop policy. */
+  /** Reads the chains that have a drop policy, or a rule that denies everything. */
   load(): void {
     const lines = probe(["nft", "list", "chains"], noPacketFilter).stdout.split("\n");
     let table = "";
@@ -36,18 +36,21 @@ export class AdminRules {
       const words = lines[i].trim().split(" ");
       if (words[0] == "table" && words.length > 2) table = `${words[1]} ${words[2]}`;
       if (words[0] == "chain" && words.length > 1) chain = words[1];
-      if (!lines[i].includes("policy drop")) continue;
+      const isDropping = lines[i].includes("policy drop");
+      const isOurs = table.includes(" khutulun") || table == "inet netavark";
+      if (isOurs || !includesAny(lines[i], [" hook input ", " hook forward "])) continue;
+      const listing = probe(["nft", "list", "table"].concat(table.split(" ")), noSuchPath).stdout;
+      if (!isDropping && !rulesOf(listing, chain).some((each: string) => deniesAll(each))) continue;
       if (chain == "FORWARD") this.iptablesDrops = true;
-      const argv = ["nft", "list", "table"].concat(table.split(" "));
       // The podman plugin adds its own rules to the chain FORWARD of iptables.
       const isForward = lines[i].includes(" hook forward ") && chain != "FORWARD" &&
         !table.startsWith("ip6 ") && !table.startsWith("bridge ");
-      if (isForward && !mayForward(probe(argv).stdout, chain)) {
+      if (isForward && !mayForward(listing, chain)) {
         this.closedForwarding.push(`${table} ${chain}`);
       }
       if (!lines[i].includes(" hook input ")) continue;
       this.chains.push(`${table} ${chain}`);
-      this.rules.push(probe(argv).stdout.split("\n"));
+      this.rules.push(listing.split("\n"));
     }
   }
 
@@ -126,8 +129,7 @@ export function isRedirected(port: Port): bool {
 
 /** Whether any rule of a chain in a table's listing might accept a new connection to a container. */
 function mayForward(listing: string, chain: string): bool {
-  const start = listing.indexOf(`chain ${chain} {`);
-  const rules = listing.substring(start, listing.indexOf("\n\t}", start)).split("\n");
+  const rules = rulesOf(listing, chain);
   for (let i = 0; i < rules.length; i++) {
     const rule = rules[i];
     if (rule.includes("jump ") || rule.includes("goto ")) return true;
@@ -136,4 +138,17 @@ function mayForward(listing: string, chain: string): bool {
     if (rule.includes("accept") && !isForOthers) return true;
   }
   return false;
+}
+
+function rulesOf(listing: string, chain: string): string[] {
+  const start = listing.indexOf(`chain ${chain} {`);
+  return listing.substring(start, listing.indexOf("\n\t}", start)).split("\n").slice(1)
+    .filter((each: string) => !each.includes(" hook "));
+}
+
+/** Whether a rule such as `counter packets 0 bytes 0 reject with icmpx admin-prohibited` has no condition. */
+function deniesAll(rule: string): bool {
+  const words = rule.trim().split(" ");
+  const verdict = words[words[0] == "counter" && words.length > 5 ? 5 : 0];
+  return verdict == "drop" || verdict == "reject";
 }

@@ -448,6 +448,19 @@ Deno.test("the missing nftables rule is reported if the administrator's rules dr
       port(["all"], { relations }),
     ]);
     assert.match(fix!, /: nft insert rule inet filter forward ct status dnat accept$/);
+
+    const phaseWith = async (hook: string, last: string) => {
+      rules = rulesWith(last).replace("policy drop", "policy accept").replaceAll("input", hook)
+        .replace('iif "lo" accept', "");
+      const parts = hook === "forward" ? { relations } : {};
+      return (await host.call("tcp", "reconcile", [port(["all"], parts)])).items[0].phase;
+    };
+    for (const hook of ["input", "forward"]) {
+      for (const last of ["drop", "counter packets 0 bytes 0 reject with icmpx no-route"]) {
+        assert.equal(await phaseWith(hook, last), "degraded", `${hook} ${last}`);
+      }
+      assert.equal(await phaseWith(hook, "ip saddr 192.0.2.1 drop"), "ready");
+    }
   }, { commands: { nft } });
 });
 
