@@ -59,7 +59,8 @@ function describe(own: string, group: readonly FailedCheck[]): Message {
       return {
         title: `Programs on host "${own}" cannot reach their servers on host "${other}"`,
         why: `A connection to ${ports} ${result}`,
-        fix: `${fix}, and that the "open_to" of the port admits the client`,
+        fix: `${fix}, and that the "open_to" of the port admits the client. ` +
+          'Khutulun opens a port in firewalld or ufw only if the port has "open_to", such as [connections]',
       };
     case "dns":
       return {
