@@ -10,6 +10,7 @@ const markRestricted = "touch /mnt/lab/soak/restricted";
 
 export function createCluster(executable: string, storage: Storage): string[] {
   return [
+    "lab> kill h5",
     ...onAllHosts(`/mnt/lab/examples/soak/prepare_host /mnt/lab/${executable}`),
     "h4# /mnt/lab/examples/soak/prepare_host",
     ...storage.setup,

@@ -1,8 +1,18 @@
 /**
  * Generates the soak test as a lab scenario. The hosts h1 to h3 are the cluster, and h4 runs the clients and the checks
- * (`tests/lab/templates/soak/checks/soak.py`). A run with fewer operations is a prefix of a longer run with the same seed.
+ * (`tests/lab/templates/soak/checks/soak.py`). h5 runs only as a clone of another host. A run with fewer operations is a prefix of a
+ * longer run with the same seed.
  */
 import { SeededRandom } from "../../core/sim/mod.ts";
+import { type ChangeKind, Changes, isChangeAt } from "./changes/schedule.ts";
+import {
+  awaitBackground,
+  completion,
+  inBackground,
+  judged,
+  retry,
+  succeeding,
+} from "./commands.ts";
 import { drawFault } from "./faults.ts";
 import { hosts, type Operation, Operations, serviceOf, sites } from "./operations.ts";
 import { type Storage, storages } from "./storages.ts";
@@ -19,6 +29,8 @@ export interface SoakOptions {
   /** Continues after a broken invariant, and fails at the end. */
   readonly keepGoing?: boolean;
   readonly storage?: Storage;
+  /** Makes every operation a change by an administrator, of these kinds in turn. An empty list selects all kinds. */
+  readonly onlyChanges?: readonly ChangeKind[];
 }
 
 /** Only limits the time before the lab reports a hang. */
@@ -32,7 +44,8 @@ export function firstRelease(
 }
 
 export function generateSoak(
-  { seed, operations: count, release, keepGoing, storage = storages.bindfs }: SoakOptions,
+  { seed, operations: count, release, keepGoing, storage = storages.bindfs, onlyChanges }:
+    SoakOptions,
 ): string {
   const random = new SeededRandom(seed).stream("soak");
   const operations = new Operations(random, release === undefined);
@@ -42,15 +55,17 @@ export function generateSoak(
     firstDeploy(random, operations, { isReleased: first !== undefined, upgrades }),
     ...upgrades ? upgrade(random, operations) : [],
   ];
+  const changes = new Changes(random, operations, { seed, storage, kinds: onlyChanges });
   while (steps.length <= count) {
-    steps.push(
-      drawStep(random, operations, storage, release ? undefined : longOperationAt(steps.length)),
-    );
+    const number = steps.length;
+    if (release) steps.push(drawStep(random, operations, storage));
+    else if (onlyChanges || isChangeAt(number)) steps.push(changes.next(number));
+    else steps.push(drawStep(random, operations, storage, longOperationAt(number)));
   }
   return [
     `# Soak test with seed ${seed} and ${count} operations.`,
     "areas: cluster compose data sites status updates",
-    "hosts: 4",
+    "hosts: 5",
     "debian: 13",
     "kernel: vxlan",
     `takes: ${count * secondsPerOperation}s`,
@@ -158,16 +173,6 @@ function twoAtOnce(random: SeededRandom, operations: Operations): Step {
   };
 }
 
-/** The cluster must recover without a repeated command, unless the operation has further commands. */
-function retry(operation: Operation): string[] {
-  const recover = "soak recover --fault";
-  if (operation.retry === undefined) return [recover];
-  const repeated = succeeding([operation.retry]);
-  return operation.after
-    ? [...repeated, ...succeeding(operation.after), recover, ...checkOf(operation)]
-    : [recover, ...repeated, ...checkOf(operation), "soak recover"];
-}
-
 function purge(option: string): string[] {
   return [
     "h4# systemctl stop client # The final purge",
@@ -178,27 +183,4 @@ function purge(option: string): string[] {
     ...onAllHosts("soak leftovers"),
     "h4# soak verdict",
   ];
-}
-
-/** The command holds a lock, which a power cut releases too. */
-function inBackground(command: string): string {
-  return `exec 9> /run/soak; flock 9; (${command} > /run/output 2>&1 &)`;
-}
-
-const awaitBackground = "flock /run/soak cat /run/output || true";
-
-function judged({ command, fails }: Operation): string {
-  return `soak ${fails ? "fails" : "succeeds"} ${command}`;
-}
-
-function completion(operation: Operation): string[] {
-  return [...succeeding(operation.after), ...checkOf(operation)];
-}
-
-function checkOf({ check }: Operation): string[] {
-  return check === undefined ? [] : [check];
-}
-
-function succeeding(commands: readonly string[] = []): string[] {
-  return commands.map((command) => `soak succeeds ${command}`);
 }

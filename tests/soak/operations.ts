@@ -56,6 +56,12 @@ export class Operations {
     );
   }
 
+  /** Returns a random operation during which the service must keep serving. */
+  nextWithoutDowntime(site: Site): Operation {
+    const kinds = [this.release, this.#badRelease, this.#rollback, this.#scale, this.#secret];
+    return this.random.pick([this.release, ...kinds]).call(this, site);
+  }
+
   deployCommand(site: Site, changes: Partial<Version> = {}): string {
     const { release, build, token, admitsClient } = { ...this.#versions.get(site)!, ...changes };
     const inputs = site === "api" ? "" : ` -i BUILD=${build} -i WEB_TOKEN=${token}`;

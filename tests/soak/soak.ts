@@ -1,14 +1,16 @@
 /** Entry point of `deno task soak`, which plays a generated scenario with the lab's runner. */
-import { readArguments } from "../../scripts/lib/read_arguments.ts";
+import { exitWithUsageError, readArguments } from "../../scripts/lib/read_arguments.ts";
 import { releasedCommits, releaseName } from "../lab/released.ts";
 import { printIndented } from "../lab/report.ts";
 import { runScenarios } from "../lab/run.ts";
 import { parseTranscript } from "../lab/transcript.ts";
+import { type ChangeKind, changeKinds } from "./changes/schedule.ts";
 import { firstRelease, generateSoak } from "./generate.ts";
 import { storages } from "./storages.ts";
 
+const task = "deno task soak";
 const { values } = readArguments({
-  task: "deno task soak",
+  task,
   about: "Runs random operations and faults on a cluster of three lab hosts, as root.",
   options: {
     seed: { value: "S", range: [0, 2 ** 32], about: "selects the sequence (default: 1)" },
@@ -24,6 +26,11 @@ const { values } = readArguments({
       oneOf: Object.keys(storages),
       about: "the state's file system (default: bindfs)",
     },
+    changes: {
+      value: "all|KIND,…",
+      conflictsWith: ["release"],
+      about: `runs only changes by an administrator. The kinds are ${changeKinds.join(", ")}`,
+    },
     "keep-going": { about: "continues after a broken invariant, and lists all of them at the end" },
     keep: { about: "leaves the hosts running, and prints how to enter them" },
     verbose: { about: "prints each command and its output" },
@@ -36,6 +43,7 @@ const options = {
   release,
   keepGoing,
   storage: storages[values.storage ?? "bindfs"],
+  onlyChanges: values.changes === "all" ? [] : values.changes?.split(",").map(parseKind),
 };
 const transcript = parseTranscript(generateSoak(options));
 
@@ -65,3 +73,8 @@ console.log(
   }: ${started.number} operations in ${seconds.toFixed()} s`,
 );
 Deno.exitCode = hasPassed ? 0 : 1;
+
+function parseKind(name: string): ChangeKind {
+  return changeKinds.find((each) => each === name) ??
+    exitWithUsageError({ task }, `"${name}" is not a kind of change`);
+}

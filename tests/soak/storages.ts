@@ -7,6 +7,8 @@ export interface Storage {
   /** The unit with the process that serves a host's mount. */
   readonly unit: string;
   readonly afterFault: readonly string[];
+  /** The hosts store the state themselves, so a host that is cut off stops its instances, and a reinstalled host loses a brick. */
+  readonly isOnHosts: boolean;
 }
 
 /** The same packages as in other scenarios, which have cached their layer. */
@@ -19,6 +21,7 @@ export const storages: Readonly<Record<string, Storage>> = {
     setup: hosts.map((host) => `${host}# /mnt/lab/examples/soak/mount_bindfs`),
     unit: "store",
     afterFault: [],
+    isOnHosts: false,
   },
   glusterfs: {
     packages:
@@ -32,5 +35,6 @@ export const storages: Readonly<Record<string, Storage>> = {
     afterFault: [
       "h1 within 120s# gluster volume heal state info > ~/heals; grep -cx 'Number of entries: 0' ~/heals | grep -qx 3 || { cat ~/heals; ! sleep 3; }",
     ],
+    isOnHosts: true,
   },
 };

@@ -10,6 +10,7 @@ from records import append, folder, hosts, services, shops, violation
 
 floating_address = "192.0.2.10"
 requests_max = 1_000_000
+cannot_connect = "error: cannot connect"
 
 
 @functools.cache
@@ -17,17 +18,19 @@ def tls():
     return ssl.create_default_context(cafile=folder / "ca.pem")
 
 
-def request(site, path="/", method="GET", front=floating_address):
+def request(site, path="/", method="GET", front=floating_address, timeout=20):
     """Returns the body of the response, or a text that starts with "error"."""
     name = f"{site}.example.org"
     connection = http.client.HTTPConnection(name)
+    prefix = cannot_connect
     try:
-        connection.sock = tls().wrap_socket(socket.create_connection((front, 443), 20), server_hostname=name)
+        connection.sock = tls().wrap_socket(socket.create_connection((front, 443), timeout), server_hostname=name)
+        prefix = "error"
         connection.request(method, path)
         response = connection.getresponse()
         body = response.read().decode().strip()
     except (OSError, http.client.HTTPException) as error:
-        return f"error: {error!r}"
+        return f"{prefix}: {error!r}"
     finally:
         connection.close()
     is_right = response.status == 200 and (body.startswith(site) if path == "/" else body.endswith("committed"))

@@ -2,6 +2,7 @@
 import json
 import subprocess
 from pathlib import Path
+from typing import Any
 
 folder = Path("/mnt/lab/soak")
 # Reading a brick, or the directory behind bindfs, leaves the caches of the agent's mount alone.
@@ -34,3 +35,12 @@ def violation(text):
 def shell(command):
     result = subprocess.run(["bash", "-c", command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     return result.stdout
+
+
+def query(command: str) -> Any:
+    """Returns the JSON output of a Khutulun command, or None if the command has printed none."""
+    return json.loads(shell(f"khutulun {command} -o json 2> /dev/null") or "null")
+
+
+def name_of(ref: dict[str, str]) -> str:
+    return f"{ref['namespace']}/{ref['service']}".removeprefix("default/")

@@ -1,10 +1,9 @@
 """Compares the product's status with the clients' view, and runs the commands that "why" suggests."""
-import json
 import re
 import time
 
 import client
-from records import services, shell, violation
+from records import name_of, query, services, shell, violation
 
 # After a fault, the status may lag behind by three health checks.
 disagreement_seconds_max = 100
@@ -13,9 +12,7 @@ advice_interval_seconds = 20
 
 
 def ready_services():
-    output = shell("khutulun service list -o json 2> /dev/null")
-    listed = json.loads(output or "[]")
-    return {f"{each['ref']['namespace']}/{each['ref']['service']}".removeprefix("default/") for each in listed if each["phase"] == "ready"}
+    return {name_of(each["ref"]) for each in query("service list") or [] if each["phase"] == "ready"}
 
 
 def follow_advice(service):

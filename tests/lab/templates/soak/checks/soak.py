@@ -17,16 +17,41 @@
   soak inventory            records the resources of this host
   soak leftovers            checks that this host has no other resources
   soak verdict              fails if a check has failed
+
+For changes by an administrator:
+
+  soak changed              starts the limit of 30 s
+  soak visit [URL]          requests all sites, and the URL, when the limit has passed
+  soak judge HOST           checks that the status at those times explains each failed request, and names the host
+  soak await-ready          checks that the cluster becomes ready without a command
+  soak served               checks that all sites work within the limit
+  soak send-datagrams HOST  is a steady UDP client
+  soak serve-names ADDRESS  is a name server
+  soak route-subnet COMMAND…  routes the subnet that the command prints into a VPN
+  soak avoids-route COMMAND…  checks that the command prints another subnet within the limit
+  soak spreads              checks that the replicas of "extra" run on several hosts, or that "why" suggests a move
+  soak handles-tmp          checks that the front has a private /tmp again, or that "why" names the directory
+  soak ends-checks          checks that a slow health check leaves no processes
+  soak record-timer         records the next run of the timer of "extra"
+  soak shows-timer          checks that "job list" shows that time
+  soak save-data            stops all programs, and archives this host's data
+  soak restore-data         restores the archives
 """
 import re
 import subprocess
 import sys
 import time
 
+import change_checks
 import client
 import host_facts
 import invariants
+import limit
+import name_server
 import recovery
+import saved_data
+import status
+import visits
 from records import append, hosts, read, services, shell, violation
 
 
@@ -90,4 +115,20 @@ def verdict():
     "inventory": host_facts.record_inventory,
     "leftovers": host_facts.check_leftovers,
     "verdict": verdict,
+    "changed": limit.mark,
+    "visit": visits.visit,
+    "judge": status.judge,
+    "await-ready": status.await_ready,
+    "served": visits.check_served,
+    "send-datagrams": visits.send_datagrams,
+    "serve-names": name_server.serve,
+    "route-subnet": change_checks.route_subnet,
+    "avoids-route": change_checks.avoids_route,
+    "spreads": change_checks.spreads,
+    "handles-tmp": change_checks.handles_tmp,
+    "ends-checks": change_checks.ends_checks,
+    "record-timer": change_checks.record_timer,
+    "shows-timer": change_checks.shows_timer,
+    "save-data": saved_data.save,
+    "restore-data": saved_data.restore,
 }[sys.argv[1]](*sys.argv[2:])

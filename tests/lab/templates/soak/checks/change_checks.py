@@ -1,0 +1,98 @@
+"""The checks of the changes by an administrator whose effect no client of a site can see."""
+
+import ipaddress
+import re
+import subprocess
+import time
+from datetime import datetime
+from pathlib import Path
+
+import limit
+from records import append, query, read, shell, violation
+
+# The current check, and one that is being killed.
+slow_checks_max = 2
+
+
+def subnet_in(command: tuple[str, ...]) -> ipaddress.IPv4Network:
+    output = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout
+    found = re.search(r"subnet\W+(\d+(\.\d+){3}/\d+)", output)
+    if found is None:
+        raise ValueError(f"There is no subnet in {output}")
+    return ipaddress.IPv4Network(found[1])
+
+
+def route_subnet(*command: str) -> None:
+    """Routes both halves of the subnet that a command prints, so that the routes outrank a bridge's route."""
+    subnet = subnet_in(command)
+    append("routes", str(subnet))
+    for half in subnet.subnets():
+        subprocess.run(["ip", "route", "replace", str(half), "dev", "vpn0"], check=True)
+    print(subnet)
+
+
+def avoids_route(*command: str) -> None:
+    routed = ipaddress.IPv4Network(read("routes")[-1])
+    limit.expect(lambda: f"a new network gets the VPN's {routed}" if subnet_in(command).overlaps(routed) else None)
+
+
+def spreads() -> None:
+    def find_problem() -> str | None:
+        hosts = {each["host"] for each in query("instance list extra") if each["state"] == "ready"}
+        why = shell("khutulun why extra")
+        is_handled = len(hosts) > 1 or "khutulun service move" in why
+        return None if is_handled else f"the restarted replicas share {hosts} without a warning: {why}"
+
+    limit.expect(find_problem)
+
+
+def handles_tmp() -> None:
+    def find_problem() -> str | None:
+        pids = shell("systemctl show -P MainPID 'khutulun.front.*.service'").split()
+        mounts = shell(f"cat /proc/{{{','.join(pids)},1}}/mountinfo")
+        why = shell("khutulun why front")
+        is_handled = "//deleted /tmp " not in mounts or "/tmp" in why
+        return None if is_handled else f"the front has not been restarted, and no message names its /tmp: {why}"
+
+    limit.expect(find_problem)
+
+
+def count_slow_checks() -> int:
+    return len(shell("pgrep -xf 'sleep 654'").split())
+
+
+def ends_checks() -> None:
+    counts = []
+    for _ in range(limit.limit_seconds):
+        counts.append(count_slow_checks())
+        time.sleep(1)
+    print(counts)
+    if not 0 < max(counts) <= slow_checks_max:
+        violation(f"A health check that times out has up to {max(counts)} child processes")
+
+
+def record_timer() -> None:
+    """Records when systemd will run the job, as soon as systemd has adopted the time zone."""
+    command = "systemctl show --timestamp=unix -P NextElapseUSecRealtime 'khutulun.extra.*.timer'"
+
+    def find_problem() -> str | None:
+        append("timers", int(shell(command).strip().removeprefix("@")))
+        due = datetime.fromtimestamp(read("timers")[-1])
+        return (
+            None
+            if (due.hour, due.minute) == (12, 0)
+            else f"the timer is due at {due} in {Path('/etc/localtime').resolve()}"
+        )
+
+    limit.expect(find_problem)
+
+
+def shows_timer() -> None:
+    due = read("timers")[-1]
+
+    def find_problem() -> str | None:
+        shown = query("job list extra")[0]["next"]
+        seconds = datetime.fromisoformat(shown).timestamp() - due
+        return f"the job's next run is shown as {shown}, {seconds:.0f} s after its timer" if seconds else None
+
+    limit.expect(find_problem)
