@@ -2,7 +2,7 @@ import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { runInMemory } from "../../tests/support/cli/fake_environment.ts";
 import { fakeAgent, serveInMemory } from "../../tests/support/fake_agent.ts";
 import { fail, type Message, message, problem, suggest, withParts } from "../base/mod.ts";
-import { checkTime } from "../trust/mod.ts";
+import { checkTime } from "../trust/authority.ts";
 import { renderSuggestions, withScope } from "./render/suggested_commands.ts";
 import { loadRoutes } from "./routes.ts";
 import { scopeOptions } from "./scoped_commands.ts";
