@@ -183,7 +183,7 @@ async function runAgent(
     pruneController(kernel),
     listenersController(kernel),
     claimReviewController(kernel, kernel.deployer),
-    driftController(kernel, kernel.hostChecks),
+    driftController(kernel, kernel.hostChecks, ports.packetPath),
     ...features.flatMap((each) => each.controllers ?? []),
   ];
   try {

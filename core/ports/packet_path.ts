@@ -31,6 +31,8 @@ export interface PacketPath {
   isRedirected(source: Endpoint, to: Endpoint): boolean | undefined;
   /** Deletes the tracked UDP flows to these ports of this host: all flows, or those that were neither redirected nor answered. */
   deleteUdpFlows(ports: readonly number[], which: "all" | "unanswered"): number;
+  /** Returns a number that changes with each change of the firewall's rules, or `undefined` if the kernel has no such number. */
+  rulesGeneration(): number | undefined;
   /** Releases the namespaces that no probe has used since the last call. */
   releaseUnused(): void;
 }

@@ -36,7 +36,7 @@ async function withHost(driver: "nftables" | "iptables", run) {
     netavark.internalNetworks.add("khutulun.vault.net-0");
     for (const each of containers) netavark.start(each);
     const seen = { events: [], reconciled: [], reports: [] as PathFault[][], calls: 0 };
-    const time = { nowMs: 0, isSlow: false };
+    const time = { nowMs: 0, isSlow: false, generation: undefined };
     const context = {
       bus: { requestReconcile: ({ service }) => seen.reconciled.push(service) },
       catalog: { driftCheckers: [] },
@@ -60,7 +60,9 @@ async function withHost(driver: "nftables" | "iptables", run) {
     const plugins = await hostCheckPlugins(context, ["podman"]);
     const call = plugins.call.bind(plugins);
     plugins.call = (...args) => (seen.calls++, call(...args));
-    const detector = new DriftDetector(context, plugins);
+    const detector = new DriftDetector(context, plugins, {
+      rulesGeneration: () => time.generation,
+    });
     /** Runs a round, and returns the reported faults with their services. */
     const round = async () => {
       time.nowMs += 10_000;
@@ -187,6 +189,19 @@ Deno.test("a failing repair is reported, recorded once, and retried with backoff
     match(seen.reports.at(-1)[0].why, /not running.*The repair has failed/);
     doesNotMatch(seen.reports.at(-1)[0].why, /shop/);
     deepEqual([netavark.reloaded.length, seen.events.length], [5, 5]);
+  });
+});
+
+Deno.test("the firewall is listed again only if its rules have a new generation", async () => {
+  await withHost("nftables", async ({ netavark, round, time }) => {
+    time.generation = 1;
+    await round();
+    netavark.flushRuleset();
+    await round();
+    deepEqual(netavark.reloaded, []);
+    time.generation = 2;
+    await round();
+    ok(netavark.reloaded.length > 0);
   });
 });
 

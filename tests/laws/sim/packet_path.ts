@@ -35,6 +35,7 @@ export class SimPacketPaths {
       },
       isRedirected: () => !this.unredirected.has(host.address),
       deleteUdpFlows: (ports, which) => (this.onDelete(ports, which), 0),
+      rulesGeneration: () => undefined,
       releaseUnused: () => {},
     };
   }

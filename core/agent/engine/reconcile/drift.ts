@@ -9,12 +9,14 @@
  */
 import { lowerFirst, type ServiceRef, toProblem, waitAtMost } from "../../../base/mod.ts";
 import type { DriftFault } from "../../../plugin/mod.ts";
+import type { PacketPath } from "../../../ports/mod.ts";
 import { type Controller, onHeartbeat } from "../../runtime/controllers/controller.ts";
 import type { HostCheckPlugins } from "../../services/packages/host_check_plugins.ts";
 import type { PathFault } from "../../services/path/path_faults.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { DriftCheck } from "./drift_check.ts";
 import { DriftRepairs } from "./drift_repairs.ts";
+import { RuleListings } from "./rule_listings.ts";
 
 /** An item in the ledger. */
 interface Owner {
@@ -46,7 +48,11 @@ export class DriftDetector {
   #rounds = 0;
   #hasReported = false;
 
-  constructor(private readonly context: EngineContext, private readonly plugins: HostCheckPlugins) {
+  constructor(
+    private readonly context: EngineContext,
+    private readonly plugins: HostCheckPlugins,
+    private readonly path?: Pick<PacketPath, "rulesGeneration">,
+  ) {
   }
 
   /** Makes the next round run all probes, and call all plugins. */
@@ -95,7 +101,10 @@ export class DriftDetector {
     }
     for (const plugin of all.filter(({ manifest }) => manifest.hostChecks?.checkDrift)) {
       if (this.#checkers.has(plugin.digest)) continue;
-      const check = new DriftCheck(context, plugins, plugin);
+      // Another plugin may list counters or dynamic sets, which change within one generation.
+      const isBuiltIn = !context.catalog.driftCheckers.includes(plugin);
+      const processes = new RuleListings(context.processes, isBuiltIn ? this.path : undefined);
+      const check = new DriftCheck({ ...context, processes }, plugins, plugin);
       this.#checkers.set(plugin.digest, { check, repairs: new DriftRepairs(context), failures: 0 });
     }
   }
@@ -189,8 +198,12 @@ function ownersOf(resources: readonly string[], owners: readonly Owner[]): Owner
   return owners.filter(({ owned }) => owned.some((each) => wanted.has(each)));
 }
 
-export function driftController(context: EngineContext, plugins: HostCheckPlugins): Controller {
-  const detector = new DriftDetector(context, plugins);
+export function driftController(
+  context: EngineContext,
+  plugins: HostCheckPlugins,
+  path?: PacketPath,
+): Controller {
+  const detector = new DriftDetector(context, plugins, path);
   let isRequested = false;
   return {
     name: "firewall",

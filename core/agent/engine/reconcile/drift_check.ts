@@ -1,12 +1,14 @@
 /** One plugin's drift check. The last report is cached until an input changes, so that an idle host calls no plugin. */
 import { stableJson } from "../../../base/mod.ts";
 import { type DriftReport, type Manifest, readDriftReport } from "../../../plugin/mod.ts";
-import type { CommandResult } from "../../../ports/mod.ts";
+import type { CommandResult, Processes } from "../../../ports/mod.ts";
 import type { HostCheckPlugins } from "../../services/packages/host_check_plugins.ts";
 import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-type Parts = Pick<EngineContext, "files" | "options" | "processes">;
+type Parts = Pick<EngineContext, "files" | "options"> & {
+  readonly processes: Pick<Processes, "run">;
+};
 
 type Declaration = NonNullable<NonNullable<Manifest["hostChecks"]>["checkDrift"]>;
 

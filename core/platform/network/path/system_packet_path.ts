@@ -5,6 +5,7 @@ import { libc } from "../../libc.ts";
 import { deleteUdpFlows, isRedirected } from "./conntrack.ts";
 import { NetworkNamespaces } from "./network_namespaces.ts";
 import { probeKinds } from "./probe_sockets.ts";
+import { rulesGeneration } from "./rules_generation.ts";
 import { familyOf, localEndpointOf } from "./socket_calls.ts";
 
 /** A discarded packet wakes nobody, so the sockets are polled. The longest delay is below the 200 ms of `TCP_DEFER_ACCEPT`. */
@@ -13,6 +14,7 @@ const pollDelaysMs = { first: 10, max: 100 };
 /** Implements the `PacketPath` port with Linux system calls. */
 export class SystemPacketPath implements PacketPath {
   readonly isRedirected = isRedirected;
+  readonly rulesGeneration = rulesGeneration;
   readonly #namespaces: NetworkNamespaces;
 
   constructor(private readonly clock: Clock, processes: Pick<Processes, "run">) {

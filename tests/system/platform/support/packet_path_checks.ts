@@ -51,5 +51,10 @@ equal(path.deleteUdpFlows([53, 54], "unanswered"), 1);
 equal(path.deleteUdpFlows([53], "all"), 1);
 equal(path.deleteUdpFlows([53, 54], "all"), 0);
 
+const generation = path.rulesGeneration();
+equal(path.rulesGeneration(), generation);
+shell("nft flush ruleset");
+equal(path.rulesGeneration(), generation! + 1);
+
 server.close();
 dns.close();
