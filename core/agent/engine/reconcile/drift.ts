@@ -102,7 +102,7 @@ export class DriftDetector {
     for (const plugin of all.filter(({ manifest }) => manifest.hostChecks?.checkDrift)) {
       if (this.#checkers.has(plugin.digest)) continue;
       // Another plugin may list counters or dynamic sets, which change within one generation.
-      const isBuiltIn = !context.catalog.driftCheckers.includes(plugin);
+      const isBuiltIn = !context.catalog.driftCheckers.some((each) => each === plugin);
       const processes = new RuleListings(context.processes, isBuiltIn ? this.path : undefined);
       const check = new DriftCheck({ ...context, processes }, plugins, plugin);
       this.#checkers.set(plugin.digest, { check, repairs: new DriftRepairs(context), failures: 0 });
