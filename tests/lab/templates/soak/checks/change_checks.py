@@ -1,6 +1,7 @@
 """The checks of the changes by an administrator whose effect no client of a site can see."""
 
 import ipaddress
+import json
 import re
 import subprocess
 import time
@@ -73,10 +74,10 @@ def ends_checks() -> None:
 
 def record_timer() -> None:
     """Records when systemd will run the job, as soon as systemd has adopted the time zone."""
-    command = "systemctl show --timestamp=unix -P NextElapseUSecRealtime 'khutulun.extra.*.timer'"
+    command = "systemctl list-timers -o json 'khutulun.extra.*.timer'"
 
     def find_problem() -> str | None:
-        append("timers", int(shell(command).strip().removeprefix("@")))
+        append("timers", json.loads(shell(command))[0]["next"] // 1_000_000)
         due = datetime.fromtimestamp(read("timers")[-1])
         return (
             None
