@@ -93,7 +93,7 @@ async function assemble(
     () =>
       publishHost().then(() => data.context.setAsideStore.publish()).then(() =>
         data.context.keptStore.refresh()
-      ),
+      ).then(() => kernel.pathFaults.republish()),
   );
   const facts = factsFeature(kernel, entered.publishRoutes);
   // Hooks run in this order, and status lines appear in this order.

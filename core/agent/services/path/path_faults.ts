@@ -19,7 +19,7 @@ export interface PathFault {
   readonly isSymptom?: true;
 }
 
-/** The record is compared again after this time, because a restore of the state may have replaced it. */
+/** While a fault lasts, its record is compared again after this time, because the document may have been lost. */
 const resyncMs = 240_000;
 
 export class PathFaults {
@@ -44,11 +44,18 @@ export class PathFaults {
     this.#found.set(source, found);
     await this.#writing.run(async () => {
       const [last, atMs] = [this.#recorded.get(source), this.context.clock.monotonicMs()];
-      if (last && sameJson(found, last.found) && atMs - last.atMs < resyncMs) return;
+      const isCurrent = last && (found.length === 0 || atMs - last.atMs < resyncMs);
+      if (isCurrent && sameJson(found, last.found)) return;
       this.#recorded.delete(source);
       await this.#record(`path ${this.context.host} ${source} `, found);
       this.#recorded.set(source, { found, atMs });
     });
+  }
+
+  /** Records all faults again, and removes the faults that a restore of the state has brought back. */
+  async republish(): Promise<void> {
+    this.#recorded.clear();
+    for (const [source, faults] of this.#found) await this.report(source, faults);
   }
 
   async #record(prefix: string, faults: readonly PathFault[]): Promise<void> {
