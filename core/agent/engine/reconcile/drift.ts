@@ -45,6 +45,7 @@ const failuresMax = 3;
 export class DriftDetector {
   /** By the plugin's digest. */
   readonly #checkers = new Map<string, Checker>();
+  #owners: readonly Owner[] = [];
   #rounds = 0;
   #hasReported = false;
 
@@ -63,12 +64,16 @@ export class DriftDetector {
 
   /** Runs one round. */
   async check(signal: AbortSignal): Promise<void> {
-    const owners = await this.#readOwners();
-    await this.#updateCheckers(owners);
-    const checkers = [...this.#checkers.values()];
     let isProbing = this.#rounds++ % roundsPerProbe === 0;
     // One change, such as a flush of the firewall, often concerns several plugins.
-    for (const { check } of checkers) isProbing = await check.readWatched() || isProbing;
+    for (const { check } of this.#checkers.values()) {
+      isProbing = await check.readWatched() || isProbing;
+    }
+    if (isProbing) {
+      this.#owners = await this.#readOwners();
+      await this.#updateCheckers(this.#owners);
+    }
+    const [owners, checkers] = [this.#owners, [...this.#checkers.values()]];
     const current: Checker[] = [];
     for (const each of checkers) {
       if (each.check.hasProbe && !isProbing || !await this.#update(each, owners)) continue;
