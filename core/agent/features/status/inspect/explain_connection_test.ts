@@ -125,7 +125,7 @@ Deno.test("explainConnection() does not suggest another host for a port whose pr
   });
   const { lines, fix } = explainConnection(findConnection("web-0.port.0", [lost])!, []);
   assert.equal(lines[1], 'http-0 is lost: host "b", which has the data of web-0, is down');
-  assert.match(fix!, /^Start host "b": web-0 then resumes/);
+  assert.match(String(fix), /^Start host "b": web-0 then resumes/);
 });
 
 Deno.test("findSubject() suggests `connection list` for an unknown name that looks like a connection", () => {
