@@ -43,10 +43,13 @@ export type { CommandKind, CommandRule, HostRequirement, Manifest } from "./mani
 export {
   bridgePrefixes,
   directChecks,
+  firewallPrograms,
   hasTrait,
   imageBuilder,
   imageTraitOf,
+  isBridged,
   localPlugins,
+  managesItsNetwork,
   passiveTypes,
   pluginSecretOf,
   removalWrappers,

@@ -26,7 +26,9 @@ type Trait =
   /** Applying the instance may create users, groups and directories on the host. */
   | "preparesHost"
   /** The instance's programs run in the control group of its systemd unit. */
-  | "runsInUnit";
+  | "runsInUnit"
+  /** The instance has its own network namespace on a bridge, and the kernel redirects its ports there if the agent is root. */
+  | "bridged";
 
 interface NodeTraits {
   readonly traits: readonly string[];
@@ -37,8 +39,14 @@ interface NodeTraits {
   };
   /** The trait `runsInUnit` does not apply if this property matches a regular expression. */
   readonly leavesUnit?: { readonly property: string; readonly matches: string };
+  /** The trait `bridged` does not apply if any of these properties matches its regular expression. */
+  readonly leavesBridge?: PropertyPatterns;
+  /** The instance may change its own firewall and routes if any of these properties matches. */
+  readonly managesNetwork?: PropertyPatterns;
   readonly image?: ImageTrait;
 }
+
+type PropertyPatterns = Readonly<Record<string, string>>;
 
 /** The node runs an image, which its plugin can export to the cluster's image store and load from there. */
 export interface ImageTrait {
@@ -59,6 +67,9 @@ const byType = new Map<string, NodeTraits>(Object.entries(declared.nodeTypes));
 
 /** Command prefixes that run `rm` with access to files that a workload wrote in a user namespace. */
 export const removalWrappers: readonly (readonly string[])[] = declared.removalWrappers;
+
+/** The programs with which the built-in plugins list the firewall's rules. */
+export const firewallPrograms: readonly string[] = declared.firewallPrograms;
 
 /** The program that builds images. Its version determines the syntax that a build file may use. */
 export const imageBuilder: string = declared.imageBuilder;
@@ -103,4 +114,29 @@ export function staysInUnit(node: Typed, get: (property: string) => unknown): bo
   const leaves = node.types.map((type) => byType.get(type)?.leavesUnit).find(Boolean);
   return hasTrait(node, "runsInUnit") &&
     !(leaves && new RegExp(leaves.matches).test(String(get(leaves.property))));
+}
+
+interface TypedNode extends Typed {
+  readonly properties: ReadonlyMap<string, unknown>;
+}
+
+/** Whether a node has its own network namespace, on a network that Khutulun has chosen. */
+export function isBridged(node: TypedNode | undefined): boolean {
+  return node !== undefined && hasTrait(node, "bridged") && !matchesAny(node, "leavesBridge");
+}
+
+/** Whether a node may have its own firewall and routes, as a VPN client does. */
+export function managesItsNetwork(node: TypedNode): boolean {
+  return matchesAny(node, "managesNetwork");
+}
+
+function matchesAny(node: TypedNode, trait: "leavesBridge" | "managesNetwork"): boolean {
+  const patterns = node.types.map((type) => byType.get(type)?.[trait]).find(Boolean) ?? {};
+  return Object.entries(patterns).some(([property, pattern]) =>
+    new RegExp(pattern, "i").test([node.properties.get(property)].flat().filter(isScalar).join())
+  );
+}
+
+function isScalar(value: unknown): boolean {
+  return typeof value !== "object";
 }

@@ -2,9 +2,8 @@
  * Caches the built-in plugins' listings of the firewall while the kernel's rule set keeps its generation. With 50 applications, the
  * listings would cost more than all other checks of the packet path.
  */
+import { firewallPrograms } from "../../../plugin/mod.ts";
 import type { Command, CommandResult, PacketPath, Processes } from "../../../ports/mod.ts";
-
-const programs = ["nft", "iptables"];
 
 export class RuleListings implements Pick<Processes, "run"> {
   #generation: number | undefined;
@@ -16,7 +15,7 @@ export class RuleListings implements Pick<Processes, "run"> {
   ) {}
 
   async run(command: Command): Promise<CommandResult> {
-    const generation = programs.includes(command.argv[0])
+    const generation = firewallPrograms.includes(command.argv[0])
       ? this.path?.rulesGeneration()
       : undefined;
     if (generation === undefined) return await this.processes.run(command);

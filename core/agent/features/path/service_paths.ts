@@ -15,6 +15,7 @@ import {
   scheduleOf,
   subnetClaim,
 } from "../../../plan/mod.ts";
+import { isBridged, managesItsNetwork } from "../../../plugin/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import { hasSubnet, membersOf, partsOf } from "../../services/items/network_members.ts";
 import { knownCallers, reservesType } from "../../services/state/open_ports.ts";
@@ -24,7 +25,6 @@ import {
   servingPhaseOf,
 } from "../../services/state/service_state.ts";
 import { instanceKey, type Link, wire, type Wiring } from "../../services/state/wiring.ts";
-import { isBridged, managesItsNetwork } from "./containers.ts";
 import type { ClientCheck, PathCheck, PortCheck } from "./path_check.ts";
 
 export interface LocalHost {
@@ -187,7 +187,7 @@ export class ServicePaths {
     return instance.want === "running" && scheduleOf(this.#vertexOf(instance)) === undefined;
   }
 
-  /** The members of a pod share its network namespace. */
+  /** A probe from a container with its own firewall says nothing about the host. The members of a pod share one firewall. */
   #isPlainContainer(instance: Instance): boolean {
     const vertex = this.#vertexOf(instance);
     const root = vertex && outermost(this.#clout, vertex);

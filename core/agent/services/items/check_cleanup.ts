@@ -3,6 +3,7 @@
  * they are found by a variable that they inherit.
  */
 import { waitAtMost } from "../../../base/mod.ts";
+import { removalWrappers } from "../../../plugin/mod.ts";
 import type { Clock, Command, CommandResult, Processes } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 
@@ -52,7 +53,7 @@ export class CheckCleanup {
 
   async #kill(variable: string): Promise<void> {
     // The users of a rootless container are accessible only in podman's user namespace.
-    const prefix = this.mode === "user" ? ["podman", "unshare"] : [];
+    const prefix = this.mode === "user" ? removalWrappers[0] : [];
     const argv = [...prefix, "sh", "-c", killScript, variable];
     // After a failure, the next timeout finds the same processes.
     await this.processes.run({ argv, timeoutMs: killTimeoutMs });

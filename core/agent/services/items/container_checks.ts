@@ -65,7 +65,9 @@ export class ContainerChecks {
   /** Runs a check's complete command. If the command enters a container, a timeout also ends the processes there. */
   runCommand(instance: string, command: Command, signal?: AbortSignal): Promise<CommandResult> {
     const { argv } = command;
-    const at = argv.findIndex((word, index) => word === "podman" && argv[index + 1] === "exec");
+    const at = argv.findIndex((word, index) =>
+      word === directChecks.enter[0] && argv[index + 1] === directChecks.enter[1]
+    );
     if (at < 0) return this.processes.run(command, signal);
     return this.cleanup.run(
       instance,
