@@ -12,6 +12,8 @@ import {
 import { type AgentFlags, Interrupted, untilInterrupted, withAgent } from "./with_agent.ts";
 
 const pollIntervalMs = 500;
+/** After the timeout or Ctrl-C, a step has this long to end. */
+const abortGraceMs = 2_000;
 /** A longer timer would fire at once. */
 const timerMsMax = 2 ** 31 - 1;
 
@@ -80,13 +82,28 @@ export async function waitAtMost<T>(
   const end = await untilInterrupted(env, (pressed) => {
     const signal = AbortSignal.any([pressed, expired.signal]);
     const options = { hasAnswered: true, onConnectionChange, onFailure };
-    return startsWork
+    const work = startsWork
       ? withAgent(env, flags, (client) => repeat({ client, signal, markConnected() {} }))
       : withReconnect(env, flags, signal, repeat, options);
+    return abandonAfterAbort(work, signal);
   }).finally(() => {
     clearTimeout(timer);
     view.clear();
   });
   if (result === undefined && end === "interrupted") throw new Interrupted(await interrupted());
   return result;
+}
+
+/** A request that ignores its signal must not keep the command running. */
+async function abandonAfterAbort(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  const abandoned = Promise.withResolvers<void>();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const startGrace = (): void => void (timer = setTimeout(abandoned.resolve, abortGraceMs));
+  signal.addEventListener("abort", startGrace, { once: true });
+  try {
+    await Promise.race([work, abandoned.promise]);
+  } finally {
+    signal.removeEventListener("abort", startGrace);
+    clearTimeout(timer);
+  }
 }

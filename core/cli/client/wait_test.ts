@@ -138,6 +138,15 @@ Deno.test("every wait exits with 7 after --timeout", () =>
     match(stderr, command === enforcedByAgents ? /AGENT_REBOOT/ : /CLI_TIMEOUT\n.* after 50ms\n/);
   }));
 
+Deno.test("the timeout ends a wait whose request ignores the abort", async () => {
+  const { code, stderr } = await run(
+    "service deploy",
+    "--timeout 50ms",
+    () => new Promise(() => {}),
+  );
+  equal(code, 7, stderr);
+});
+
 Deno.test("every wait exits with 130 after Ctrl-C, and states what continues", () =>
   checkAll(async (command) => {
     const { code, stderr } = await run(command, "--timeout 20s", (work) => work.press());
