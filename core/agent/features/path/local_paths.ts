@@ -32,9 +32,10 @@ export class LocalPaths {
     this.#hasListed = true;
     for (const [name, ref] of [...this.#changed]) {
       this.#changed.delete(name);
-      // The service's reconcile pass reports why its state cannot be read.
-      const paths = await this.#read(ref).catch(() => this.invalidate(ref));
-      if (paths?.awaitsServer) this.invalidate(ref);
+      // If the state cannot be read, the known paths stay. The service's reconcile pass reports the error.
+      const paths = await this.#read(ref).catch(() => "unreadable" as const);
+      if (paths === "unreadable" || paths?.awaitsServer) this.invalidate(ref);
+      if (paths === "unreadable") continue;
       if (paths && paths.checks.length + paths.udpPorts.length > 0) {
         this.#services.set(name, { checks: paths.checks, udpPorts: paths.udpPorts });
       } else this.#services.delete(name);
