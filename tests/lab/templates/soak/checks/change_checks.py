@@ -3,6 +3,7 @@
 import ipaddress
 import json
 import re
+import socket
 import subprocess
 import time
 from datetime import datetime
@@ -49,11 +50,14 @@ def spreads() -> None:
 
 def handles_tmp() -> None:
     def find_problem() -> str | None:
-        pids = shell("systemctl show -P MainPID 'khutulun.front.*.service'").split()
-        mounts = shell(f"cat /proc/{{{','.join(pids)},1}}/mountinfo")
-        why = shell("khutulun why front")
-        is_handled = "//deleted /tmp " not in mounts or "/tmp" in why
-        return None if is_handled else f"the front has not been restarted, and no message names its /tmp: {why}"
+        for instance in query("instance list front"):
+            if instance["host"] != socket.gethostname() or not instance.get("runs"):
+                continue
+            mounts = shell(f"cat /proc/$(systemctl show -P MainPID khutulun.front.{instance['id']})/mountinfo")
+            why = shell(f"khutulun why front/{instance['id']}")
+            if "//deleted /tmp " in mounts and "private /tmp" not in why:
+                return f"the front has not been restarted, and no message names its /tmp: {why}"
+        return None
 
     limit.expect(find_problem)
 
