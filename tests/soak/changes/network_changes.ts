@@ -1,5 +1,5 @@
 /** Ordinary administration that breaks the packet path as a side effect. */
-import { on, onAllHosts, type Step } from "../steps.ts";
+import { onAllHosts, type Step } from "../steps.ts";
 import {
   type ChangeContext,
   deleteExtra,
@@ -15,8 +15,14 @@ export function startNftables(context: ChangeContext): Step {
   const { victim } = context;
   return pathStep(context, {
     title: `nftables.service flushes the ruleset of ${victim}`,
+    prepare: deployWeb(context),
     apply: [`${victim}# systemctl start nftables`],
-    undo: [`${victim}# systemctl stop nftables`, ...judge(context)],
+    url: pageUrl(victim),
+    undo: [
+      `${victim}# systemctl stop nftables`,
+      ...judge(context, pageUrl(victim)),
+      deleteExtra(context),
+    ],
     allowsOperation: true,
   });
 }
@@ -26,11 +32,14 @@ export function disableForwarding(context: ChangeContext): Step {
   const [file, line] = ["/etc/sysctl.d/90-hardening.conf", "'net.ipv4.ip_forward = 0'"];
   return pathStep(context, {
     title: `forwarding is disabled on ${victim}`,
+    prepare: deployWeb(context),
+    url: pageUrl(victim),
     apply: [`${victim}# echo ${line} > ${file}; systemctl restart systemd-sysctl`],
-    undo: on(victim, [
-      `soak succeeds grep -x ${line} ${file}`,
-      `rm -f ${file}; sysctl -w net.ipv4.ip_forward=1`,
-    ]),
+    undo: [
+      `${victim}# soak succeeds grep -x ${line} ${file}`,
+      `${victim}# rm -f ${file}; sysctl -w net.ipv4.ip_forward=1`,
+      deleteExtra(context),
+    ],
     allowsOperation: true,
   });
 }
@@ -123,7 +132,7 @@ export function dropForwardedByPolicy(context: ChangeContext): Step {
       `${observer} within 30s# khutulun service list | grep -E '^extra +(degraded|failed)' || ! sleep 2`,
     ],
     apply: [`${victim}# iptables -P FORWARD DROP`],
-    url: `http://${victim}:8081/`,
+    url: pageUrl(victim),
     undo: [
       `${victim}# soak succeeds grep -x -- '-P FORWARD DROP' <<< $(iptables -S); iptables -P FORWARD ACCEPT`,
       `${third}# rm /etc/extra/broken`,
@@ -160,7 +169,11 @@ function deployWeb(context: ChangeContext): string[] {
   ];
 }
 
+function pageUrl(host: string): string {
+  return `http://${host}:8081/`;
+}
+
 /** The request succeeds if the container can resolve the name. */
 function lookupUrl(host: string, name: string): string {
-  return `http://${host}:8081/cgi-bin/lookup?${name}`;
+  return `${pageUrl(host)}cgi-bin/lookup?${name}`;
 }
