@@ -67,7 +67,7 @@ export async function followChange(
         const warning = toLocalPaths(found);
         problems.push(warning);
         view.clear();
-        await release?.pause();
+        release?.pause();
         await printProblems(env, [warning]);
         continue;
       }
@@ -85,7 +85,7 @@ export async function followChange(
       release = undefined;
       await follow(attempt, view);
     } finally {
-      await release?.pause();
+      release?.pause();
     }
     return true;
   };

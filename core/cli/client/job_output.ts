@@ -5,7 +5,7 @@ import { hasEnded, type ReleaseRow } from "../render/terminal/release_view.ts";
 interface FollowedRun {
   printedLines: number;
   /** Set while the run's log is followed. */
-  following?: { readonly stop: AbortController; readonly ended: Promise<void> };
+  following?: AbortController;
 }
 
 /** Prints the output of the jobs of a release while they run. A log that cannot be read does not fail the release. */
@@ -23,6 +23,7 @@ export class JobOutput {
       const query = { instance: row.name, run: row.run, own: true, follow };
       let count = 0;
       for await (const { stream, text } of client.stream("logs", { path, query }, until)) {
+        if (until.aborted) return;
         // Only the errors of the log command itself are on stderr.
         if (stream === "stdout" ? ++count > run.printedLines : !follow) {
           this.print(`${row.name} | ${text}`);
@@ -31,15 +32,13 @@ export class JobOutput {
       }
     };
     if (!hasEnded(row)) {
-      const stop = new AbortController();
+      if (run.following) return;
+      run.following = new AbortController();
       // The final read reports an error that lasts.
-      run.following ??= {
-        stop,
-        ended: read(true, AbortSignal.any([signal, stop.signal])).catch(() => {}),
-      };
+      read(true, AbortSignal.any([signal, run.following.signal])).catch(() => {});
       return;
     }
-    await stopFollowing(run);
+    stopFollowing(run);
     await read(false, signal).catch((error) => {
       if (signal.aborted) throw error;
       const [{ fix, what }] = toProblems(error, `show the output of ${row.name}`);
@@ -47,13 +46,13 @@ export class JobOutput {
     });
   }
 
-  async stop(): Promise<void> {
-    await Promise.all([...this.#runs.values()].map(stopFollowing));
+  stop(): void {
+    this.#runs.forEach(stopFollowing);
   }
 }
 
-async function stopFollowing(run: FollowedRun): Promise<void> {
-  run.following?.stop.abort();
-  await run.following?.ended;
+/** The release does not wait for the stream to close. */
+function stopFollowing(run: FollowedRun): void {
+  run.following?.abort();
   run.following = undefined;
 }

@@ -36,8 +36,8 @@ export class ReleaseProgress {
   }
 
   /** Frees the terminal for other output. */
-  async pause(): Promise<void> {
-    await this.#jobs.stop();
+  pause(): void {
+    this.#jobs.stop();
     this.#view.clear();
   }
 }

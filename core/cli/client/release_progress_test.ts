@@ -13,6 +13,8 @@ Deno.test("a job's lines are printed once each, both while it runs and after its
         yield { stream: "stdout", text };
       }
       isFollowed.resolve();
+      // The followed stream ignores its abort.
+      if (query.follow) await new Promise(() => {});
     },
   } as unknown as Client;
   const output = new JobOutput(
