@@ -11,10 +11,6 @@ const parents = ["/tmp", "/var/tmp"];
 /** Fails if the directory exists, because any user can create that name. */
 export const recreateScript = 'mkdir -m 700 "$0"; mkdir -m 1777 "$0/tmp"';
 
-const notice =
-  "Its private /tmp or /var/tmp was deleted on the host, so it cannot create files there. " +
-  "To give it a new directory, restart it: khutulun service restart";
-
 export class PrivateTmp {
   /** Whether the running program has a deleted directory. */
   isDeleted: bool = false;
@@ -34,6 +30,10 @@ export class PrivateTmp {
   }
 
   report(answer: Answer, item: Item): void {
+    const service = `${item.json.at("namespace").asText()}/${item.service}`;
+    const notice =
+      "Its private /tmp or /var/tmp was deleted on the host, so it cannot create files there. " +
+      `To give it a new directory, restart it: khutulun service restart ${service} ${item.id}`;
     if (this.isDeleted) answer.attribute("notices", Json.texts([notice]));
     else if (item.attributes.textsOr("notices", []).includes(notice)) {
       answer.attribute("notices", Json.list());
