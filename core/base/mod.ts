@@ -136,13 +136,15 @@ export {
 } from "./compose_terms.ts";
 export {
   asClause,
-  asSentence, distinctMessages,
+  asSentence,
+  distinctMessages,
   joinMessages,
   type Message,
   message,
   messageOf,
   type MessagePart,
-  partsOf, renderFields,
+  partsOf,
+  renderFields,
   setting,
   suggest,
   type SuggestedCommand,

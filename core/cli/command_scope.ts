@@ -21,6 +21,7 @@ export function withCommandScope(
   const scoped: CliEnvironment = Object.create(env, { scope: { value: scope, enumerable: true } });
   // The readers of a shared dashboard have their own contexts.
   if (words[0] === "dashboard" && "listen" in flags && flags.listen) return scoped;
-  const connect: CliEnvironment["connect"] = (root) => qualifiedConnection(scope, env.connect(root));
+  const connect: CliEnvironment["connect"] = (root) =>
+    qualifiedConnection(scope, env.connect(root));
   return Object.create(scoped, { connect: { value: connect, enumerable: true } });
 }

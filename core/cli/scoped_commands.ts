@@ -3,7 +3,6 @@
  * declarations would add a third to the time of a command.
  */
 
-
 const inCluster = {
   "": "seed join leave install uninstall dashboard apply audit doctor",
   "certificate": "authority",
@@ -54,7 +53,15 @@ export const scopeOptions: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** The commands that act on the host on which they run, and so take no context. */
-const hostCommands = new Set(["seed", "join", "leave", "install", "uninstall", "cluster restore", "adopt"]);
+const hostCommands = new Set([
+  "seed",
+  "join",
+  "leave",
+  "install",
+  "uninstall",
+  "cluster restore",
+  "adopt",
+]);
 
 export interface ScopedCommand {
   readonly name: string;

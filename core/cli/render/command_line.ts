@@ -16,6 +16,6 @@ export function commandLine(
     ...(context === undefined ? [] : ["--context", context]),
     ...words,
     ...(root === undefined ? [] : ["--root", root]),
-]);
-return `khutulun ${withScope({ scope }, given)}`;
+  ]);
+  return `khutulun ${withScope({ scope }, given)}`;
 }

@@ -26,7 +26,10 @@ export async function printProblems(
 
 function withSuggestions(env: CliEnvironment, problem: Problem): Problem {
   const { cause } = problem;
-  return { ...renderSuggestions(env, problem), ...(cause && { cause: withSuggestions(env, cause) }) };
+  return {
+    ...renderSuggestions(env, problem),
+    ...(cause && { cause: withSuggestions(env, cause) }),
+  };
 }
 
 /**
