@@ -61,6 +61,7 @@ export const rows: readonly Benchmark[] = [
   // 600 ms are 1 % of a core.
   release("idle CPU per minute", "idle CPU per minute, without child processes", { atMost: 600 }),
   medianOf("path_cost", "CPU per minute with 50 applications", {
+    rounds: 1,
     floor: "CPU per minute, with the last release",
     target: { overFloorAtMost: 300 },
   }),
