@@ -9,9 +9,12 @@ const wrapperPath = "/tmp/build/run/checked-runtime";
 /** The option of `podman build` that selects the wrapper. */
 export const checkedRuntimeOption = `--runtime=${wrapperPath}`;
 
-/** Without arguments, the wrapper only checks. A base image without a name is found through its working container. */
+/**
+ * Without arguments, the wrapper only checks. A base image without a name is found through its working container. After `FROM scratch`,
+ * that container has no image id, and podman fails if it has to truncate it.
+ */
 const wrapper =
-  'case " $* " in "  "|*" create "*) listed=$(podman images --quiet); used=$(podman ps --all --external --format "{{.ImageID}}"); ' +
+  'case " $* " in "  "|*" create "*) listed=$(podman images --quiet); used=$(podman ps --all --external --no-trunc --format "{{.ImageID}}"); ' +
   '[ -z "$listed$used" ] || sh -ec "$IMAGE_CHECK" check-image "" $listed $used; esac; [ $# = 0 ] || exec "$REAL_RUNTIME" "$@"';
 
 /**
