@@ -1,5 +1,5 @@
 /** Tests that an instance keeps its image if another service moves the host's tag. */
-import { deepEqual } from "node:assert/strict";
+import { deepEqual, match } from "node:assert/strict";
 import { ComposeHost } from "../support/cli/compose_host.ts";
 
 const image = "example.org/db:latest";
@@ -103,5 +103,17 @@ Deno.test("a start-first update keeps the previous image for a rollback, and the
     deepEqual([...podman.images].filter((name) => name.startsWith("localhost/")).length, 4);
     await cli.succeed("service delete shop");
     deepEqual([...podman.images, ...podman.unnamed], []);
+  });
+});
+
+Deno.test("a failed pull in a start-first update names the replica that the progress shows", async () => {
+  await ComposeHost.inCluster(async (cli, hosts) => {
+    cli.files["shop/compose.yaml"] =
+      `services:\n  web: { image: "example.org/web:\${V}", restart: always, network_mode: none,
+      deploy: { update_config: { order: start-first }, placement: { constraints: [node.hostname == alpha] } } }`;
+    await cli.succeed("service deploy shop shop -i V=1");
+    hosts.podman("alpha").isOffline = true;
+    const { stderr } = await cli.run("service deploy shop shop -i V=2");
+    match(stderr, /^web-0 .*what: Cannot pull the image of web-1 for the update of web-0\n/s);
   });
 });

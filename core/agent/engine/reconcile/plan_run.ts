@@ -62,7 +62,7 @@ export function runPlan(
     if (isPlanned) interimStatus.follow(id, gate);
   }
   const recordLeaving = leavingRecorder(context.own, state.ref);
-  const steps = pass.drainer.withSeparateStops(plan.steps);
+  const steps = pass.drainer.withSeparateStops(plan.steps).map((it) => namingReplica(pass, it));
   return executePlan(context, state.ref, { ...plan, steps }, {
     items: pass.items.map(({ item }) => item),
     before: async (step) => {
@@ -121,6 +121,14 @@ export function runPlan(
     watch.forgetCommands();
     memory.lastPlanAtMs = context.clock.nowMs();
   });
+}
+
+/** A plugin names a surge replica by its own id, but a release's progress shows only the replica that it replaces. */
+function namingReplica({ subject }: PassState, step: Step): Step {
+  const replica = replicaIdOf(subject.state, step.item);
+  return replica === step.item
+    ? step
+    : { ...step, why: `${step.why} for the update of ${replica}` };
 }
 
 /** A step of a package or a script can change anything on the host. */
