@@ -77,16 +77,20 @@ Deno.test("a path fault affects the sites of its services, and all sites if it c
     deepEqual([await sites(), await sites(["team"])], [[shop, team], [team]]);
   }));
 
-Deno.test("a site whose program does not listen is not served", () =>
+Deno.test("a site whose program does not listen is not served, unlike the service's other sites", () =>
   withSites(async (web, sites) => {
-    const unchecked = siteTemplate(["shop.org"], { hosts: ["bravo"] }).replace(
-      /.*HealthCheck.*/,
-      "",
-    );
-    await deploySites(web, "shop", unchecked);
-    web.passwords = [];
+    const [nodes, policies] = siteTemplate(["shop.org", "www.shop.org"], { hosts: ["bravo"] })
+      .replace(/.*HealthCheck.*/, "").split("  policies:");
+    const other = nodes.split("node_templates:\n")[1].replaceAll("http", "admin-http")
+      .replace("web:", "admin:").replace(/sites: \[.*\]/, "sites: [admin.org]")
+      .replace("old", "new");
+    web.passwords = ["old", "new"];
+    await deploySites(web, "shop", `${nodes}${other}  policies:${policies}`);
+    web.passwords = ["new"];
     await web.cluster.clock.advance(150_000);
     deepEqual(await sites(["default"]), [
-      "https://shop.org failed: the site shop.org does not work",
+      "https://admin.org ready",
+      "https://shop.org failed: the site www.shop.org does not work",
+      "https://www.shop.org failed: the site www.shop.org does not work",
     ]);
   }));

@@ -112,6 +112,8 @@ export interface FailureSpec extends WithParts {
   readonly of?: { readonly ref: ServiceRef; readonly name: string; readonly instance?: string };
   /** For `path`: the services that clients cannot use. */
   readonly services?: readonly ServiceRef[];
+  /** For `site`: the service's sites that do not work. An older agent does not record them. */
+  readonly urls?: readonly string[];
   /** A probe has found the failure without knowing its cause, so the other failures are shown first. */
   readonly isSymptom?: true;
   readonly title: string;

@@ -29,10 +29,11 @@ export async function recordedCauses(
   const holders = hasPathFault ? await readSiteHolders(store).catch(skipDamaged) : [];
   const fronts = new Set(holders?.filter(({ isFront }) => isFront).map(formatServiceRef));
   const found = failures.flatMap(([key, failure]) => {
-    const { kind, host, of, title, since } = failure;
+    const { kind, host, of, title, since, urls } = failure;
     if (kind !== "path" && (kind !== "site" || checkedSites)) return [];
     if (host === undefined || isAway(membership.liveness(host))) return [];
-    const cause = { ...causeOf(kind, key, { ...failure, what: title }), host, since };
+    const found = causeOf(kind, key, { ...failure, what: title });
+    const cause = { ...found, host, since, ...(urls && { urls }) };
     const named = new Set((failure.services ?? (of ? [of.ref] : [])).map(formatServiceRef));
     // The clients of every site pass through the fronts.
     const cutsOffFront = kind === "path" && !named.isDisjointFrom(fronts);

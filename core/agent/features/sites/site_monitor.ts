@@ -2,7 +2,7 @@
  * Reports a site that this host's front has not loaded, whose ready replicas accept no connection from that front, or for which the
  * front lists an error.
  */
-import { formatSite, mapConcurrently, stableJson } from "../../../base/mod.ts";
+import { formatSite, mapConcurrently, siteUrl, stableJson } from "../../../base/mod.ts";
 import type { ServedSite } from "../../../mesh/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { type Controller, onHeartbeat } from "../../runtime/controllers/controller.ts";
@@ -51,18 +51,22 @@ export class SiteMonitor {
     const served = [...loaded.flat(), ...pending].filter(({ to }) =>
       to.some(({ phase }) => phase === "ready")
     );
-    const routes = new Map(served.map((each) => [stableJson([each.backend, each.to]), each]));
+    const routes = Map.groupBy(served, ({ backend, to }) => stableJson([backend, to]));
     const isFullRound = ++this.#round % workingRounds === 0;
     const errors = await siteErrorsByBackend(this.context);
     const failing = new Set<string>();
-    const counts = await mapConcurrently([...routes], probesMax, async ([key, route]) => {
+    const counts = await mapConcurrently([...routes], probesMax, async ([key, sites]) => {
+      const route = sites.at(-1)!;
       const before = this.#failures.get(key);
       const error = errors.get(route.backend);
       const isPending = pending.includes(route);
       const isSkipped = before === 0 && !isFullRound && error === undefined && !isPending;
-      const count = isSkipped
-        ? 0
-        : await this.#probe(route, (before ?? 0) + 1, { error, isPending });
+      const urls = sites.filter((each) => !isPending || pending.includes(each)).map(siteUrl);
+      const count = isSkipped ? 0 : await this.#probe(route, (before ?? 0) + 1, {
+        error,
+        isPending,
+        urls: [...new Set(urls)],
+      });
       if (count > 0) failing.add(keyOf(route));
       return [key, count] as const;
     });
@@ -81,7 +85,11 @@ export class SiteMonitor {
   async #probe(
     route: ServedSite,
     count: number,
-    { error, isPending }: { readonly error?: string; readonly isPending: boolean },
+    { error, isPending, urls }: {
+      readonly error?: string;
+      readonly isPending: boolean;
+      readonly urls: readonly string[];
+    },
   ): Promise<number> {
     const { host, membership, store } = this.context;
     const fault = isPending
@@ -101,6 +109,7 @@ export class SiteMonitor {
       kind: "site",
       host,
       of,
+      urls,
       title,
       why: why!,
       fix,

@@ -39,6 +39,8 @@ export const serviceCause = z.strictObject({
   parts: messageParts.optional(),
   /** The id of the host that has the fault. */
   host: z.string().optional(),
+  /** Set if the cause affects only these sites of the service. */
+  urls: z.array(z.string()).readonly().optional(),
   since: z.string().optional(),
   /** The cause does not change the service's phase. */
   isWarning: z.literal(true).optional(),

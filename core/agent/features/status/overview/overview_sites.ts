@@ -9,18 +9,22 @@ type Verdict = Pick<OverviewSites, "state" | "cause">;
 /** The causes that keep clients from a ready replica. */
 const pathKinds: readonly ServiceCause["kind"][] = ["front", "site", "path"];
 
-/** Returns up to two groups for a service: its sites with a ready replica, and its other sites. */
+/** Returns a service's sites, grouped by their verdict. */
 export function viewSites(service: ServiceWithStatus): OverviewSites[] {
-  const { idleSites = [], view: { ref, urls = [] } } = service;
+  const { idleSites = [], status: { causes }, view: { ref, urls = [] } } = service;
   const idle = new Set(idleSites);
-  return [...Map.groupBy(urls, (url) => idle.has(url))].map(([isIdle, urls]) => ({
+  const blocking = causes.filter(({ isWarning, kind }) => !isWarning && pathKinds.includes(kind));
+  const groups = Map.groupBy(
+    urls,
+    (url) => idle.has(url) ? "idle" : blocking.find((each) => each.urls?.includes(url) ?? true),
+  );
+  return [...groups].map(([found, urls]) => ({
     ...{ ref, urls },
-    ...isIdle ? withoutReplica(service) : withReplica(service),
+    ...found === "idle" ? withoutReplica(service) : withReplica(found),
   }));
 }
 
-function withReplica({ status: { causes } }: ServiceWithStatus): Verdict {
-  const found = causes.find(({ isWarning, kind }) => !isWarning && pathKinds.includes(kind));
+function withReplica(found: ServiceCause | undefined): Verdict {
   if (found === undefined) return { state: "ready" };
   // The title of a missing front only repeats that the sites are not served.
   const text = found.kind === "front" ? found.why ?? found.title : found.title;
