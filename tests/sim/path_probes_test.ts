@@ -1,5 +1,6 @@
 /** The probes of the packet path, with the real plugins and an administrator's rules. */
 import { deepEqual, equal, match } from "node:assert/strict";
+import { PathFaults } from "../../core/agent/services/path/path_faults.ts";
 import { fail } from "../../core/base/mod.ts";
 import { changeDocument, openStore } from "../../core/store/mod.ts";
 import { SimWorld } from "../laws/sim/sim_world.ts";
@@ -168,6 +169,22 @@ Deno.test("a fault is recorded again if the state has lost it, and comes after a
     await world.sleep(300_000);
     const [{ causes }] = JSON.parse(await run("service list -o json"));
     deepEqual(causes.map(({ title }) => title), ["Known", 'Clients cannot reach host "h2"']);
+  }));
+
+Deno.test("a known cause replaces the failed probes to and from its host", () =>
+  withShop(shop, async ({ world, paths, faults, faultsAfterLimit }) => {
+    paths.rules.push(({ to }) => [9, 8080].includes(to.port) ? "silent" : undefined);
+    equal((await faultsAfterLimit()).length, 3);
+    const { ports } = world.cluster.of("h1").host.ports();
+    const writer = { host: "h1", boot: "test" };
+    const store = await world.cluster.clock.run(openStore({ ...ports, root: "/state", writer }));
+    const services = [{ namespace: "default", service: "shop" }];
+    await world.cluster.clock.run(
+      new PathFaults({ clock: ports.clock, host: "h2", store })
+        .report("test", [{ id: "forward", title: "Known", why: "A setting", services }]),
+    );
+    await world.sleep(5_000);
+    deepEqual(await faults(), ["Known: A setting. This affects shop"]);
   }));
 
 Deno.test("the fault of one witness is not the fault of the probed host", () =>

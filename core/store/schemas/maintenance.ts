@@ -116,6 +116,8 @@ export interface FailureSpec extends WithParts {
   readonly urls?: readonly string[];
   /** A probe has found the failure without knowing its cause, so the other failures are shown first. */
   readonly isSymptom?: true;
+  /** For a symptom: the host at the other end of the path. */
+  readonly peer?: string;
   readonly title: string;
   readonly why: string;
   readonly fix?: string;

@@ -2,6 +2,7 @@
 import { formatServiceRef, message, suggest } from "../../../base/mod.ts";
 import { skipDamaged } from "../../../store/mod.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
+import { withoutExplained } from "../../services/path/path_faults.ts";
 import type { ServicesContext } from "../../services/services_context.ts";
 import { noFrontProblem } from "../../services/sites/fronts.ts";
 import { readSiteHolders } from "../../services/sites/site_claims.ts";
@@ -23,17 +24,18 @@ export async function recordedCauses(
   const withSites = new Set(
     services.filter(({ needsFront }) => needsFront).map(({ view }) => formatServiceRef(view.ref)),
   );
-  const failures = Object.entries(recorded?.spec.failures ?? {})
-    .sort(([, a], [, b]) => Number(a.isSymptom ?? false) - Number(b.isSymptom ?? false));
+  const failures = withoutExplained(
+    Object.entries(recorded?.spec.failures ?? {})
+      .filter(([, { host }]) => host !== undefined && !isAway(membership.liveness(host))),
+  );
   const hasPathFault = failures.some(([, { kind }]) => kind === "path");
   const holders = hasPathFault ? await readSiteHolders(store).catch(skipDamaged) : [];
   const fronts = new Set(holders?.filter(({ isFront }) => isFront).map(formatServiceRef));
   const found = failures.flatMap(([key, failure]) => {
     const { kind, host, of, title, since, urls } = failure;
     if (kind !== "path" && (kind !== "site" || checkedSites)) return [];
-    if (host === undefined || isAway(membership.liveness(host))) return [];
-    const found = causeOf(kind, key, { ...failure, what: title });
-    const cause = { ...found, host, since, ...(urls && { urls }) };
+    const described = causeOf(kind, key, { ...failure, what: title });
+    const cause = { ...described, host, since, ...(urls && { urls }) };
     const named = new Set((failure.services ?? (of ? [of.ref] : [])).map(formatServiceRef));
     // The clients of every site pass through the fronts.
     const cutsOffFront = kind === "path" && !named.isDisjointFrom(fronts);

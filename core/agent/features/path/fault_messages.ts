@@ -28,6 +28,7 @@ export function describeFailures(own: string, failed: readonly FailedCheck[]): P
     id,
     ...describe(own, group),
     isSymptom: true,
+    ...(group[0].check.kind !== "port" && { peer: group[0].check.host }),
     services: group.flatMap(({ check }) => check.services),
   }));
 }

@@ -1,6 +1,7 @@
 import { formatServiceRef, type Message, sameJson, suggest, withParts } from "../../../base/mod.ts";
 import { changeDocument, type FailureSpec, type Store } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
+import { withoutExplained } from "../path/path_faults.ts";
 import { instancesOf } from "../state/service_state.ts";
 import { causeId } from "../status/service_cause.ts";
 import type { CauseView } from "./views.ts";
@@ -64,7 +65,8 @@ export async function failuresAsCauses(
 ): Promise<FailureCause[]> {
   const { failures = {} } = (await store.maintenance.failures().listed())?.spec ?? {};
   const all = await relevantFailures(store, { ...unrecorded, ...failures });
-  return all.filter(([, { host }]) => host === undefined || liveHosts.has(host)).map(
+  const current = all.filter(([, { host }]) => host === undefined || liveHosts.has(host));
+  return withoutExplained(current).map(
     ([key, { kind, of, host, subjectHost, title, why, details, fix, parts, since }]) => {
       const reporter = of ? undefined : liveHosts.get(host ?? "");
       const name = kind === "heal" ? subjectHost : reporter;

@@ -15,8 +15,9 @@ export interface PathFault {
   readonly fix?: string;
   /** The services that clients cannot use because of the fault. */
   readonly services: readonly ServiceRef[];
-  /** See `FailureSpec.isSymptom`. */
+  /** See `FailureSpec` for these two fields. */
   readonly isSymptom?: true;
+  readonly peer?: string;
 }
 
 /** While a fault lasts, its record is compared again after this time, because the document may have been lost. */
@@ -35,7 +36,8 @@ export class PathFaults {
 
   /** Returns the current faults of all sources, or of one source. */
   list(source?: string): PathFault[] {
-    return [...this.#found].flatMap(([each, faults]) => (source ?? each) === each ? faults : []);
+    return [...this.#found].flatMap(([each, faults]) => (source ?? each) === each ? faults : [])
+      .sort(symptomsLast);
   }
 
   /** Replaces the faults of a source, such as `probe`. Most reports without a change do not access shared storage. */
@@ -72,6 +74,27 @@ export class PathFaults {
       return sameJson(failures, known) ? undefined : { failures };
     });
   }
+}
+
+/** Puts the known causes first. Omits a symptom if a known cause at either end of its path affects all of its services. */
+export function withoutExplained(
+  failures: readonly [key: string, FailureSpec][],
+): [key: string, FailureSpec][] {
+  const keyOf = (host: string | undefined, ref: ServiceRef): string =>
+    `${host} ${formatServiceRef(ref)}`;
+  const known = new Set(
+    failures.flatMap(([, { host, isSymptom, services = [] }]) =>
+      isSymptom ? [] : services.map((ref) => keyOf(host, ref))
+    ),
+  );
+  return failures.filter(([, { host, isSymptom, peer = host, services = [] }]) =>
+    !isSymptom ||
+    !services.every((ref) => known.has(keyOf(host, ref)) || known.has(keyOf(peer, ref)))
+  ).sort(([, a], [, b]) => symptomsLast(a, b));
+}
+
+function symptomsLast(...[a, b]: Pick<PathFault, "isSymptom">[]): number {
+  return Number(a.isSymptom ?? false) - Number(b.isSymptom ?? false);
 }
 
 function uniqueRefs(refs: readonly ServiceRef[]): ServiceRef[] {
