@@ -13,13 +13,13 @@ export function StatusBanners(
         <p class="bar">
           <b>{sentence(connection.why?.what ?? "")}</b> Showing data from{" "}
           {formatTimeWithSeconds(connection.lastContactMs)}. Services keep running.{" "}
-          {connection.why?.fix && sentence(connection.why.fix)}
+          {connection.why?.fix}
         </p>
       )}
       {connection.isLive && isolated && (
         <p class="bar">
           <b>{sentence(isolated.what)}</b> Services keep running, but changes are disabled.{" "}
-          {isolated.fix && sentence(isolated.fix)}
+          {isolated.fix}
         </p>
       )}
     </div>

@@ -7,7 +7,7 @@ export function Problems({ problems }: { problems: readonly ProblemText[] }) {
     <div class="problems" role="alert">
       {problems.map(({ what, why, fix }, at) => (
         <p key={at}>
-          <b>{sentence(what)}</b> {why && sentence(why)} {fix && <span>{sentence(fix)}</span>}
+          <b>{sentence(what)}</b> {why && sentence(why)} {fix && <span>{fix}</span>}
         </p>
       ))}
     </div>

@@ -71,14 +71,14 @@ export function CauseCard({ cause }: { cause: CauseView }) {
   );
 }
 
-/** Shows each line of a fix separately, and a line that is a command with a copy button. */
-function Fix({ text }: { text: string }) {
+/** Shows each line of a fix separately, and a line that is a command with a copy button. A fix often ends in a command, so it gets no full stop. */
+export function Fix({ text }: { text: string }) {
   return (
     <div class="fix">
       {text.split("\n").map((line) => line.trim()).map((line) =>
         line.startsWith("khutulun ")
           ? <CopyCommand key={line} text={line} />
-          : <p key={line}>{sentence(line)}</p>
+          : <p key={line}>{line}</p>
       )}
     </div>
   );

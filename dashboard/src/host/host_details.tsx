@@ -88,7 +88,7 @@ function Doctor() {
       {found.map(({ check, status, message, fix }) => (
         <li key={check}>
           <StatusIcon state={status === "failed" ? "failed" : "waits"} />
-          <p dir="auto">{sentence(message)} {fix && <span>{sentence(fix)}</span>}</p>
+          <p dir="auto">{sentence(message)} {fix && <span>{fix}</span>}</p>
         </li>
       ))}
     </ul>

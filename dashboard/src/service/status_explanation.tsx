@@ -67,7 +67,7 @@ export function StatusExplanation({ instance, port, dependencies }: {
           ? sentence(capitalize(explanation))
           : "The instance failed without reporting a reason."}
       </p>
-      {fix && <p dir="auto">{sentence(fix)}</p>}
+      {fix && <p dir="auto">{fix}</p>}
       {instance.phase === "lost"
         ? <a href={hostUrl(host)}>View {host}</a>
         : (

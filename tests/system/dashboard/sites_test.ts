@@ -17,6 +17,7 @@ testInBrowser("the home page lists the sites", {
       ["*.blog.example.org", "marketing/blog", "Served"],
       ["wiki.example.org", "wiki", "Served"],
     ]);
+    await open.page.getByText(/and run: sysctl --system$/).waitFor();
     equal(await sites.getByRole("link", { name: "*.blog" }).count(), 0);
     deepEqual(open.console, []);
   },
