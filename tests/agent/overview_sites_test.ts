@@ -70,7 +70,9 @@ Deno.test("a path fault affects the sites of its services, and all sites if it c
       web.run(faults.report("test", [
         { id: "drop", title: "Packets are dropped", why: "A rule", services: [parseRef(service)] },
       ]));
-    const [shop, team] = served.map((each) => each.replace("ready", "failed: packets are dropped"));
+    const [shop, team] = served.map((each) =>
+      each.replace("ready", "degraded: packets are dropped")
+    );
     await report("team/blog");
     deepEqual(await sites(), [served[0], team]);
     await report("front");

@@ -23,7 +23,7 @@ interface SiteRow extends Omit<Groups[number], "urls"> {
 export function SiteList({ groups }: { groups: Groups }) {
   const { route, setParams } = useContext(AppContext);
   const rank = ({ state }: SiteRow): number =>
-    ["failed", "waits", "ready", "stopped"].indexOf(state);
+    ["failed", "degraded", "waits", "ready", "stopped"].indexOf(state);
   const rows = groups.flatMap(({ urls, ...rest }) => urls.map((url): SiteRow => ({ ...rest, url })))
     .sort((a, b) => rank(a) - rank(b) || a.url.localeCompare(b.url));
   const shown = route.query.get("sites") === "all" ? rows : rows.slice(0, rowsMax);
@@ -60,23 +60,30 @@ export function SiteList({ groups }: { groups: Groups }) {
 function Site({ row: { cause, ref, state, url } }: { row: SiteRow }) {
   const href = url.includes("*") ? undefined : linkOf(url);
   const name = url.replace("https://", "");
+  const shown = state === "degraded" ? "failed" : state;
+  const verdict = state === "degraded" ? "Degraded" : "Not served";
   return (
-    <li class={state}>
-      <StatusIcon state={state} isNamed={false} />
+    <li class={shown}>
+      <StatusIcon state={shown} isNamed={false} />
       <b>{href ? <a href={href} rel="noreferrer" target="_blank">{name}</a> : name}</b>
       <a class="owner" href={serviceUrl(ref)}>
         <ServiceName serviceRef={ref} />
       </a>
       <span class="verdict" dir="auto">
-        {state === "ready" ? "Served" : `Not served: ${cause}`}
+        {state === "ready" ? "Served" : `${verdict}: ${cause}`}
       </span>
     </li>
   );
 }
 
 function describeServed(rows: readonly SiteRow[]): string {
-  const unserved = rows.filter(({ state }) => state !== "ready").length;
-  if (unserved > 0) return `${formatNumber(unserved)} not served`;
+  const degraded = rows.filter(({ state }) => state === "degraded").length;
+  const unserved = rows.filter(({ state }) => state !== "ready").length - degraded;
+  const counts = [
+    ...unserved > 0 ? [`${formatNumber(unserved)} not served`] : [],
+    ...degraded > 0 ? [`${formatNumber(degraded)} degraded`] : [],
+  ];
+  if (counts.length > 0) return counts.join(", ");
   return rows.length === 1 ? "served" : "all served";
 }
 

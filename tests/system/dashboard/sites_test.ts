@@ -5,12 +5,12 @@ import { serveScene } from "./support/served_scene.ts";
 import { lostHost, manySites, pathFault } from "./support/site_scenes.ts";
 
 testInBrowser("the home page lists the sites", {
-  async "sites that are not served come first, with their cause"(browser) {
+  async "sites with a fault come first, with their cause"(browser) {
     await using served = await serveScene(pathFault);
     await using open = await openPage(browser, served.address);
     const sites = open.page.getByRole("region", { name: "Sites" });
-    await sites.getByText("4 sites, 2 not served").waitFor();
-    const cause = "Not served: bravo does not forward packets to its containers";
+    await sites.getByText("4 sites, 2 degraded").waitFor();
+    const cause = "Degraded: bravo does not forward packets to its containers";
     deepEqual((await sites.getByRole("listitem").allInnerTexts()).map((row) => row.split("\n")), [
       ["example.org/api", "shop", cause],
       ["shop.example.org", "shop", cause],
@@ -38,6 +38,7 @@ testInBrowser("the home page lists the sites", {
     await using served = await serveScene(lostHost);
     await using open = await openPage(browser, served.address);
     await open.page.getByText("charlie is down", { exact: true }).waitFor();
+    await open.page.getByText("Not served: no replica is ready").waitFor();
     equal(await open.page.getByRole("button", { name: /^khutulun data restore/ }).count(), 2);
   },
 });

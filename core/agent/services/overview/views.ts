@@ -82,11 +82,11 @@ export const clusterOverview = z.strictObject({
     phase: z.enum(servicePhases).optional(),
     ...{ ready: copies, waits: copies, failed: copies, stopped: copies, moved: copies },
   })),
-  /** Sites of one service that have the same verdict. Only sites in the state `ready` are served, and the others have a `cause`. */
+  /** Sites of one service that have the same verdict. `ready` is served, `degraded` may be served, and all but `ready` have a `cause`. */
   sites: z.array(z.strictObject({
     ref: serviceRef,
     urls: texts,
-    state: z.enum(["ready", "waits", "failed", "stopped"]),
+    state: z.enum(["ready", "degraded", "waits", "failed", "stopped"]),
     cause: z.string().optional(),
   })).optional(),
   causes: z.array(causeView),

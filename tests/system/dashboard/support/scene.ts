@@ -4,6 +4,7 @@ import type {
   EventSummaryView,
   InstanceView,
   OverviewHost,
+  ServiceDetail,
   State,
 } from "../../../../core/api/mod.ts";
 import type { DoctorFinding } from "../../../../core/api/mod.ts";
@@ -38,6 +39,8 @@ export interface SceneService {
   readonly urls?: string[];
   /** The reason that the sites in `urls` are not served, which also degrades the service. */
   readonly unserved?: string;
+  /** Causes that degrade the service and its sites. */
+  readonly causes?: ServiceDetail["causes"];
   readonly outputs?: Readonly<Record<string, Json>>;
   readonly inputs?: Readonly<Record<string, string>>;
 }

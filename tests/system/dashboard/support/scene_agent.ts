@@ -124,8 +124,8 @@ function boardOf({ scene, version }: SceneStage) {
   const sites = scene.services.filter(({ urls }) => urls).map((each) => ({
     ref: refOf(each),
     urls: each.urls!,
-    state: each.unserved ? "failed" as const : "ready" as const,
-    cause: each.unserved,
+    state: each.unserved ? "failed" as const : each.causes ? "degraded" as const : "ready" as const,
+    cause: each.unserved ?? each.causes?.[0].title,
   }));
   return {
     cluster: { id: "c1", name: scene.cluster, mode: "system" as const },

@@ -134,7 +134,7 @@ export function boardService(
       (own[node] ??= []).push(places.get(host) ?? -1);
     }
   }
-  const phase = states.failed || service.unserved
+  const phase = states.failed || service.unserved || service.causes
     ? "degraded"
     : states.waits
     ? "working"

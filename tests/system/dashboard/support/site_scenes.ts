@@ -44,7 +44,21 @@ const pathCause: CauseView = {
 
 export const pathFault: Scene = {
   ...servedSites,
-  services: [front, { ...shop, unserved: pathCause.title }, blog, wiki],
+  services: [
+    front,
+    {
+      ...shop,
+      causes: [{
+        id: "path-1",
+        kind: "path",
+        title: pathCause.title,
+        why: "The setting net.ipv4.ip_forward is 0",
+        fix: pathCause.fix,
+      }],
+    },
+    blog,
+    wiki,
+  ],
   causes: [pathCause],
 };
 

@@ -6,14 +6,16 @@ import type { ServiceCause } from "../../../services/status/service_cause.ts";
 
 type Verdict = Pick<OverviewSites, "state" | "cause">;
 
-/** The causes that keep clients from a ready replica. */
+/** The causes that keep clients from a ready replica, the most severe first. */
 const pathKinds: readonly ServiceCause["kind"][] = ["front", "site", "path"];
 
 /** Returns a service's sites, grouped by their verdict. */
 export function viewSites(service: ServiceWithStatus): OverviewSites[] {
   const { idleSites = [], status: { causes }, view: { ref, urls = [] } } = service;
   const idle = new Set(idleSites);
-  const blocking = causes.filter(({ isWarning, kind }) => !isWarning && pathKinds.includes(kind));
+  const blocking = pathKinds.flatMap((kind) =>
+    causes.filter((each) => each.kind === kind && !each.isWarning)
+  );
   const groups = Map.groupBy(
     urls,
     (url) => idle.has(url) ? "idle" : blocking.find((each) => each.urls?.includes(url) ?? true),
@@ -28,7 +30,8 @@ function withReplica(found: ServiceCause | undefined): Verdict {
   if (found === undefined) return { state: "ready" };
   // The title of a missing front only repeats that the sites are not served.
   const text = found.kind === "front" ? found.why ?? found.title : found.title;
-  return { state: "failed", cause: lowerFirst(text) };
+  // The fronts and replicas on other hosts may still serve the site.
+  return { state: found.kind === "path" ? "degraded" : "failed", cause: lowerFirst(text) };
 }
 
 function withoutReplica({ status: { phase } }: ServiceWithStatus): Verdict {
