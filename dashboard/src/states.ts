@@ -1,4 +1,4 @@
-import type { InstanceView, State } from "./api/types.ts";
+import type { InstanceView, OverviewService, State } from "./api/types.ts";
 
 /** The instance states, worst first. */
 export const states: readonly State[] = ["failed", "waits", "stopped", "moved", "ready"];
@@ -6,6 +6,17 @@ export const states: readonly State[] = ["failed", "waits", "stopped", "moved", 
 export function worstOf(found: Iterable<State>): State {
   const present = new Set(found);
   return states.find((each) => present.has(each)) ?? "stopped";
+}
+
+/** A service can be degraded although all its processes run, so the service's phase counts too. */
+export function stateOfService(
+  { phase = "ready" }: Pick<OverviewService, "phase">,
+  has: (state: State) => boolean,
+): State {
+  if (has("failed") || phase === "failed" || phase === "degraded") return "failed";
+  if (has("waits")) return "waits";
+  if (phase === "ready") return "ready";
+  return phase === "stopped" ? "stopped" : "waits";
 }
 
 export function byState(a: State, b: State): number {

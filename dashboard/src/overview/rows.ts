@@ -1,5 +1,5 @@
 import type { OverviewService, ServiceRef, State } from "../api/types.ts";
-import { states } from "../states.ts";
+import { stateOfService, states } from "../states.ts";
 
 /** The summary of one service in the overview. */
 export interface Row {
@@ -24,7 +24,7 @@ export function summarizeService(service: OverviewService): Row {
   const ready = count("ready");
   return {
     ref: refOf(service),
-    state: stateOf(service, (state) => count(state) > 0),
+    state: stateOfService(service, (state) => count(state) > 0),
     ready,
     wanted: ready + count("waits") + count("failed"),
   };
@@ -32,14 +32,6 @@ export function summarizeService(service: OverviewService): Row {
 
 export function refOf({ namespace = "default", name }: OverviewService): ServiceRef {
   return { namespace, service: name };
-}
-
-/** A service can be degraded although all its processes run, so the service's phase counts too. */
-function stateOf({ phase = "ready" }: OverviewService, has: (state: State) => boolean): State {
-  if (has("failed") || phase === "failed" || phase === "degraded") return "failed";
-  if (has("waits")) return "waits";
-  if (phase === "ready") return "ready";
-  return phase === "stopped" ? "stopped" : "waits";
 }
 
 /**

@@ -1,4 +1,4 @@
-import { useCallback, useContext, useEffect, useMemo, useState } from "preact/hooks";
+import { useCallback, useContext, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { affectsService } from "../api/cluster_events.ts";
 import { useQuery } from "../api/use_query.ts";
 import { serviceApiUrl } from "../change/operations.ts";
@@ -17,7 +17,7 @@ import { Age } from "../components/age.tsx";
 import { StatusIcon } from "../components/status_icon.tsx";
 import { ServiceName } from "../components/service_name.tsx";
 import { ErrorPage } from "../components/error_page.tsx";
-import { shouldRun, worstOf } from "../states.ts";
+import { shouldRun, stateOfService } from "../states.ts";
 import { EventList } from "../events/event_list.tsx";
 import { formatCount, formatProcessCount } from "../format/numbers.ts";
 import { ServiceActions } from "./actions.tsx";
@@ -27,6 +27,7 @@ import { Graph } from "./graph.tsx";
 import { LogPage } from "./log_page.tsx";
 import { InstanceDetails } from "./instance_details.tsx";
 import { Outputs } from "./outputs.tsx";
+import { ServiceCauses } from "./service_causes.tsx";
 import { Sites } from "./sites.tsx";
 import { Usage } from "./usage.tsx";
 import { Releases } from "./releases.tsx";
@@ -34,9 +35,10 @@ import { Backups, Certificates, Jobs } from "./scheduled_work.tsx";
 
 /** The service page: the dependency graph, the details of the selected instance, and the service's usage, jobs, releases, backups, certificates and events. */
 export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
-  const { value: service, error } = useQuery<ServiceDetail>(serviceApiUrl(serviceRef), {
+  const { value: service, error, refetch } = useQuery<ServiceDetail>(serviceApiUrl(serviceRef), {
     refetchOn: affectsService(serviceRef),
   });
+  useProblemChanges(refetch);
   if (error && (error.isRejection || !service)) {
     return (
       <ErrorPage
@@ -48,6 +50,16 @@ export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
     );
   }
   return service ? <LoadedService service={service} /> : <div class="page" aria-busy="true" />;
+}
+
+/** Calls `onChange` when the overview's problems change. A fault of a site or of the packet path causes no event. */
+function useProblemChanges(onChange: () => void): void {
+  const ids = useContext(AppContext).board?.causes.map(({ id }) => id).join();
+  const seen = useRef(ids);
+  useEffect(() => {
+    if (seen.current !== ids) onChange();
+    seen.current = ids;
+  }, [ids]);
 }
 
 const none: ReadonlySet<string> = new Set();
@@ -82,6 +94,7 @@ function LoadedService({ service }: { service: ServiceDetail }) {
         : (
           <div class="columns">
             <div class="main">
+              <ServiceCauses causes={service.causes} />
               <div class="stage">
                 <Graph
                   {...{ instances, connections, affected }}
@@ -133,6 +146,7 @@ function Header(
   const servers = wanted.filter(({ isJob }) => !isJob);
   const jobs = wanted.length - servers.length;
   const ready = servers.filter(({ state }) => state === "ready").length;
+  const state = stateOfService(service, (found) => programs.some((each) => each.state === found));
   const isStopped = wanted.length === 0 && programs.length > 0;
   return (
     <header class="head">
@@ -142,7 +156,8 @@ function Header(
         </h1>
         <p class="summary">
           <span>
-            <StatusIcon state={worstOf(programs.map(({ state }) => state))} isNamed={false} />
+            <StatusIcon state={state} isNamed={false} />
+            {service.phase === "degraded" && "degraded, "}
             {isStopped ? "stopped" : formatProcessCount(ready, servers.length)}
             {jobs > 0 && `, ${formatCount(jobs, "job")}`}
           </span>

@@ -2,7 +2,7 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { openPage, testInBrowser } from "./support/browser.ts";
 import { serveScene } from "./support/served_scene.ts";
-import { lostHost, manySites, pathFault } from "./support/site_scenes.ts";
+import { lostHost, manySites, pathFault, servedSites } from "./support/site_scenes.ts";
 
 testInBrowser("the home page lists the sites", {
   async "sites with a fault come first, with their cause"(browser) {
@@ -40,5 +40,23 @@ testInBrowser("the home page lists the sites", {
     await open.page.getByText("charlie is down", { exact: true }).waitFor();
     await open.page.getByText("Not served: no replica is ready").waitFor();
     equal(await open.page.getByRole("button", { name: /^khutulun data restore/ }).count(), 2);
+  },
+});
+
+testInBrowser("the page of a service shows its status", {
+  async "a path fault appears and disappears without an event of the service"(browser) {
+    await using served = await serveScene(servedSites);
+    await using open = await openPage(browser, `${served.address}/service/default/shop`);
+    const header = open.page.locator("header.head");
+    await header.locator(".mark.ready").waitFor();
+    const refetchOverview = () => served.emit({ namespace: "default", service: "wiki" });
+    served.setScene(pathFault);
+    refetchOverview();
+    const card = open.page.getByRole("region", { name: /bravo does not forward/ });
+    await card.getByText(/sysctl --system/).waitFor();
+    await header.getByText("degraded, 3 processes running").locator(".mark.failed").waitFor();
+    served.setScene(servedSites);
+    refetchOverview();
+    await card.waitFor({ state: "detached" });
   },
 });

@@ -163,6 +163,7 @@ export function serviceDetail(scene: Scene, service: SceneService): ServiceDetai
     inputs: service.inputs ?? {},
     outputs: service.outputs ?? {},
     ...(service.urls && { urls: service.urls }),
+    ...(service.causes && { causes: service.causes }),
     instances,
     connections: connectionsOf(scene, service),
     history: [],
