@@ -44,10 +44,15 @@ export class SiteCertificates {
     this.#controller = controller;
   }
 
-  /** Returns the certificates by host name. A certificate that cannot be read is left out, so that it blocks no other. */
+  /**
+   * Returns the certificates by host name. A certificate that cannot be read is left out, so that it blocks no other.
+   *
+   * @param isNewFront A new front waits until its host can decrypt all keys, because it would present the fallback certificate.
+   */
   async current(
     target: CertificateNode,
     names: readonly string[],
+    isNewFront = false,
   ): Promise<ReadonlyMap<string, NodeCertificate>> {
     const { clock, logger, store } = this.#context;
     const cacheKey = stableJson(JSON.parse(JSON.stringify(target)));
@@ -71,6 +76,8 @@ export class SiteCertificates {
         return [];
       }
     });
+    const undecryptable = problems.find(({ problem }) => problem.code === "TRUST_CONNECTION");
+    if (isNewFront && undecryptable) throw undecryptable;
     if (problems.length > 0) {
       const { what, why } = problems[0].problem;
       logger.log("warning", what, { ...target.ref, why, certificates: problems.length });

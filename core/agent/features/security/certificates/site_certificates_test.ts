@@ -30,7 +30,7 @@ async function setUp() {
     const found = await run(certificates.current(target, names));
     return { read: world.read.splice(0).sort(), found: [...found.keys()] };
   };
-  return { pass, run, store, world };
+  return { certificates, pass, run, store, world };
 }
 
 Deno.test("SiteCertificates reads a certificate again only if it has changed or is due", async () => {
@@ -52,6 +52,15 @@ Deno.test("an unreadable certificate of a site blocks no other site, and is retr
   assert.deepEqual((await pass("a", "b")).found, ["b"]);
   world.unreadable = "";
   assert.deepEqual(await pass("a", "b"), { read: ["a"], found: ["a", "b"] });
+});
+
+Deno.test("a new front waits until its host can decrypt the key of each site", async () => {
+  const { certificates, run, world } = await setUp();
+  const start = () => run(certificates.current(target, ["a", "b"], true));
+  world.unreadable = "a";
+  await assert.rejects(start(), /Cannot decrypt the key/);
+  world.unreadable = "";
+  assert.deepEqual([...(await start()).keys()], ["a", "b"]);
 });
 
 Deno.test("the failed order of a removed site stops alerting, and other failures remain", async () => {

@@ -14,10 +14,10 @@ export function frontCredentials(
   open: OpenSecret,
   issuer: SiteCertificates,
 ): TrustedFilesOptions["siteCredentialsOf"] {
-  return async (ref, { node, wish }, { names, configured }) => {
+  return async (ref, { node, wish }, { names, configured }, isNewFront) => {
     const { certificates: own, logins } = await readFrontSecrets(context, open, ref, configured);
     const others = names.filter((name) => !own.has(name));
-    const issued = await issuer.current({ ref, node, wish }, others);
+    const issued = await issuer.current({ ref, node, wish }, others, isNewFront);
     const certificates = new Map<string, SitePem>(issued);
     for (const [name, each] of own) if (each) certificates.set(name, each);
     const nowMs = context.clock.nowMs();

@@ -63,6 +63,7 @@ export interface TrustedFilesOptions {
     ref: ServiceRef,
     need: CertificateNeed,
     sites: NonNullable<CertificateNeed["sites"]>,
+    isNewFront: boolean,
   ) => Promise<SiteCredentials>;
 }
 
@@ -295,7 +296,8 @@ export class TrustedFiles {
       const renewals = known
         ? known.renewals + Number(known.certificate.trim() !== wanted.certificate.trim())
         : wanted.renewals;
-      const sites = need.sites && await siteCredentialsOf(ref, need, need.sites);
+      const sites = need.sites &&
+        await siteCredentialsOf(ref, need, need.sites, known === undefined);
       return { ...wanted, need, renewals, sites, folder: folders[ends.length + index] };
     }));
     const all = ends.map((end, index) => ({ end, folder: folders[index] }));
