@@ -74,6 +74,15 @@ Deno.test("a front whose host does not answer causes a warning, if another front
     equal(end.kind, "settled");
   }));
 
+Deno.test("why does not ask a front that has not started yet", () =>
+  withFronts(async (web) => {
+    await deploySites(web, "front", front.replace("alpha,bravo", "alpha"));
+    await web.deploy("shop", template);
+    await web.cluster.stopAgent("bravo", { isRestart: true });
+    await deploySites(web, "front", front, 0);
+    doesNotMatch(await whyText(web, "shop"), /bravo/);
+  }));
+
 async function whyText(web: WebCluster, service: string, namespace = "default"): Promise<string> {
   return (await web.run(web.handlers.why(service, namespace))).lines.join("\n");
 }

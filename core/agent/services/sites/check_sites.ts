@@ -18,11 +18,14 @@ export interface SiteCheck {
   readonly unknown: readonly Problem[];
 }
 
-/** The hosts in `confirmed` are not asked. The function adds the hosts whose fronts serve all sites. */
+/**
+ * @param confirmed For a deploy's wait: the hosts that need not be asked again. The function adds the hosts whose fronts serve all
+ * sites. Only such a wait asks the fronts that are still starting.
+ */
 export async function checkSites(
   context: ServicesContext,
   state: ServiceState,
-  confirmed = new Set<string>(),
+  confirmed?: Set<string>,
 ): Promise<SiteCheck> {
   const sites = runningSites(state);
   if (sites.length === 0) return { unknown: [] };
@@ -36,7 +39,10 @@ export async function checkSites(
     return { failure: noLiveFront(sites[0]), unknown: [] };
   }
   const request = { ask: "sites", service: formatServiceRef(state.ref), sites } as const;
-  const hosts = new Set(live.map(({ instance }) => instance.host)).difference(confirmed);
+  const asked = live.filter((front) =>
+    confirmed ? !confirmed.has(front.instance.host) : hasStarted(front)
+  );
+  const hosts = new Set(asked.map(({ instance }) => instance.host));
   const answers = await askHosts(context, hosts, {
     timeoutMs: responseTimeoutMs,
     local: () => answerSiteCheck(context, request),
@@ -57,9 +63,14 @@ export async function checkSites(
     } else if (answer.unknown && !isOlderAgent(answer.unknown)) {
       const what = `Cannot check whether the front on host "${host}" serves ${sites[0]}`;
       unknown.push(unknownHostWarning(what, host, answer.unknown));
-    } else confirmed.add(host);
+    } else confirmed?.add(host);
   }
   return { failure, unknown };
+}
+
+function hasStarted(front: Front): boolean {
+  return ["ready", "degraded"].includes(servingPhaseOf(front.service, front.instance)) ||
+    updateFailureOf(front) !== undefined;
 }
 
 /** Returns this host's part of a check. */
