@@ -193,10 +193,15 @@ Deno.test("the fault of one witness is not the fault of the probed host", () =>
     deepEqual(await faultsAfterLimit(), []);
   }));
 
-Deno.test("a program that does not listen is no fault of the path", () =>
+Deno.test("a program that does not listen is no fault of the path, but doctor warns", () =>
   withShop(
     processes({ port: "open_to: [all]", hasClient: true }).replace("=8090", "=1"),
-    () => {},
+    async ({ world, faultsAfterLimit }) => {
+      deepEqual(await faultsAfterLimit(), []);
+      const findings = await world.cluster.clock.run(world.cluster.agent("h2").handlers.doctor());
+      const { message, status } = findings.find(({ check }) => check === "packet path");
+      match(`${status} ${message}`, /^warning No program listens on port 8090/);
+    },
   ));
 
 Deno.test("a host that loses power causes no fault on the other hosts", () =>

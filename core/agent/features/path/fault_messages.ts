@@ -33,6 +33,15 @@ export function describeFailures(own: string, failed: readonly FailedCheck[]): P
   }));
 }
 
+export function describeClosedPorts(ports: readonly number[]): Message {
+  return {
+    title: `No program listens on ${listPorts(ports.map((port) => ({ port })))}`,
+    why: "The instance is ready, but the host's address refuses connections",
+    fix:
+      "Check that the program listens on the port (in a container: the container's port), not only on 127.0.0.1. A health check makes the status depend on the port",
+  };
+}
+
 function describe(own: string, group: readonly FailedCheck[]): Message {
   const [{ check, failure: { outcome, witness } }] = group;
   const ports = listPorts(group.map(({ check }) => check.kind === "port" ? check : check.to));

@@ -3,7 +3,7 @@ import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { failed, warning } from "../../services/overview/finding.ts";
 import type { DoctorFinding } from "../../services/overview/views.ts";
-import { describeFailures } from "./fault_messages.ts";
+import { describeClosedPorts, describeFailures } from "./fault_messages.ts";
 import { PathMonitor } from "./path_monitor.ts";
 
 const check = "packet path";
@@ -11,13 +11,17 @@ const check = "packet path";
 export function pathFeature(kernel: Kernel): Omit<Feature, "handlers" | "peerHandlers"> {
   const { bus, host, pathFaults, ports: { packetPath } } = kernel;
   const monitor = packetPath && new PathMonitor(kernel, packetPath);
-  const doctor = (): Promise<DoctorFinding[]> =>
-    Promise.resolve([
+  const doctor = (): Promise<DoctorFinding[]> => {
+    const closed = monitor?.closedPorts() ?? [];
+    const warnings = [
+      ...describeFailures(host, monitor?.neverOpen ?? []),
+      ...closed.length > 0 ? [describeClosedPorts(closed)] : [],
+    ];
+    return Promise.resolve([
       ...pathFaults.list().map(({ fix, title, why }) => failed(check, `${title}: ${why}`, fix)),
-      ...describeFailures(host, monitor?.neverOpen ?? []).map(({ fix, title, why }) =>
-        warning(check, `${title}: ${why}`, fix)
-      ),
+      ...warnings.map(({ fix, title, why }) => warning(check, `${title}: ${why}`, fix)),
     ]);
+  };
   if (monitor === undefined) return { status: { doctor } };
   const { paths, prober } = monitor;
   return {

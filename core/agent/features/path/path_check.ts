@@ -42,10 +42,10 @@ export interface PathFailure {
 }
 
 /**
- * `unknown`: the probe says nothing about the path, for example because no program listens. `undecided`: the probe has failed, but
- * the other host may be down.
+ * `unknown`: the probe says nothing about the path. `no-listener`: neither does a port that is closed for its own host too.
+ * `undecided`: the probe has failed, but the other host may be down.
  */
-export type Verdict = "passed" | "unknown" | "undecided" | PathFailure;
+export type Verdict = "passed" | "unknown" | "no-listener" | "undecided" | PathFailure;
 
 /** A probe's SYN is sent twice in this time. */
 export const probeTimeoutMs = 1_500;

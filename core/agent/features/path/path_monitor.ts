@@ -24,6 +24,8 @@ import { StaleUdpFlows } from "./stale_udp_flows.ts";
 const interval = { ms: 8_000 };
 const confirmDelay = { ms: 2_500 };
 const failuresMin = 3;
+/** Gives a program 40 seconds to listen. */
+const closedRoundsMin = 6;
 
 export class PathMonitor {
   readonly paths: LocalPaths;
@@ -34,6 +36,8 @@ export class PathMonitor {
   readonly #passed: PassedPaths;
   readonly #udpFlows: StaleUdpFlows;
   #failing = new Map<string, FailedCheck & { readonly count: number }>();
+  /** The number of consecutive rounds in which no program has listened, by port. */
+  #closedRounds = new Map<number, number>();
   /** The position of the next check, if a round cannot take all checks. */
   #cursor = 0;
   #round = 0;
@@ -46,6 +50,11 @@ export class PathMonitor {
     this.#ports = new PortJudge(context, host, this.prober);
     this.#passed = new PassedPaths(context);
     this.#udpFlows = new StaleUdpFlows(path);
+  }
+
+  /** Returns the ports of ready programs that refuse the connections from this host too. */
+  closedPorts(): number[] {
+    return [...this.#closedRounds].flatMap(([port, count]) => count >= closedRoundsMin ? port : []);
   }
 
   controller(): Controller {
@@ -80,7 +89,9 @@ export class PathMonitor {
     for (const [check, verdict] of verdicts) {
       const known = before.get(check.key);
       // A container that has exited cannot send a probe.
-      const mayBeStale = verdict === "unknown" ? check.kind !== "port" : verdict !== "passed";
+      const mayBeStale = verdict === "unknown"
+        ? check.kind !== "port"
+        : verdict !== "passed" && verdict !== "no-listener";
       if (mayBeStale) this.paths.invalidateKnown(check.services[0]);
       if (verdict === "undecided" && known) this.#failing.set(check.key, known);
       if (typeof verdict !== "object") continue;
@@ -89,6 +100,13 @@ export class PathMonitor {
       else this.#failing.set(check.key, { ...failed, count: (known?.count ?? 0) + 1 });
     }
     this.neverOpen = neverOpen;
+    this.#closedRounds = new Map(
+      verdicts.entries().flatMap(([check, verdict]) =>
+        check.kind === "port" && verdict === "no-listener"
+          ? [[check.port, (this.#closedRounds.get(check.port) ?? 0) + 1] as const]
+          : []
+      ),
+    );
     const failing = [...this.#failing.values()];
     if (failing.some(({ check }) => !before.has(check.key))) bus.publish({ kind: "check-drift" });
     const confirmed = failing.filter(({ count }) => count >= failuresMin);

@@ -118,7 +118,8 @@ export class PortJudge {
     for (const [at, { outcome, source }] of controls.entries()) {
       const isBehindNat = (verdicts.get(failed[at]) as PathFailure).outcome === "bypassed" &&
         source !== undefined && !isSameAddress(source.host, own);
-      if (outcome === "closed" || isBehindNat) verdicts.set(failed[at], "unknown");
+      if (outcome === "closed") verdicts.set(failed[at], "no-listener");
+      else if (isBehindNat) verdicts.set(failed[at], "unknown");
       else this.#isDoubtful = true;
     }
     return verdicts;
@@ -140,6 +141,7 @@ function combine(verdicts: readonly Verdict[]): Verdict {
   const failures = verdicts.filter((each) => typeof each === "object");
   const probed = failures.find(({ outcome }) => outcome !== "cut-off");
   if (probed) return probed;
+  if (verdicts.includes("no-listener")) return "no-listener";
   return verdicts.length === 0 || verdicts.includes("unknown")
     ? "unknown"
     : failures[0] ?? "undecided";
