@@ -153,6 +153,15 @@ Deno.test("a fault lasts through an agent's restart, and a port is still known t
     }
   }));
 
+Deno.test("a port that has worked is still required on another host, and with another number", () =>
+  withShop(processes({}), async ({ world, paths, run, faultsAfterLimit }) => {
+    paths.rules.push(({ sender, to }) => to.host === h3 && sender !== h3 ? "silent" : undefined);
+    const moved = processes({}).replace("hosts: [h2]", "hosts: [h3]").replaceAll("8090", "8091");
+    await world.writeFolder("p", { "service.yaml": moved });
+    await run("service deploy shop p/service.yaml");
+    match((await faultsAfterLimit()).join(), /^Clients cannot reach host "h3".* port 8091/);
+  }));
+
 Deno.test("a fault is recorded again if the state has lost it, and comes after a known cause", () =>
   withShop(shop, async ({ world, paths, run, faultsAfterLimit }) => {
     paths.unredirected.add(h2);

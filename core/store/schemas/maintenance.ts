@@ -124,6 +124,12 @@ export interface FailureSpec extends WithParts {
   readonly since: string;
 }
 
+/** The packet paths of a service that its template does not require. */
+export interface PathsSpec {
+  /** The names of the paths that have worked, oldest first. */
+  readonly passed: readonly string[];
+}
+
 /** The schedules for backups of the shared state, by the host that makes the backups. */
 export interface StateBackupsSpec {
   readonly hosts: Readonly<Record<string, StateBackupSpec>>;

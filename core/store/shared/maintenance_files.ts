@@ -22,6 +22,7 @@ import type {
   FailuresSpec,
   FolderSpec,
   KeySpec,
+  PathsSpec,
   RebootSpec,
   ReceiversSpec,
   RotationSpec,
@@ -29,6 +30,9 @@ import type {
 } from "../schemas/maintenance.ts";
 import type { UserIdSpec } from "../schemas/service_users.ts";
 import type { SiteClaimsSpec } from "../schemas/sites.ts";
+
+/** The document is removed with its service. A write after the removal is a conflict. */
+type ServicePart<Spec> = Pick<Generations<Spec>, "newest" | "write">;
 
 /** Access to the maintenance documents. Agents of earlier versions do not read these documents. */
 export class MaintenanceFiles {
@@ -148,12 +152,19 @@ export class MaintenanceFiles {
     return this.#generations(this.#layout.upkeep("backups"), "queue", "backup-queue");
   }
 
-  /** The document is removed with its service. A write after the removal is a conflict. */
-  backups(ref: ServiceRef): Pick<Generations<BackupsSpec>, "newest" | "write"> {
-    const backups = this.#generations<BackupsSpec>(this.#layout.service(ref), "backups");
+  backups(ref: ServiceRef): ServicePart<BackupsSpec> {
+    return this.#partOf(ref, "backups");
+  }
+
+  paths(ref: ServiceRef): ServicePart<PathsSpec> {
+    return this.#partOf(ref, "paths");
+  }
+
+  #partOf<Spec>(ref: ServiceRef, name: string): ServicePart<Spec> {
+    const part = this.#generations<Spec>(this.#layout.service(ref), name);
     return {
-      newest: () => backups.newest(),
-      write: (spec, base, given) => backups.write(spec, base, { ...given, isPart: true }),
+      newest: () => part.newest(),
+      write: (spec, base, given) => part.write(spec, base, { ...given, isPart: true }),
     };
   }
 

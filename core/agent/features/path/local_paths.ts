@@ -60,7 +60,6 @@ export class LocalPaths {
         kind: "connection",
         key: `${namespace}/${service} site ${replica.host} ${replica.port}`,
         services: [{ namespace, service }],
-        isRequired: true,
         to: { host: replica.address, port: replica.port! },
         host: replica.host,
       }))

@@ -6,8 +6,11 @@ interface CommonFields {
   readonly key: string;
   /** The services that clients cannot use if the path is blocked. */
   readonly services: readonly ServiceRef[];
-  /** The template requires the path. Any other path is the administrator's choice, so it counts only after it has worked once. */
-  readonly isRequired: boolean;
+  /**
+   * Absent if the template requires the path. Any other path is the administrator's choice, so it counts only after the service's
+   * path of this name has worked once.
+   */
+  readonly optionalName?: string;
 }
 
 /** A TCP port of a ready program on this host. */

@@ -48,7 +48,7 @@ export class PathMonitor {
     this.paths = new LocalPaths(context, host);
     this.prober = new Prober(context, path);
     this.#ports = new PortJudge(context, host, this.prober);
-    this.#passed = new PassedPaths(context);
+    this.#passed = new PassedPaths(context.store);
     this.#udpFlows = new StaleUdpFlows(path);
   }
 
@@ -79,10 +79,7 @@ export class PathMonitor {
         ),
       ),
     );
-    const optional = [...verdicts.keys()].filter(({ isRequired }) => !isRequired);
-    const passed = await this.#passed.add(
-      optional.filter((each) => verdicts.get(each) === "passed").map(({ key }) => key),
-    );
+    await this.#passed.update(verdicts);
     const before = this.#failing;
     this.#failing = new Map();
     const neverOpen: FailedCheck[] = [];
@@ -96,7 +93,7 @@ export class PathMonitor {
       if (verdict === "undecided" && known) this.#failing.set(check.key, known);
       if (typeof verdict !== "object") continue;
       const failed = { check, failure: verdict };
-      if (!check.isRequired && !passed.has(check.key)) neverOpen.push(failed);
+      if (!known && !this.#passed.mustWork(check)) neverOpen.push(failed);
       else this.#failing.set(check.key, { ...failed, count: (known?.count ?? 0) + 1 });
     }
     this.neverOpen = neverOpen;

@@ -91,7 +91,11 @@ export class ServicePaths {
       users.some((link) => exposesReplicas(link.edge) && this.#portOf(link) === instance);
     const isOnlyRedirection = !isRequired && hasKnownClients;
     if (isOnlyRedirection && !isRedirected) return;
-    const common = this.#common(`port ${port}`, isRequired || isOnlyRedirection);
+    const common = this.#common(
+      `port ${port}`,
+      isRequired || isOnlyRedirection,
+      `port ${nodeOf(instance)}`,
+    );
     this.checks.push({ kind: "port", ...common, port, clients, isRedirected, isOnlyRedirection });
   }
 
@@ -166,9 +170,17 @@ export class ServicePaths {
     }
   }
 
-  #common(name: string, isRequired: boolean): Pick<ClientCheck, "key" | "services" | "isRequired"> {
+  #common(
+    name: string,
+    isRequired: boolean,
+    optionalName = name,
+  ): Pick<ClientCheck, "key" | "services" | "optionalName"> {
     const { ref } = this.state;
-    return { key: `${formatServiceRef(ref)} ${name}`, services: [ref], isRequired };
+    return {
+      key: `${formatServiceRef(ref)} ${name}`,
+      services: [ref],
+      ...(!isRequired && { optionalName }),
+    };
   }
 
   #isServing(instance: Instance): boolean {
