@@ -59,3 +59,18 @@ Deno.test("undoing a held change of a secret leaves the old replica running", as
     }
   });
 });
+
+Deno.test("Ctrl-C during the release of a compose project exits with 130, and names the changed secret", () =>
+  ComposeHost.with(async (cli) => {
+    cli.files["shop/compose.yaml"] = `services:
+  web: { image: "example.org/web:1", restart: always, environment: { API_TOKEN: "\${API_TOKEN}" } }
+`;
+    await cli.succeed("service deploy shop shop -i API_TOKEN=first-value");
+    const stored = Promise.withResolvers();
+    const { code, stderr } = await cli.run("service deploy shop shop -i API_TOKEN=second-value", {
+      onStderr: (text) => text.includes("Stored") && stored.resolve(),
+      interrupt: (press) => stored.promise.then(() => cli.host.clock.schedule(500, press)),
+    });
+    match(stderr, /has its new value\nThe deploy continues in the agent/);
+    equal(code, 130);
+  }));

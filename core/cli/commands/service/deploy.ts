@@ -22,7 +22,7 @@ import type { PlannedFlags, RolloutFlags, ServiceFlags } from "../../parser/serv
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
-import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+import { awaitResponse, Interrupted, withAgent } from "../../client/with_agent.ts";
 import { explainRejectedSecrets, withSources } from "../../client/with_upload.ts";
 
 export type DeployFlags =
@@ -170,7 +170,7 @@ async function sendDeploy(
     for (const { name } of stored.filter(({ change }) => change === "update")) {
       env.stderr.write(`The secret "${name}" has its new value\n`);
     }
-    if (!compose) throw error;
+    if (!compose || error instanceof Interrupted) throw error;
     throw new ProblemsError(toProblems(error, "deploy the service").map(source!.toLocalPaths));
   });
 }

@@ -86,6 +86,8 @@ def interrupt(seconds, *command):
     start = time.time()
     result = subprocess.run(["timeout", "-s", "INT", seconds, *command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     print(result.stdout)
+    if "BASE_INTERNAL" in result.stdout:
+        violation(f"Ctrl-C causes an internal error in: {' '.join(command)}")
     if "Nothing was restored" in result.stdout:
         append("cancelled", len(read("operations")) - 1)
     for _ in range(60 if "CLI_INTERRUPTED" in result.stdout else 0):
