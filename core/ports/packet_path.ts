@@ -29,6 +29,8 @@ export interface PacketPath {
   probe(probes: readonly PathProbe[], timeoutMs: number): Promise<PathResult[]>;
   /** Whether the kernel has redirected a recent TCP connection (DNAT). Returns `undefined` if connection tracking cannot be read. */
   isRedirected(source: Endpoint, to: Endpoint): boolean | undefined;
+  /** Returns those of the TCP ports on which a socket of this host listens at one of its addresses, whatever the firewall does. */
+  listeningPorts(address: string, ports: readonly number[]): Promise<ReadonlySet<number>>;
   /** Deletes the tracked UDP flows to these ports of this host: all flows, or those that were neither redirected nor answered. */
   deleteUdpFlows(ports: readonly number[], which: "all" | "unanswered"): number;
   /** Returns a number that changes with each change of the firewall's rules, or `undefined` if the kernel has no such number. */

@@ -99,6 +99,12 @@ for (
       ['Programs on host "h1" cannot reach their servers on host "h2": A connection to port 8090 is refused'],
     ],
     [
+      "a reset of all connections to a port, also from its own host",
+      processes({ port: "open_to: [all]" }),
+      (paths) => paths.rules.push(({ to }) => to.port === 8090 ? "closed" : undefined),
+      ['Clients cannot reach host "h2": A connection from host "h3" to port 8090 is refused'],
+    ],
+    [
       "a port without open_to that has worked before",
       processes({}),
       (paths) => paths.rules.push(({ sender }) => sender !== h2 ? "rejected" : undefined),

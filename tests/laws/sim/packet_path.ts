@@ -34,6 +34,10 @@ export class SimPacketPaths {
         });
       },
       isRedirected: () => !this.unredirected.has(host.address),
+      listeningPorts: (address, ports) =>
+        Promise.resolve(
+          new Set(ports.filter((port) => this.network.probe(host, address, port) === "open")),
+        ),
       deleteUdpFlows: (ports, which) => (this.onDelete(ports, which), 0),
       rulesGeneration: () => undefined,
       releaseUnused: () => {},

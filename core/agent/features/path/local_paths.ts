@@ -49,6 +49,11 @@ export class LocalPaths {
     return [...new Map([...own, ...routes].map((each) => [each.key, each])).values()];
   }
 
+  isRedirected(port: number): boolean {
+    return this.#services.values().flatMap(({ checks }) => checks)
+      .some((each) => each.kind === "port" && each.port === port && each.isRedirected);
+  }
+
   udpPorts(): UdpPort[] {
     return [...this.#services.values()].flatMap(({ udpPorts }) => udpPorts);
   }

@@ -46,7 +46,11 @@ export class PathMonitor {
     const { isRelocated, systemd } = context.options;
     const host = { id: context.host, isRoot: systemd === "system" && !isRelocated };
     this.paths = new LocalPaths(context, host);
-    this.prober = new Prober(context, path);
+    this.prober = new Prober(
+      context,
+      path,
+      (port) => !host.isRoot || this.paths.isRedirected(port),
+    );
     this.#ports = new PortJudge(context, host, this.prober);
     this.#passed = new PassedPaths(context.store);
     this.#udpFlows = new StaleUdpFlows(path);

@@ -15,7 +15,12 @@ export class Prober {
   #heartbeats = new Map<string, Promise<string | undefined>>();
   #previousHeartbeats = this.#heartbeats;
 
-  constructor(private readonly context: AgentContext, readonly path: PacketPath) {}
+  /** @param mayBeRedirected Whether a port's listening socket may be the one with which podman reserves the port. */
+  constructor(
+    private readonly context: AgentContext,
+    readonly path: PacketPath,
+    private readonly mayBeRedirected: (port: number) => boolean,
+  ) {}
 
   startRound(): void {
     [this.#previousHeartbeats, this.#heartbeats] = [this.#heartbeats, new Map()];
@@ -25,14 +30,27 @@ export class Prober {
     return probes.length === 0 ? Promise.resolve([]) : this.path.probe(probes, probeTimeoutMs);
   }
 
-  /** Probes ports at the address that a host of the cluster has announced. Returns no result for any other host. */
-  sendToHost(host: string, ports: readonly number[], from?: "outside"): Promise<PathResult[]> {
+  /**
+   * Probes ports at the address that a host of the cluster has announced. Returns no result for any other host. A rule can also reset
+   * the host's own connections, so for these a port with a listening program counts as open.
+   */
+  async sendToHost(
+    host: string,
+    ports: readonly number[],
+    from?: "outside",
+  ): Promise<PathResult[]> {
     const address = this.context.membership.api(host)?.host;
-    return this.send(
-      ports.flatMap((port) =>
-        address ? { protocol: "tcp", to: { host: address, port }, from } : []
-      ),
+    if (address === undefined) return [];
+    const results = await this.send(
+      ports.map((port) => ({ protocol: "tcp", to: { host: address, port }, from })),
     );
+    if (host !== this.context.host || from !== undefined) return results;
+    const refused = ports.filter((port, at) =>
+      results[at].outcome === "closed" && !this.mayBeRedirected(port)
+    );
+    if (refused.length === 0) return results;
+    const listening = await this.path.listeningPorts(address, refused);
+    return results.map((each, at) => listening.has(ports[at]) ? { outcome: "open" } : each);
   }
 
   /** Asks `sender` to probe ports of `host`. Returns `undefined` if no answer arrives. */

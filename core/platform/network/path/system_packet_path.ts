@@ -3,6 +3,7 @@ import { parseIp } from "../../../base/mod.ts";
 import type { Clock, PacketPath, PathProbe, PathResult, Processes } from "../../../ports/mod.ts";
 import { libc } from "../../libc.ts";
 import { deleteUdpFlows, isRedirected } from "./conntrack.ts";
+import { listeningPorts } from "./listening_sockets.ts";
 import { NetworkNamespaces } from "./network_namespaces.ts";
 import { probeKinds } from "./probe_sockets.ts";
 import { rulesGeneration } from "./rules_generation.ts";
@@ -14,6 +15,7 @@ const pollDelaysMs = { first: 10, max: 100 };
 /** Implements the `PacketPath` port with Linux system calls. */
 export class SystemPacketPath implements PacketPath {
   readonly isRedirected = isRedirected;
+  readonly listeningPorts = listeningPorts;
   readonly rulesGeneration = rulesGeneration;
   readonly #namespaces: NetworkNamespaces;
 

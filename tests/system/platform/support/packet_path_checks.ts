@@ -45,6 +45,14 @@ equal(accepted, 0);
 equal(path.isRedirected(results[0].source!, { host, port: 1 }), false);
 equal(path.isRedirected(results[1].source!, { host, port: 5 }), true);
 
+const bound = [host, "127.0.0.1", "0.0.0.0", "::1"].map((address, at) =>
+  createServer().listen(11 + at, address)
+);
+await Promise.all(bound.map((each) => once(each, "listening")));
+deepEqual(await path.listeningPorts(host, [1, 2, 11, 12, 13, 14]), new Set([1, 11, 13]));
+deepEqual(await path.listeningPorts("::1", [1, 13, 14]), new Set([1, 14]));
+for (const each of bound) each.close();
+
 // The flow to port 53 was answered, and the flow to port 54 was not.
 equal(path.deleteUdpFlows([55], "all"), 0);
 equal(path.deleteUdpFlows([53, 54], "unanswered"), 1);
