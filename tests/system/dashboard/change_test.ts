@@ -69,7 +69,7 @@ testInBrowser("the change panel plans a change, applies the plan and shows progr
       "No front runs.",
     ]);
     equal(await page.getByRole("button", { name: "Apply 7 steps" }).isDisabled(), true);
-    equal(await page.locator(".problems span").innerText(), `${harm.fix}.`);
+    equal(await page.locator(".problems span").innerText(), harm.fix);
   },
 
   async "a stale plan is replaced by a new plan, and a rejection is shown in the panel"(browser) {
