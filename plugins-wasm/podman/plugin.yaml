@@ -251,7 +251,7 @@ commands:
   - change: [
       sh,
       -ec,
-      'root=$(mktemp -d); podman run --rm --replace "--name=$1.release" "--network=$1" --rootfs "$root" /none 2> /dev/null || :; podman rm --force --ignore "$1.release"; rm -rf --one-file-system "$root"',
+      'root=$(mktemp -d); podman run --rm --replace "--name=$1.release" "--network=$1" --rootfs "$root" /none 2> /dev/null || :; podman rm --force --ignore "$1.release"; rm -rf --one-file-system "$root"; subnet=$(podman network inspect --format "{{range .Subnets}}{{.Subnet}}{{end}}" "$1" 2> /dev/null | tr . _); nft list chains inet 2> /dev/null | grep -owE "nv_[0-9a-f]+_${subnet%/*}_nm${subnet#*/}(_dnat)?" | xargs -rn 1 nft delete chain inet netavark 2> /dev/null || :',
       release,
       "/[^-].*/",
     ]

@@ -254,10 +254,11 @@ export class Network {
 
 /**
  * Podman removes a network's firewall rules when a container leaves the bridge empty, which the VXLAN device has prevented. A container
- * that fails to start triggers that removal, with any firewall driver.
+ * that fails to start triggers that removal, with any firewall driver. A chain of nftables is named after the network's id, so a
+ * network that was recreated has left its former chain too. The kernel refuses to delete a chain that is in use.
  */
 const releaseScript =
-  'root=$(mktemp -d); podman run --rm --replace "--name=$1.release" "--network=$1" --rootfs "$root" /none 2> /dev/null || :; podman rm --force --ignore "$1.release"; rm -rf --one-file-system "$root"';
+  'root=$(mktemp -d); podman run --rm --replace "--name=$1.release" "--network=$1" --rootfs "$root" /none 2> /dev/null || :; podman rm --force --ignore "$1.release"; rm -rf --one-file-system "$root"; subnet=$(podman network inspect --format "{{range .Subnets}}{{.Subnet}}{{end}}" "$1" 2> /dev/null | tr . _); nft list chains inet 2> /dev/null | grep -owE "nv_[0-9a-f]+_${subnet%/*}_nm${subnet#*/}(_dnat)?" | xargs -rn 1 nft delete chain inet netavark 2> /dev/null || :';
 
 /** Returns the MTU with which the network was created, or 0. Podman cannot change a network's MTU. */
 function recordedMtu(item: Item): i32 {
