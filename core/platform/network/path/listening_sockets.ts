@@ -13,7 +13,11 @@ export async function listeningPorts(
   const own = parseIp(address).toHex();
   // A kernel without IPv6 lacks the second table.
   const tables = await Promise.all(
-    ["tcp", "tcp6"].map((name) => Deno.readTextFile(`/proc/net/${name}`).catch(() => "")),
+    ["tcp", "tcp6"].map((name) =>
+      Deno.readTextFile(`/proc/net/${name}`).catch((error) =>
+        error instanceof Deno.errors.NotFound ? "" : Promise.reject(error)
+      )
+    ),
   );
   const lines = tables.join("").matchAll(/^ *\d+: (\w+):(\w+) \S+ (\w+)/gm);
   return new Set(lines.flatMap(([, local, port, state]) => {
