@@ -65,6 +65,7 @@ const screenshots: readonly Screenshot[] = [
   { name: "many", scene: manySites, path: "/" },
   { name: "wall", scene: office, path: "/wall" },
   { name: "service", scene: office, path: "/service/default/shop" },
+  { name: "degraded", scene: pathFault, path: "/service/default/shop" },
   { name: "log", scene: office, path: "/service/default/shop?log=one" },
   { name: "change", scene: office, path: "/service/default/shop?do=change" },
   {
