@@ -1,5 +1,6 @@
 import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { probe } from "../_shared/probe";
+import { removingAbandoned } from "./abandoned_builds";
 import { podmanRelease } from "./container_file";
 
 /** Resource prefix for the layer cache of a node's builds. The cache is removed with the node's last item on the host. */
@@ -55,11 +56,14 @@ export function buildCacheOf(node: string): BuildCache {
   return caches.get(node);
 }
 
+/** `prune LABEL` */
+const pruning = removingAbandoned + 'podman image prune --force "--filter=label=$1"';
+
 /** Appends the step that removes a build cache, unless another item owns the cache. */
 export function removeCache(item: Item, resource: string, needs: string[]): void {
   const label = labelOf(resource.substring(cachePrefix.length));
   new Step(`remove ${resource}`, item.id, `remove the build cache of ${item.id}`).needingAll(needs)
-    .sole(resource).exec(["podman", "image", "prune", "--force", `--filter=label=${label}`]);
+    .sole(resource).exec(["sh", "-ec", pruning, "prune", label]);
 }
 
 /** Returns the options that label all images of a node's build. */

@@ -1,6 +1,7 @@
 /** The step that builds an image as `docker build` would. */
 import { Host, Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { containerMap, fnvHash } from "../_shared/inline_files";
+import { markOption, removingAbandoned } from "./abandoned_builds";
 import { BuildCache, labelOf, labelOptions } from "./build_cache";
 import { checkedBuildPrefix, checkedRuntimeOption } from "./checked_build";
 import { podmanRelease } from "./container_file";
@@ -39,7 +40,9 @@ const building: string =
   `if (export LC_ALL=C; grep -ash "" "$file" "$file/Containerfile" "$file/Dockerfile" | ${listingOptions} | grep -Eiqe "$unsafe"); then set -- --no-cache "$@"; fi; ` +
   'stop() { for _ in $(seq 40); do kill -0 $! || break; for pid in $(find "$at" -name cgroup.procs -exec cat {} +); do if grep -q "^NSpid:.*[0-9][^0-9][0-9]" /proc/$pid/status; then kill -9 $pid || :; fi; done; sleep 0.5; done; exit 143; }; ' +
   'detach=; if group=$(grep -o "^0::/.*/khutulun-step-.*" /proc/self/cgroup) && at=/sys/fs/cgroup${group#0::} && mkdir "$at/main" 2> /dev/null; then for pid in $(cat "$at/cgroup.procs"); do echo $pid 2> /dev/null > "$at/main/cgroup.procs" || :; done; set -- --cgroup-manager=cgroupfs "--cgroup-parent=${group#0::}/run" "$@"; detach=setsid; trap stop TERM; fi; ' +
-  'set -- $detach podman build --format=docker --tag "$tag" "$@"; case "$* " in *" --pull=missing "*) "$@" --pull=always 9>&- & if wait $!; then exit; fi; echo "Retrying with the base images of this host"; esac; "$@" 9>&- & wait $!';
+  removingAbandoned +
+  `set -- $detach podman build --format=docker --tag "$tag" ${markOption} "$@"; ` +
+  'case "$* " in *" --pull=missing "*) "$@" --pull=always 9>&- & if wait $!; then exit; fi; echo "Retrying with the base images of this host"; esac; "$@" 9>&- & wait $!';
 
 /** Appends the step, and returns its key. `podmanRelease()` must have been called before the first step. */
 export function addBuild(item: Item, host: Host, name: string, cache: BuildCache | null): string {

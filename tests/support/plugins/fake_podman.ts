@@ -91,6 +91,9 @@ export class FakePodman {
       this.containers.delete(`${words[0]}.release`);
       return {};
     }
+    if (verb === "prune") {
+      return this.run(["podman", "image", "prune", `--filter=label=${words[0]}`], machine, command);
+    }
     if (verb === "build") return this.#build(words);
     if (verb === "check-image" || verb === "observe-image") return this.#check(words);
     if (verb !== "load" && verb !== "export") return { failure: "not-found" };
