@@ -9,9 +9,6 @@ import { commandExists } from "../../support/needs.ts";
 const folder = new URL("peer/", import.meta.url).pathname;
 const buildFolder = new URL("../../../build/interop/", import.meta.url).pathname;
 
-/** Module files in the order to try: the current memberlist release, then an older release for older Go versions. */
-const moduleFiles = ["go.mod", "go_older.mod"];
-
 const ended = "The memberlist process has ended";
 
 let built: { readonly path: string } | { readonly reason: string } | undefined;
@@ -32,27 +29,23 @@ function build(): { readonly path: string } | { readonly reason: string } {
   Deno.mkdirSync(buildFolder, { recursive: true });
   // The name is unique because several test files in one process may build concurrently.
   const temporary = `${path}.${crypto.randomUUID()}`;
-  let output = "";
-  for (const file of moduleFiles) {
-    const { success, stderr } = new Deno.Command("go", {
-      args: ["build", `-modfile=${file}`, "-o", temporary, "."],
-      cwd: folder,
-      env: { GOFLAGS: "-buildvcs=false -mod=mod" },
-      stdin: "null",
-    }).outputSync();
-    if (success) {
-      Deno.renameSync(temporary, path);
-      return { path };
-    }
-    output = new TextDecoder().decode(stderr).trim().split("\n").at(-1) ?? "";
+  const { success, stderr } = new Deno.Command("go", {
+    args: ["build", "-buildvcs=false", "-o", temporary, "."],
+    cwd: folder,
+    stdin: "null",
+  }).outputSync();
+  if (success) {
+    Deno.renameSync(temporary, path);
+    return { path };
   }
+  const output = new TextDecoder().decode(stderr).trim().split("\n").at(-1) ?? "";
   return { reason: `needs memberlist, which Go could not build: ${output}` };
 }
 
 /** Returns an FNV-1a hash of the peer program's sources. */
 function digest(): string {
   let hash = 0x811c9dc5;
-  for (const name of ["main.go", "go.mod", "go.sum", "go_older.mod", "go_older.sum"]) {
+  for (const name of ["main.go", "go.mod", "go.sum"]) {
     for (const byte of Deno.readFileSync(folder + name)) {
       hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
     }
