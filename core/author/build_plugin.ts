@@ -28,7 +28,7 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
     ],
     env: { GOOS: "wasip1", GOARCH: "wasm" },
     output: "dist",
-    installHint: "Install Go 1.24 or newer: https://go.dev/dl",
+    installHint: "Install Go 1.27 or newer: https://go.dev/dl",
   },
   rust: {
     argv: [
@@ -36,7 +36,7 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
       ...["--target-dir", "target"],
     ],
     output: "target/wasm32-unknown-unknown/release",
-    installHint: "Install Rust: https://rustup.rs",
+    installHint: "Install Rust 1.100 or newer: https://rustup.rs",
   },
 };
 

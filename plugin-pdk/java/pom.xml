@@ -5,9 +5,9 @@
   <version>0.1.0</version>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.source>11</maven.compiler.source>
-    <maven.compiler.target>11</maven.compiler.target>
-    <teavm.version>0.10.2</teavm.version>
+    <maven.compiler.release>25</maven.compiler.release>
+    <!-- TeaVM 0.14 removed the target WEBASSEMBLY_WASI. -->
+    <teavm.version>0.13.1</teavm.version>
   </properties>
   <dependencies>
     <dependency>

@@ -119,7 +119,7 @@ ${declared.join("\n")}
 /// Memory, input and output.
 pub(super) mod kernel {
     #[link(wasm_import_module = "extism:host/env")]
-    extern "C" {
+    unsafe extern "C" {
 ${
     kernel.map(([name, parameters, result]) =>
       `        pub fn ${name}(${parameters.join(", ")})${result ? ` -> ${result}` : ""};\n`
@@ -130,7 +130,7 @@ ${
 /// The host functions, by their names in the contract.
 pub(super) mod host {
     #[link(wasm_import_module = "extism:host/user")]
-    extern "C" {
+    unsafe extern "C" {
 ${functions.map((name) => `        pub fn ${name}(input: u64) -> u64;\n`).join("")}    }
 }
 `;
@@ -202,7 +202,7 @@ function comment(mark: string, name: string, about: string): string {
 async function format(path: string): Promise<void> {
   const argv = {
     go: ["gofmt", "-w"],
-    rs: ["rustfmt", "--edition", "2021"],
+    rs: ["rustfmt", "--edition", "2024"],
     ts: [Deno.execPath(), "fmt"],
   }[path.slice(-2)]!;
   await new Deno.Command(argv[0], { args: [...argv.slice(1), path] }).output().catch(() => {});

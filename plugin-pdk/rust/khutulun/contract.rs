@@ -582,7 +582,7 @@ messages! {
 /// Memory, input and output.
 pub(super) mod kernel {
     #[link(wasm_import_module = "extism:host/env")]
-    extern "C" {
+    unsafe extern "C" {
         pub fn input_length() -> u64;
         pub fn input_load_u8(at: u64) -> u32;
         pub fn input_load_u64(at: u64) -> u64;
@@ -599,7 +599,7 @@ pub(super) mod kernel {
 /// The host functions, by their names in the contract.
 pub(super) mod host {
     #[link(wasm_import_module = "extism:host/user")]
-    extern "C" {
+    unsafe extern "C" {
         pub fn exec(input: u64) -> u64;
         pub fn read_file(input: u64) -> u64;
         pub fn list_dir(input: u64) -> u64;

@@ -23,16 +23,14 @@ fn text(message: &impl Form) -> Vec<u8> {
 }
 
 fn store(text: &[u8]) -> u64 {
-    let words = text.chunks_exact(8);
+    let (words, remainder) = text.as_chunks::<8>();
     unsafe {
         let block = kernel::alloc(text.len() as u64);
-        let mut at = block + text.len() as u64 / 8 * 8;
-        for byte in words.remainder() {
-            kernel::store_u8(at, *byte as u32);
-            at += 1;
+        for (at, word) in (block..).step_by(8).zip(words) {
+            kernel::store_u64(at, u64::from_le_bytes(*word));
         }
-        for (index, word) in words.enumerate() {
-            kernel::store_u64(block + index as u64 * 8, u64::from_le_bytes(word.try_into().unwrap()));
+        for (at, byte) in (block + words.len() as u64 * 8..).zip(remainder) {
+            kernel::store_u8(at, *byte as u32);
         }
         block
     }

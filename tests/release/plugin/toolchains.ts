@@ -21,8 +21,8 @@ const forClang = "--target=wasm32-wasi -Os -mexec-model=reactor -Wl,--strip-all 
 
 /** The build commands that `plugin-pdk/other-languages.md` documents. */
 export const documentedCommands = {
-  c: [`clang ${forClang} plugin.c`],
-  cpp: [`clang++ -std=c++17 -fno-exceptions ${forClang} plugin.cpp`],
+  c: [`clang-22 -std=c23 ${forClang} plugin.c`],
+  cpp: [`clang++-22 -std=c++23 -fno-exceptions ${forClang} plugin.cpp`],
   java: ["mvn --quiet process-classes", "java AsLibrary.java target/command.wasm plugin.wasm"],
   zig: [
     "zig build-exe plugin.zig -target wasm32-freestanding -O ReleaseSmall -fno-entry --export=call -femit-bin=plugin.wasm",
@@ -35,11 +35,11 @@ export const toolchains = {
   c: () =>
     hasWasiLibraries("libc.a")
       ? fromCommandLines(documentedCommands.c)
-      : "needs clang, lld, wasi-libc and libclang-rt-dev-wasm32",
+      : "needs clang-22, lld-22, wasi-libc and libclang-rt-22-dev-wasm32",
   cpp: () =>
     hasWasiLibraries("libc.a", "libc++.a")
       ? fromCommandLines(documentedCommands.cpp)
-      : "needs clang, lld, wasi-libc, libclang-rt-dev-wasm32 and libc++-dev-wasm32",
+      : "needs clang-22, lld-22, wasi-libc, libclang-rt-22-dev-wasm32 and libc++-22-dev-wasm32",
   go,
   java: () =>
     stdoutOf("mvn", "--version") && stdoutOf("javac", "--version")
@@ -47,7 +47,7 @@ export const toolchains = {
         documentedCommands.java,
         /.*(could not (be resolved|transfer|resolve)|No plugin found).*/i,
       )
-      : "needs a JDK and Maven",
+      : "needs Java 25 and Maven 3.10",
   rust,
   zig: () =>
     stdoutOf("zig", "version").startsWith("0.15.")
@@ -61,42 +61,23 @@ function fromCommandLines(lines: readonly string[], noLibraries?: RegExp): Toolc
   return { commands: lines.map((line) => ({ argv: line.split(" "), noLibraries })) };
 }
 
-/** Exporting functions to WebAssembly needs Go 1.24 or newer. */
 function go(): Toolchain | string {
   const version = Number(stdoutOf("go", "version").match(/go1\.(\d+)/)?.[1] ?? 0);
-  if (version < 24) return "needs Go 1.24 or newer";
+  if (version < 27) return "needs Go 1.27 or newer";
   const argv = ["go", "build", "-buildmode=c-shared", "-ldflags=-s -w", "-o", "plugin.wasm", "."];
   const env = { GOOS: "wasip1", GOARCH: "wasm", GOFLAGS: "-buildvcs=false", GOTOOLCHAIN: "local" };
   return { commands: [{ argv, env }] };
 }
 
-/**
- * Falls back to the distribution's Rust if the Rust in `PATH` lacks the target. The cargo in `PATH` still downloads the
- * crates, because an old cargo would clone the whole crate index.
- */
 function rust(): Toolchain | string {
-  const folder = ["", "/usr/bin/"].find((each) =>
-    stdoutOf(`${each}cargo`, "--version") &&
-    existsSync(stdoutOf(`${each}rustc`, "--print", "target-libdir", "--target", rustTarget))
-  );
-  if (folder === undefined) return `needs Rust with its target ${rustTarget}`;
-  const vendored = [
-    ...["--config", 'source.crates-io.replace-with="vendor"'],
-    ...["--config", 'source.vendor.directory="vendor"'],
-  ];
+  if (!existsSync(stdoutOf("rustc", "--print", "target-libdir", "--target", rustTarget))) {
+    return `needs Rust with its target ${rustTarget}`;
+  }
   return {
-    commands: [{ argv: ["cargo", "vendor", "--locked"], noLibraries: /.+$/ }, {
-      argv: [
-        `${folder}cargo`,
-        "build",
-        "--release",
-        "--frozen",
-        "--target",
-        rustTarget,
-        ...vendored,
-      ],
-      env: { RUSTC: `${folder}rustc` },
-    }],
+    commands: [
+      { argv: ["cargo", "fetch", "--locked"], noLibraries: /.+$/ },
+      { argv: ["cargo", "build", "--release", "--frozen", "--target", rustTarget] },
+    ],
     output: `target/${rustTarget}/release/plugin.wasm`,
   };
 }
@@ -105,7 +86,7 @@ function rust(): Toolchain | string {
 function hasWasiLibraries(...names: readonly string[]): boolean {
   const questions = names.map((name) => `-print-file-name=${name}`);
   return [...questions, "-print-libgcc-file-name", "-print-prog-name=wasm-ld"]
-    .every((question) => existsSync(stdoutOf("clang", "--target=wasm32-wasi", question)));
+    .every((question) => existsSync(stdoutOf("clang-22", "--target=wasm32-wasi", question)));
 }
 
 /** Returns a program's stdout, or an empty string if the program is missing or fails. */

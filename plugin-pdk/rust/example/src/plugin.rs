@@ -40,7 +40,7 @@ impl Plugin for Folder {
     }
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn call() -> i32 {
     serve::<Folder>()
 }
