@@ -112,7 +112,7 @@ function rustTypes(types: Types, functions: readonly string[]): string {
       }    }\n}\n`
   );
   return `// ${note}
-use super::form::{messages, Form, Json, Object};
+use super::form::{Form, Json, Object, messages};
 use std::collections::BTreeMap;
 
 ${declared.join("\n")}

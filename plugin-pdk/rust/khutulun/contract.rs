@@ -1,5 +1,5 @@
 // Written by scripts/codegen/kit_types.ts from plugin-pdk/contract/schema.json.
-use super::form::{messages, Form, Json, Object};
+use super::form::{Form, Json, Object, messages};
 use std::collections::BTreeMap;
 
 messages! {

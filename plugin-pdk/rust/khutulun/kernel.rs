@@ -1,4 +1,4 @@
-use super::contract::{host, kernel, LogInput, PanicInput};
+use super::contract::{LogInput, PanicInput, host, kernel};
 use super::form::{Form, Json};
 
 /// Reads a message from kernel memory in 8-byte words, and the remainder byte by byte.

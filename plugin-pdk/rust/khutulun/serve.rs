@@ -1,4 +1,4 @@
-use super::{kernel, Answer, Host, Item, Plan, Plugin, Request, Response};
+use super::{Answer, Host, Item, Plan, Plugin, Request, Response, kernel};
 
 /// The newest contract version that this kit supports.
 const NEWEST_CONTRACT: i64 = 2;
