@@ -70,10 +70,10 @@ class CommentedWriter {
     for (const [key, item] of entries) {
       if (item === undefined) continue;
       const at = [...path, key];
-      const pad = " ".repeat(indent);
       const around = this.layout.get(pathKey(at));
-      this.#above(around, before === "" ? pad : pad.slice(2));
-      const start = before === "" ? pad : before;
+      const start = before === "" ? " ".repeat(indent) : before;
+      // A comment that is indented further than its line could continue a literal block above it.
+      this.#above(around, start.slice(0, start.length - start.trimStart().length));
       before = "";
       if (isList) this.#item(item, at, indent, `${start}- `, around);
       else this.#entry(item, at, indent, `${start}${keyText(String(key))}:`, around);
@@ -81,7 +81,8 @@ class CommentedWriter {
   }
 
   #above(around: Layout | undefined, pad: string): void {
-    if (around?.isApart && this.#lines.length > 0) this.#lines.push("");
+    // After a text that ends with an empty line, another one would become part of the text.
+    if (around?.isApart && this.#lines.at(-1)) this.#lines.push("");
     for (const text of around?.above ?? []) this.#lines.push(`${pad}# ${text}`.trimEnd());
   }
 

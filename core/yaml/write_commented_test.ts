@@ -39,6 +39,17 @@ db:
   );
 });
 
+Deno.test("a comment above a nested list does not become part of the text before it", () => {
+  const value = ["one\ntwo\n", [{ a: 1 }]];
+  const layout = new Map([[pathKey([1, 0, "a"]), { above: ["note"] }]]);
+  deepEqual(parseData(writeCommented(value, layout)), value);
+});
+
+Deno.test("an empty line above an entry does not become part of the text before it", () => {
+  const value = { a: "one\n\n", b: 1 };
+  deepEqual(parseData(writeCommented(value, new Map([["b", { isApart: true }]]))), value);
+});
+
 Deno.test("any value survives a round trip through writeCommented() and parseData(), with comments at any position", () => {
   const text = fc.oneof(
     fc.string({ unit: "grapheme", maxLength: 12 }),
