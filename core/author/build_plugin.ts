@@ -15,7 +15,7 @@ interface Compiler {
 const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
   assemblyscript: {
     argv: [
-      ...["npx", "-y", "-p", "assemblyscript@0.28.20", "asc", "plugin.ts"],
+      ...["npx", "-y", "-p", "assemblyscript@0.28.21", "asc", "plugin.ts"],
       ...["--outFile", "dist/plugin.wasm", "-O3", "--runtime", "stub"],
       ...["--use", "abort=pdk/panic/abort"],
     ],

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareStrings, sameJson, stableJson } from "./json.ts";
 
 /** The reference implementation, which uses a `JSON.stringify` replacer. */
@@ -20,13 +20,13 @@ Deno.test("stableJson() sorts keys at every level and otherwise behaves like JSO
   assert.equal(stableJson({ b: 1, a: 2 }, 1), '{\n "a": 2,\n "b": 1\n}');
 });
 
-Deno.test("stableJson() matches the reference implementation for any JSON value", () => {
-  fc.assert(fc.property(fc.jsonValue(), (value) => {
+Deno.test("stableJson() matches the reference implementation for any JSON value", async () => {
+  await fc.assert(fc.property(fc.jsonValue(), (value) => {
     assert.equal(stableJson(value), plainly(value));
   }));
 });
 
-Deno.test("sameJson() agrees with comparing the stableJson() texts", () => {
+Deno.test("sameJson() agrees with comparing the stableJson() texts", async () => {
   const leaf = fc.oneof(
     fc.constantFrom(undefined, null, NaN, 0, -0, 1, "", "a", true, new Date(0)),
     fc.record({ a: fc.constant(1) }),
@@ -36,7 +36,7 @@ Deno.test("sameJson() agrees with comparing the stableJson() texts", () => {
     fc.array(leaf, { maxLength: 2 }),
     fc.dictionary(fc.constantFrom("a", "b", "__proto__", "toString"), leaf, { maxKeys: 3 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (one, other) => {
       assert.equal(sameJson(one, other), stableJson(one) === stableJson(other));
       assert.ok(sameJson(one, structuredClone(one)));

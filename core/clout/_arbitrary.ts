@@ -1,5 +1,5 @@
 /** Generators of small, arbitrary Clouts for property tests. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Float } from "../base/mod.ts";
 import type { Clout, Edge, Vertex } from "./model.ts";
 import { Call, Scalar, type Value, type ValueMap } from "./value.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { arbitraryClout } from "./_arbitrary.ts";
 import { apply, difference } from "./difference.ts";
 import { CloutIndex } from "./query.ts";
@@ -36,10 +36,10 @@ function changed(edit: (json: string) => string) {
   return difference(shop, after);
 }
 
-Deno.test("applying the diff of any two Clouts to the first Clout yields the second", () => {
+Deno.test("applying the diff of any two Clouts to the first Clout yields the second", async () => {
   const plain = (text: ReturnType<typeof jsonToClout>) =>
     JSON.parse(writeClout(text, { withoutSources: true }));
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryClout(), arbitraryClout(), (a, b) => {
       assert.deepEqual(plain(apply(difference(a, b), a)), plain(b));
       assert.equal(isEmptyDifference(difference(a, a)), true);

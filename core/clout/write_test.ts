@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Float, ProblemError } from "../base/mod.ts";
 import { arbitraryClout, arbitraryValue } from "./_arbitrary.ts";
 import { jsonToClout, jsonToValue, readClout } from "./read.ts";
@@ -36,23 +36,23 @@ Deno.test("valueToJson() preserves the order of a map with numeric keys", () => 
   assert.deepEqual([...(jsonToValue(valueToJson(map)) as Map<string, Value>).keys()], ["10", "2"]);
 });
 
-Deno.test("any Clout survives a round trip through writeClout() and readClout()", () => {
-  fc.assert(fc.property(arbitraryClout(), (clout) => {
+Deno.test("any Clout survives a round trip through writeClout() and readClout()", async () => {
+  await fc.assert(fc.property(arbitraryClout(), (clout) => {
     assert.deepEqual(readClout(writeClout(clout)), clout);
     assert.equal(writeClout(readClout(writeClout(clout))), writeClout(clout));
   }));
 });
 
-Deno.test("any value survives a JSON round trip, including its map order", () => {
-  fc.assert(fc.property(arbitraryValue(), (value) => {
+Deno.test("any value survives a JSON round trip, including its map order", async () => {
+  await fc.assert(fc.property(arbitraryValue(), (value) => {
     const again = jsonToValue(JSON.parse(JSON.stringify(valueToJson(value))));
     assert.deepEqual(again, value);
     assert.equal(JSON.stringify(valueToJson(again)), JSON.stringify(valueToJson(value)));
   }));
 });
 
-Deno.test("cloutToJson() omits source positions if withoutSources is set", () => {
-  fc.assert(fc.property(arbitraryClout(), (clout) => {
+Deno.test("cloutToJson() omits source positions if withoutSources is set", async () => {
+  await fc.assert(fc.property(arbitraryClout(), (clout) => {
     assert.doesNotMatch(JSON.stringify(cloutToJson(clout, { withoutSources: true })), /"source":/);
   }));
 });

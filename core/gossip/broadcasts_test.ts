@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { BroadcastQueue, retransmitLimit } from "./broadcasts.ts";
 
 const message = (length: number, fill = 0) => new Uint8Array(length).fill(fill);
@@ -32,7 +32,7 @@ Deno.test("BroadcastQueue drops a message at its retransmit limit, or if a newer
   assert.equal(queue.size, 0);
 });
 
-Deno.test("BroadcastQueue never exceeds its capacity or the available packet space", () => {
+Deno.test("BroadcastQueue never exceeds its capacity or the available packet space", async () => {
   const operations = fc.array(
     fc.record({
       length: fc.integer({ min: 3, max: 200 }),
@@ -41,7 +41,7 @@ Deno.test("BroadcastQueue never exceeds its capacity or the available packet spa
     }),
     { maxLength: 60 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(operations, (list) => {
       const queue = new BroadcastQueue(8);
       for (const { length, key, space } of list) {

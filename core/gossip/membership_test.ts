@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   alive,
   at,
@@ -142,7 +142,7 @@ Deno.test("a member does not wrap its incarnation around at the maximum value", 
   assert.equal(bench.swim.incarnation, 1);
 });
 
-Deno.test("a member's final state does not depend on the order in which gossip arrives", () => {
+Deno.test("a member's final state does not depend on the order in which gossip arrives", async () => {
   const messages = fc.array(
     fc.record({
       type: fc.constantFrom("alive" as const, "suspect" as const, "dead" as const),
@@ -150,10 +150,10 @@ Deno.test("a member's final state does not depend on the order in which gossip a
     }),
     { minLength: 1, maxLength: 8 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       messages,
-      fc.infiniteStream(fc.double({ min: 0, max: 0.999, noNaN: true })),
+      fc.iterator(fc.double({ min: 0, max: 0.999, noNaN: true }), { minLength: Infinity }),
       (list, draws) => {
         // As in memberlist, a suspect message about a dead member is ignored until the corresponding alive message
         // arrives.

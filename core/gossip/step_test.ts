@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   at,
   bytesOf,
@@ -24,7 +24,7 @@ Deno.test("a starting member announces itself, and schedules only the gossip tim
   assert.equal(swim.self()?.incarnation, 1);
 });
 
-Deno.test("malicious packets and streams do not crash step() or change the local member's alive state", () => {
+Deno.test("malicious packets and streams do not crash step() or change the local member's alive state", async () => {
   const names = fc.constantFrom("m1", "m2", "m3", "", "\u0000");
   const uint32 = fc.integer({ min: 0, max: 0xffff_ffff });
   const some = fc.uint8Array({ maxLength: 16 });
@@ -65,7 +65,7 @@ Deno.test("malicious packets and streams do not crash step() or change the local
     }),
     fc.record({ type: fc.constantFrom("ack", "nack"), seqNo: fc.nat(10), payload: some }),
   ) as fc.Arbitrary<PacketMessage>;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(messages, { maxLength: 20 }),
       fc.uint8Array({ maxLength: 100 }),

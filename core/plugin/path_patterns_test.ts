@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isPlainPath, PathPatterns, patternProblem } from "./path_patterns.ts";
 
 const paths = {
@@ -50,10 +50,10 @@ Deno.test("match() splits the path into the literal prefix and the wildcard segm
   });
 });
 
-Deno.test("match() never accepts a path outside the pattern's directory", () => {
+Deno.test("match() never accepts a path outside the pattern's directory", async () => {
   const patterns = new PathPatterns(["{data}/**"], paths, []);
   const name = fc.constantFrom("..", ".", "", "a", "data", "var", "lib", "khutulun", "etc");
-  fc.assert(fc.property(fc.array(name, { maxLength: 8 }), (names) => {
+  await fc.assert(fc.property(fc.array(name, { maxLength: 8 }), (names) => {
     const path = `/${names.join("/")}`;
     if (patterns.match(path) === undefined) return;
     assert(new URL(`file://${path}`).pathname.startsWith("/var/lib/khutulun/data/"));

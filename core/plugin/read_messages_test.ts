@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ShapeError } from "./_shape.ts";
 import { type ContractVersion, contractVersions } from "./contract.ts";
 import { type HostFunctionName, hostFunctionNames } from "./host_functions.ts";
@@ -29,8 +29,8 @@ function check(read: () => unknown): void {
   }
 }
 
-Deno.test("message readers accept any value or reject it with a ShapeError, and never crash", () => {
-  fc.assert(fc.property(value, (each) => {
+Deno.test("message readers accept any value or reject it with a ShapeError, and never crash", async () => {
+  await fc.assert(fc.property(value, (each) => {
     check(() => readResponse(each, "observe", ["web-0"], 2));
     for (const name of hostFunctionNames) {
       for (const contract of contractVersions) check(() => readHostCall(name, each, contract));

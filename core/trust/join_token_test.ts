@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProblemError } from "../base/mod.ts";
 import {
   checkClock,
@@ -31,14 +31,14 @@ Deno.test("parseToken() decodes the output of formatToken(), ignoring surroundin
   assert.match(formatToken(token), /^kht1_[\w-]+$/);
 });
 
-Deno.test("parseToken() rejects a token that is truncated, modified or from another version", () => {
+Deno.test("parseToken() rejects a token that is truncated, modified or from another version", async () => {
   const word = formatToken(token);
   for (
     const each of ["", "hello", word.slice(0, -9), `kht2_${word}`, `kht1_${"A".repeat(5_000)}`]
   ) {
     assert.equal(codeOf(() => parseToken(each, nowMs)), "TRUST_TOKEN_INVALID");
   }
-  fc.assert(fc.property(fc.string(), (text) => {
+  await fc.assert(fc.property(fc.string(), (text) => {
     assert.equal(codeOf(() => parseToken(`kht1_${text}`, nowMs)), "TRUST_TOKEN_INVALID");
   }));
 });

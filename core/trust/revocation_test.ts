@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createAuthority } from "./authority.ts";
 import { readCertificate } from "./certificate.ts";
 import { createRequest } from "./certificate_request.ts";
@@ -56,14 +56,14 @@ Deno.test("revoking a host does not revoke a context with the same name", () => 
   assert.equal(revokedProblem({ ...shown, role: "admin" }, revoked), undefined);
 });
 
-Deno.test("newerRing() keeps all revocations of both keyrings, in either argument order", () => {
+Deno.test("newerRing() keeps all revocations of both keyrings, in either argument order", async () => {
   const entry = fc.record({
     role: fc.constantFrom("host" as const, "admin" as const),
     name: fc.constantFrom("a", "b", "c"),
     beforeMs: fc.integer({ min: 1, max: 1_000 }),
   });
   const first = createRing(random);
-  fc.assert(fc.property(fc.array(entry), fc.array(entry), (one, other) => {
+  await fc.assert(fc.property(fc.array(entry), fc.array(entry), (one, other) => {
     const [a, b] = [one, other].map((all) =>
       all.reduce((ring, each) => revokeIn(ring, each), first)
     );

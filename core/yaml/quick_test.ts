@@ -1,5 +1,5 @@
 import { deepEqual, ok } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readQuickly } from "./quick.ts";
 import { readWithLibrary } from "./read.ts";
 import { SourceText } from "./source_text.ts";
@@ -65,7 +65,7 @@ Deno.test("readQuickly() declines unsupported YAML syntax", () => {
   }
 });
 
-Deno.test("readQuickly() agrees with the library on every random text that it accepts", () => {
+Deno.test("readQuickly() agrees with the library on every random text that it accepts", async () => {
   const pieces = fc.constantFrom(
     ..."a b c: d:1 - [ ] { } , : # ' \" | > |- >- \n \n\n \\n $f $ ~ 1 1.5 true null ? & * ! % @ ` << ---"
       .split(" "),
@@ -88,7 +88,7 @@ Deno.test("readQuickly() agrees with the library on every random text that it ac
   const changed = fc.tuple(fc.constantFrom(...usual), fc.nat(400), fc.nat(6), pieces).map((
     [text, at, cut, piece],
   ) => text.slice(0, at % text.length) + piece + text.slice(at % text.length + cut));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(result, changed), (text) => {
       agrees(text);
     }),

@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Json } from "../base/mod.ts";
 import { toJson } from "./data.ts";
 import { parseYaml } from "./read.ts";
@@ -48,8 +48,8 @@ function readSlowly(written: string): { value: Json } | undefined {
   }
 }
 
-Deno.test("readWritten() parses the output of writeYaml()", () => {
-  fc.assert(
+Deno.test("readWritten() parses the output of writeYaml()", async () => {
+  await fc.assert(
     fc.property(json, (value) => {
       const found = readWritten(writeYaml(value));
       if (found) deepEqual(found.value, value);
@@ -59,7 +59,7 @@ Deno.test("readWritten() parses the output of writeYaml()", () => {
   );
 });
 
-Deno.test("readWritten() agrees with the full YAML parser on every text that it accepts", () => {
+Deno.test("readWritten() agrees with the full YAML parser on every text that it accepts", async () => {
   const piece = fc.constantFrom(
     ...[
       "a",
@@ -108,7 +108,7 @@ Deno.test("readWritten() agrees with the full YAML parser on every text that it 
       return written.slice(0, start) + pieces.join("") + written.slice(start + cut);
     });
   const result = fc.array(piece, { maxLength: 14 }).map((pieces) => `${pieces.join("")}\n`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(mutated, result), (each) => {
       const found = readWritten(each);
       if (found) deepEqual(found, readSlowly(each));

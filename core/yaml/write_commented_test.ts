@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Json } from "../base/mod.ts";
 import { commentsOf } from "./comments.ts";
 import { parseData } from "./data.ts";
@@ -50,7 +50,7 @@ Deno.test("an empty line above an entry does not become part of the text before 
   deepEqual(parseData(writeCommented(value, new Map([["b", { isApart: true }]]))), value);
 });
 
-Deno.test("any value survives a round trip through writeCommented() and parseData(), with comments at any position", () => {
+Deno.test("any value survives a round trip through writeCommented() and parseData(), with comments at any position", async () => {
   const text = fc.oneof(
     fc.string({ unit: "grapheme", maxLength: 12 }),
     fc.stringMatching(/^[-?:,\[\]{}#&*!|>'"%@\`\s~<=a0.\n]{0,8}$/),
@@ -72,8 +72,8 @@ Deno.test("any value survives a round trip through writeCommented() and parseDat
     isApart: fc.boolean(),
     isTall: fc.boolean(),
   });
-  fc.assert(
-    fc.property(json, fc.infiniteStream(around), (value, layouts) => {
+  await fc.assert(
+    fc.property(json, fc.iterator(around, { minLength: Infinity }), (value, layouts) => {
       const layout = new Map(
         placesOf(value).map((path) => [pathKey(path), layouts.next().value as Layout]),
       );

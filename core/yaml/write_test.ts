@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Float, type Json } from "../base/mod.ts";
 import { parseData } from "./data.ts";
 import { type Writable, writeYaml } from "./write.ts";
@@ -44,7 +44,7 @@ Deno.test("writeYaml() distinguishes floats from integers", () => {
   equal(writeYaml([1n, new Float(1), new Float(Infinity)]), "- 1\n- 1.0\n- .inf\n");
 });
 
-Deno.test("any value survives a round trip through writeYaml() and parseData()", () => {
+Deno.test("any value survives a round trip through writeYaml() and parseData()", async () => {
   const text = fc.oneof(
     fc.string({ unit: "binary" }),
     fc.string({ unit: "grapheme" }),
@@ -62,7 +62,7 @@ Deno.test("any value survives a round trip through writeYaml() and parseData()",
       fc.dictionary(text, tie("value"), { maxKeys: 4, noNullPrototype: true }),
     ) as fc.Arbitrary<Json>,
   })).value;
-  fc.assert(
+  await fc.assert(
     fc.property(json, (value) => {
       deepEqual(parseData(writeYaml(value as Writable)), value);
     }),

@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProblemError } from "../../core/base/mod.ts";
 import { importFiles } from "../../core/import/mod.ts";
 import { defaultOptions, memoryImport, problemsOf } from "./samples.ts";
@@ -61,7 +61,7 @@ Deno.test("import: arbitrary compose values produce a valid template or exactly 
     { maxKeys: 4 },
   );
   await fc.assert(
-    fc.asyncProperty(service, fc.dictionary(word, value, { maxKeys: 2 }), async (web, more) => {
+    fc.property(service, fc.dictionary(word, value, { maxKeys: 2 }), async (web, more) => {
       const root = { services: { web, other: { image: "a/b:1" } }, volumes: more, networks: more };
       const text = JSON.stringify(root);
       const made = await importFiles(
@@ -121,7 +121,7 @@ Deno.test("import: arbitrary unit settings produce a valid template or exactly o
   const textOf = (lines: readonly (readonly [string, string])[]) =>
     lines.map(([key, value]) => `${key}=${value}\n`).join("");
   await fc.assert(
-    fc.asyncProperty(linesOf(containerKeys), linesOf(serviceKeys), async (container, service) => {
+    fc.property(linesOf(containerKeys), linesOf(serviceKeys), async (container, service) => {
       const files = {
         "web.container": `[Container]\nImage=a/b:1\n${textOf(container)}[Service]\n${
           textOf(service)

@@ -1,5 +1,5 @@
 /** Runs generated and directed cases on several players, shrinks the failures, and prints a report. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PairCoverage } from "./cases/features.ts";
 import type { CaseResult } from "./checks/play_case.ts";
 import { directedCases } from "./directed/mod.ts";
@@ -101,7 +101,11 @@ async function shrink(player: Player, first: Played, attemptsMax: number): Promi
     smallest = played;
     return false;
   };
-  await fc.check(fc.asyncProperty(new Shrinking(first.generated), passes), { numRuns: 1 });
+  // Without the default plugins, a failure is shrunk but not thrown.
+  await fc.assert(fc.property(new Shrinking(first.generated), passes), {
+    numRuns: 1,
+    noDefaultPlugins: true,
+  });
   return smallest;
 }
 

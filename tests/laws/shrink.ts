@@ -1,5 +1,5 @@
 /** Cases as a fast-check arbitrary, which shrinks a case by removing its parts. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type AnyCase, smallerAnyCases } from "./families.ts";
 
 /** An arbitrary that generates only the given case. */
@@ -19,8 +19,8 @@ export class Shrinking extends fc.Arbitrary<AnyCase> {
     return false;
   }
 
-  shrink(value: AnyCase): fc.Stream<fc.Value<AnyCase>> {
-    return new fc.Stream(smallerAnyCases(value))
+  shrink(value: AnyCase): IteratorObject<fc.Value<AnyCase>> {
+    return smallerAnyCases(value)
       .filter(([part]) => !this.#tried.has(part) && Boolean(this.#tried.add(part)))
       .map(([, smaller]) => new fc.Value(smaller, undefined));
   }

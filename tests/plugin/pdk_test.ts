@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { PluginInvoker } from "../../core/plugin_host/mod.ts";
 import { ExtismRuntime } from "../../core/platform/extism/mod.ts";
@@ -136,7 +136,7 @@ Deno.test("parseJson() and toString() round-trip any JSON value", async () => {
   try {
     const values = fc.jsonValue({ stringUnit: "binary", noUnicodeString: false } as object);
     await fc.assert(
-      fc.asyncProperty(values, async (value) => {
+      fc.property(values, async (value) => {
         const text = JSON.stringify(value, undefined, 1);
         assert.deepEqual(JSON.parse(await echo(text)), JSON.parse(text));
       }),

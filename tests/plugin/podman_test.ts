@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item, Relation } from "../../core/plugin/mod.ts";
 import { parseEnvironmentFile, splitCommand } from "../../core/sim/unit_file.ts";
@@ -426,7 +426,7 @@ Deno.test("podman reconcile quotes any value so that systemd parses it unchanged
       maxLength: 12,
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(text, { maxLength: 5 }), text, async (command, value) => {
+      fc.property(fc.array(text, { maxLength: 5 }), text, async (command, value) => {
         const values = { environment: { VALUE: value }, labels: { value }, user: `u${value}` };
         const { steps } = await host.call("podman", "reconcile", [db({ command, ...values })]);
         const [variables, written] = steps.flatMap((step) =>

@@ -1,6 +1,6 @@
 /** Names, paths and values with special characters, read by the simulator's model of systemd. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { JsonObject, ProblemError } from "../../core/base/mod.ts";
 import { resourceName } from "../../core/plan/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
@@ -54,7 +54,7 @@ async function unitOf(host: PluginHost, plugin: string, wanted: Item): Promise<s
 
 Deno.test("a process gets its variables, secret values and directory, whatever its name and paths", async () => {
   await fc.assert(
-    fc.asyncProperty(fileName, fileName, (node, text) =>
+    fc.property(fileName, fileName, (node, text) =>
       PluginHost.with({}, async (host) => {
         const wanted = web(node, {
           command: ["serve", text],
@@ -113,7 +113,7 @@ Deno.test("environment_files keeps the wildcards of a host path, and an artifact
 Deno.test("a unit requires and mounts directories with any name", async () => {
   await PluginHost.with({}, (host) =>
     fc.assert(
-      fc.asyncProperty(fileName, async (text) => {
+      fc.property(fileName, async (text) => {
         const path = `/srv/${text}`;
         const relations = [
           relation({ other: { types: [type("Directory")], attributes: { path } } }),

@@ -2,7 +2,7 @@
  * Seeds fast-check. `deno.json` maps `"fast-check"` to this module, so every property test generates the same cases in every
  * run. `KHUTULUN_PROPERTY_SEED=random` explores with a new seed, which a failure prints; a number replays that seed.
  */
-import fc from "fast-check-unseeded";
+import * as fc from "fast-check-unseeded";
 
 const variable = "KHUTULUN_PROPERTY_SEED";
 const defaultSeed = 1;
@@ -16,4 +16,4 @@ function parseSeed(text: string | undefined): number {
   throw new Error(`${variable} must be "random" or an integer, not "${text}"`);
 }
 
-export { default } from "fast-check-unseeded";
+export * from "fast-check-unseeded";

@@ -1,6 +1,6 @@
 /** Injects random mistakes into valid templates and checks the automatic fixes that the processor offers. */
 import { deepEqual, equal } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatProblem, hasErrors, nearest, type Problem } from "../../core/base/mod.ts";
 import { writeClout } from "../../core/clout/mod.ts";
 import { compile, validate } from "../../core/tosca/mod.ts";
@@ -96,7 +96,7 @@ const trials = fc.record({
 export async function tryAll(services: readonly SourceService[], numRuns: number): Promise<number> {
   let offered = 0;
   await fc.assert(
-    fc.asyncProperty(trials, async ({ service: at, slip, draw }) => {
+    fc.property(trials, async ({ service: at, slip, draw }) => {
       const service = services[at % services.length];
       const slipped = mutations[slip](service.files.get(service.entry)!, draw);
       if (slipped) offered += await new Trial(service, slipped).run();

@@ -1,5 +1,5 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatProblem, type Problem } from "../../core/base/mod.ts";
 import { compile, memoryFiles, validate } from "../../core/tosca/mod.ts";
 import { type Case, readCases } from "./cases.ts";
@@ -75,7 +75,7 @@ const plainScalars = fc.oneof(
 
 Deno.test("the fix that quotes a scalar preserves its exact spelling", async () => {
   await fc.assert(
-    fc.asyncProperty(plainScalars, async (scalar) => {
+    fc.property(plainScalars, async (scalar) => {
       const file = `tosca_definitions_version: tosca_2_0
 node_types: { Shop: { properties: { code: { type: string } } } }
 service_template: { node_templates: { shop: { type: Shop, properties: { code: ${scalar} } } } }

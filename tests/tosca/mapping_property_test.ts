@@ -1,5 +1,5 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatProblem, type Problem } from "../../core/base/mod.ts";
 import { type Clout, flatten } from "../../core/clout/mod.ts";
 import { compile, memoryFiles, validate } from "../../core/tosca/mod.ts";
@@ -113,7 +113,7 @@ const errorsOf = (problems: readonly Problem[]) =>
 Deno.test("compile() connects every target of a substituted node to an inner node, or reports why it cannot", async () => {
   let connected = 0;
   await fc.assert(
-    fc.asyncProperty(pairs, async (drawn) => {
+    fc.property(pairs, async (drawn) => {
       const texts = [["types.yaml", typesOf(drawn)], ["outer.yaml", outerOf(drawn)], [
         "inner.yaml",
         innerOf(drawn),
@@ -252,7 +252,7 @@ node_types:
 Deno.test("compile() redirects every relationship to a substituted node to the mapped capability, or reports why it cannot", async () => {
   let led = 0;
   await fc.assert(
-    fc.asyncProperty(uses, async (drawn) => {
+    fc.property(uses, async (drawn) => {
       const texts = filesOf(drawn);
       const files = memoryFiles(texts);
       const substitutes = [{ files, entry: "inner.yaml" }];

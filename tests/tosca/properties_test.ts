@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { difference, readClout, writeClout } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { testSize } from "../support/test_size.ts";
@@ -59,7 +59,7 @@ async function compiled(text: string) {
 
 Deno.test("a compiled Clout survives a serialisation round trip, and recompiling produces identical bytes", async () => {
   await fc.assert(
-    fc.asyncProperty(services, async (drawn) => {
+    fc.property(services, async (drawn) => {
       const { value: clout } = await compiled(textOf(drawn));
       if (!clout) return; // A generated string may start with `$` and be rejected as a function call.
       const written = writeClout(clout);

@@ -321,7 +321,7 @@ async function readInput(
   const query = Object.fromEntries(
     Object.entries(context.req.queries()).map((
       [name, values],
-    ) => [name, values.length === 1 ? values[0] : values]),
+    ) => [name, values?.length === 1 ? values[0] : values]),
   );
   const lastEvent = context.req.header("last-event-id");
   const isResumed = schemas === declarations.watchEvents || schemas === declarations.logs;

@@ -1,6 +1,6 @@
 /** Helpers for the codec tests. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProblemError } from "../../base/mod.ts";
 import { noBytes } from "./bytes.ts";
 

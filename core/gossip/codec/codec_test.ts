@@ -1,6 +1,6 @@
 /** Tests round trips, and encodings that memberlist accepts but never sends. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytes, hex, keys, plain, problemCode } from "./_examples.ts";
 import { noBytes } from "./bytes.ts";
 import { decodePacketMessages, encodeCompound, encodePacketMessage } from "./envelope.ts";
@@ -74,8 +74,8 @@ const pushPulls: fc.Arbitrary<PushPull> = record({
   userState: bytes(2_000),
 });
 
-Deno.test("a packet survives sealPacket() and openPacket() with any compression, checksum, key and label", () => {
-  fc.assert(
+Deno.test("a packet survives sealPacket() and openPacket() with any compression, checksum, key and label", async () => {
+  await fc.assert(
     fc.property(
       fc.array(packetMessages, { minLength: 1, maxLength: 6 }),
       fc.boolean(),
@@ -105,8 +105,8 @@ Deno.test("a packet survives sealPacket() and openPacket() with any compression,
   );
 });
 
-Deno.test("StreamReader decodes a push/pull that arrives in chunks of any size", () => {
-  fc.assert(
+Deno.test("StreamReader decodes a push/pull that arrives in chunks of any size", async () => {
+  await fc.assert(
     fc.property(
       pushPulls,
       fc.boolean(),
@@ -144,7 +144,7 @@ Deno.test("StreamReader decodes 1,000 members from small chunks in linear time",
   assert.deepEqual(got, message);
 });
 
-Deno.test("data survives compressLzw() and inflateLzw(), including across dictionary resets", () => {
+Deno.test("data survives compressLzw() and inflateLzw(), including across dictionary resets", async () => {
   const noise = new Uint8Array(30_000);
   for (let i = 0, x = 1; i < noise.length; i++) {
     noise[i] = x = (Math.imul(x, 48_271) % 0x7fff_ffff) & 0xff || 1;
@@ -153,7 +153,7 @@ Deno.test("data survives compressLzw() and inflateLzw(), including across dictio
   for (const input of inputs) {
     assert.deepEqual(inflateLzw(compressLzw(input), input.length), input);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(bytes(3_000), (input) => {
       assert.deepEqual(inflateLzw(compressLzw(input), input.length), input);
     }),

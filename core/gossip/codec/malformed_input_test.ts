@@ -1,6 +1,6 @@
 /** Tests that malformed or malicious input produces only a message or a problem, within the resource limits. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytes, hex, keys, plain, problemCode } from "./_examples.ts";
 import { bounds } from "./bounds.ts";
 import { concatBytes, noBytes, uint32Bytes } from "./bytes.ts";
@@ -94,13 +94,13 @@ Deno.test("decodePacketMessages() returns problems for malicious packets instead
   }
 });
 
-Deno.test("decodePacketMessages() and StreamReader do not crash on random or corrupted bytes", () => {
+Deno.test("decodePacketMessages() and StreamReader do not crash on random or corrupted bytes", async () => {
   const valid = encodeCompound(
     [{ type: "nack", seqNo: 1 }, { type: "suspect", incarnation: 1, node: "a", from: "b" }].map((
       message,
     ) => encodePacketMessage(message as PacketMessage)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(bytes(200), fc.nat(valid.length - 1), fc.nat(255), (random, at, value) => {
       const damaged = valid.slice();
       damaged[at] = value;
@@ -132,7 +132,7 @@ Deno.test("StreamReader rejects oversized counts and lengths before allocating m
   assert.equal(code("0982a4416c676f00a3427566dbffffffff"), "GOSSIP_LIMIT");
 });
 
-Deno.test("StreamReader does not crash on corrupted or truncated streams, whether plain, compressed or encrypted", () => {
+Deno.test("StreamReader does not crash on corrupted or truncated streams, whether plain, compressed or encrypted", async () => {
   const nodes = Array.from({ length: 20 }, (_, i): NodeState => ({
     name: `member-${i}`,
     addr: Uint8Array.of(10, 0, 0, i),
@@ -153,7 +153,7 @@ Deno.test("StreamReader does not crash on corrupted or truncated streams, whethe
     whole: sealStream(message, { ...sealed, role: "dialler" }),
   }));
   const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...forms), damage, fc.nat(), ({ options, whole }, changes, cut) => {
       const damaged = whole.slice(0, whole.length - (cut % 3 === 0 ? cut % whole.length : 0));
       for (const [at, value] of changes) {

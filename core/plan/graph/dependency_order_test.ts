@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { topologicalOrder } from "./dependency_order.ts";
 
 Deno.test("topologicalOrder() puts dependencies first and otherwise keeps the given order", () => {
@@ -17,9 +17,9 @@ Deno.test("topologicalOrder() reports a cycle and sorts the remaining keys", () 
   });
 });
 
-Deno.test("topologicalOrder() returns a valid order for any acyclic graph, and a cycle otherwise", () => {
+Deno.test("topologicalOrder() returns a valid order for any acyclic graph, and a cycle otherwise", async () => {
   const needs = fc.array(fc.array(fc.nat({ max: 7 }), { maxLength: 3 }), { maxLength: 8 });
-  fc.assert(fc.property(needs, (all) => {
+  await fc.assert(fc.property(needs, (all) => {
     const keys = all.map((_, index) => String(index));
     const needsOf = (key: string) =>
       all[Number(key)].map(String).filter((each) => keys.includes(each));

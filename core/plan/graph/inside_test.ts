@@ -5,7 +5,7 @@ import type { HostInventory } from "../placement/inventory.ts";
 import { targetOf } from "../instances/links.ts";
 import type { ServicePlan, ServicePlanInput } from "../service/service_plan.ts";
 import { readUpdateRules } from "../runtime/rolling_update.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const three = [host("a"), host("b"), host("c")];
 
@@ -146,7 +146,7 @@ Deno.test("readUpdateRules() applies the enclosing node's minimum to nested node
   deepEqual(["pod", "web", "shell", "http"].map((name) => rules.get(name)!.min), [2, 2, 2, 0]);
 });
 
-Deno.test("planService() keeps nested instances with their enclosing instance under any host and scale changes", () => {
+Deno.test("planService() keeps nested instances with their enclosing instance under any host and scale changes", async () => {
   const state = fc.constantFrom<Partial<HostInventory>>({}, { isDraining: true }, {
     isCordoned: true,
   }, { liveness: "dead" });
@@ -155,7 +155,7 @@ Deno.test("planService() keeps nested instances with their enclosing instance un
     count: fc.integer({ min: 0, max: 4 }),
     isAsBefore: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(turn, { maxLength: 5 }), (turns) => {
       let service = first.service;
       for (const { hosts, count, isAsBefore } of turns) {

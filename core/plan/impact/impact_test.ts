@@ -1,5 +1,5 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatSite, parseSite } from "../../base/mod.ts";
 import { computeImpact } from "./impact.ts";
 import { pathWordsIn, rewritesPath } from "./path_words.ts";
@@ -31,7 +31,7 @@ Deno.test("computeImpact() follows the front's rules for paths and wildcard name
   deepEqual(rerouted([route("a.org", office)], [route("a.org", { redirect: "b.org" })]), []);
 });
 
-Deno.test("computeImpact() reports a public path exactly if a request changes from refused to served", () => {
+Deno.test("computeImpact() reports a public path exactly if a request changes from refused to served", async () => {
   const names = ["a.x.org", "b.x.org", "*.x.org"];
   const paths = ["/", "/p", "/p/q", "/pq"];
   const routes = fc.uniqueArray(
@@ -50,7 +50,7 @@ Deno.test("computeImpact() reports a public path exactly if a request changes fr
       .sort((a, b) => b.path.length - a.path.length);
     return found ? found.settings ? 403 : 200 : 404;
   };
-  fc.assert(fc.property(routes, routes, (before, after) => {
+  await fc.assert(fc.property(routes, routes, (before, after) => {
     const isExposed = ["a.x.org", "b.x.org", "c.x.org"].some((name) =>
       [...paths, "/p/z", "/p/q/z", "/z"].some((path) =>
         statusOf(before, name, path) === 403 && statusOf(after, name, path) === 200

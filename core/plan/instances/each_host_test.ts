@@ -4,7 +4,7 @@ import { graph, host, type NodeOptions, plan, type PolicyOptions, withClaims } f
 import { needsEachHostReplan, nodesOnEachHost } from "./each_host.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 import type { ServicePlan, ServicePlanInput } from "../service/service_plan.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const three = [host("a"), host("b"), host("c")];
 
@@ -245,9 +245,9 @@ const hosts = fc.array(
   { minLength: 5, maxLength: 5 },
 );
 
-Deno.test("after any sequence of host changes, every eligible host has exactly one each_host replica, which never moves", () => {
+Deno.test("after any sequence of host changes, every eligible host has exactly one each_host replica, which never moves", async () => {
   const clout = shop({ labels: { disk: ["ssd"] } });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(hosts, { minLength: 1, maxLength: 6 }), (times) => {
       let before: ServicePlan | undefined;
       for (const [time, found] of times.entries()) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareInstanceIds, instanceId, partsOfInstanceId, resourceName } from "./names.ts";
 
 const shop = { namespace: "default", service: "shop" };
@@ -24,9 +24,9 @@ Deno.test("resourceName() returns a valid file name for any item name", () => {
 const label = fc.constantFrom("a", "a-b", "b", "shop", "default");
 const item = fc.oneof(fc.string({ maxLength: 8 }), fc.constantFrom("a.b-0", "a-0", "b.a-0", "A-0"));
 
-Deno.test("resourceName() returns different names for different items", () => {
+Deno.test("resourceName() returns different names for different items", async () => {
   const place = fc.record({ namespace: label, service: label, item });
-  fc.assert(fc.property(place, place, (one, other) => {
+  await fc.assert(fc.property(place, place, (one, other) => {
     const isSame = one.namespace === other.namespace && one.service === other.service &&
       wellFormed(one.item) === wellFormed(other.item);
     assert.equal(resourceName(one, one.item) === resourceName(other, other.item), isSame);
@@ -37,8 +37,8 @@ function wellFormed(text: string): string {
   return new TextDecoder().decode(new TextEncoder().encode(text));
 }
 
-Deno.test("partsOfInstanceId() is the inverse of instanceId()", () => {
-  fc.assert(fc.property(fc.string(), fc.nat(), (node, index) => {
+Deno.test("partsOfInstanceId() is the inverse of instanceId()", async () => {
+  await fc.assert(fc.property(fc.string(), fc.nat(), (node, index) => {
     assert.deepEqual(partsOfInstanceId(instanceId(node, index)), { node, index });
   }));
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { folderType } from "../../base/mod.ts";
 import type { Artifact, Vertex } from "../../clout/mod.ts";
 import { graph, host, plan } from "../_shop.ts";
@@ -186,8 +186,8 @@ const puzzle = fc.record({
 });
 type Puzzle = typeof puzzle extends fc.Arbitrary<infer T> ? T : never;
 
-Deno.test("placement succeeds exactly if a brute-force search finds a solution", () => {
-  fc.assert(
+Deno.test("placement succeeds exactly if a brute-force search finds a solution", async () => {
+  await fc.assert(
     fc.property(puzzle, (it) => {
       const service = planOf(it);
       const isPlaced = service.problems.length === 0;

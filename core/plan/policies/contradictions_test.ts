@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { JsonObject } from "../../base/mod.ts";
 import { graph, host, type NodeOptions, plan, type PolicyOptions } from "../_shop.ts";
 
@@ -222,9 +222,9 @@ const somePolicy: fc.Arbitrary<PolicyOptions> = fc.oneof(
     .map(([count, targets]) => placement(1, { count }, ...targets)),
 );
 
-Deno.test("contradictions() never reports policies that some cluster could satisfy", () => {
+Deno.test("contradictions() never reports policies that some cluster could satisfy", async () => {
   let [told, possible] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(somePolicy, { maxLength: 5 }), fc.boolean(), (list, isTwice) => {
       const policies = Object.fromEntries(list.map((policy, at) => [`policy${at}`, policy]));
       const all = { ...policies, ...(isTwice && { many: copies(2, "web") }) };

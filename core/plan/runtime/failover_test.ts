@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   failoverDuty,
   type FailoverInput,
@@ -35,8 +35,8 @@ Deno.test("failoverDuty() returns undefined if no instance is on a dead host", (
   assert.equal(failoverDuty(input({ instances: gone, hosts })), undefined);
 });
 
-Deno.test("failoverDuty() lets one live host act immediately, and each further host after a longer delay", () => {
-  fc.assert(fc.property(
+Deno.test("failoverDuty() lets one live host act immediately, and each further host after a longer delay", async () => {
+  await fc.assert(fc.property(
     fc.uniqueArray(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 2, maxLength: 12 }),
     fc.stringMatching(/^[a-z]{1,8}$/),
     (ids, service) => {
@@ -73,8 +73,8 @@ Deno.test("failoverDuty() subtracts the time for which the failed host has alrea
   assert.equal(after(takeoverStepMs * 2), 0);
 });
 
-Deno.test("takeoverOrder() keeps the order of the remaining hosts if one host is removed", () => {
-  fc.assert(fc.property(
+Deno.test("takeoverOrder() keeps the order of the remaining hosts if one host is removed", async () => {
+  await fc.assert(fc.property(
     fc.uniqueArray(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 1, maxLength: 12 }),
     (ids) => {
       const all = takeoverOrder(ref, ids);

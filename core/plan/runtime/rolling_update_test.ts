@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { graph } from "../_shop.ts";
 import { readUpdateRules, rollingUpdateWait, type UpdatePeer } from "./rolling_update.ts";
 
@@ -43,32 +43,34 @@ Deno.test("rollingUpdateWait() names the instances that it waits for", () => {
   });
 });
 
-Deno.test("rollingUpdateWait() never goes below the minimum, and the update always completes", () => {
+Deno.test("rollingUpdateWait() never goes below the minimum, and the update always completes", async () => {
   const rules = fc.record({ parallel: fc.integer({ min: 1, max: 6 }), min: fc.nat(4) });
-  fc.assert(fc.property(fc.integer({ min: 1, max: 6 }), rules, fc.nat(), (count, rule, seed) => {
-    const states = Array.from({ length: count }, () => "old");
-    const view = () =>
-      states.map((state, index) => ({
-        id: `web-${index}`,
-        index,
-        isReady: state !== "away",
-        isDone: state === "new",
-      }));
-    const floor = Math.min(rule.min, count - 1);
-    for (let step = 0; states.some((each) => each !== "new"); step++) {
-      assert(step < 1_000, "it ends");
-      const may = states.flatMap((state, index) =>
-        state === "old" && !rollingUpdateWait(`web-${index}`, view(), rule) ? [index] : []
-      );
-      const away = states.flatMap((state, index) => state === "away" ? [index] : []);
-      // Hosts act in any order, so randomly either start or finish an update.
-      const isChange = may.length > 0 && (away.length === 0 || (seed >> step % 16) % 2 === 0);
-      if (isChange) states[may[seed % may.length]] = "away";
-      else states[away[seed % away.length]] = "new";
-      const ready = states.filter((each) => each !== "away").length;
-      assert(ready >= floor, `${ready} of ${count} ready, with ${JSON.stringify(rule)}`);
-    }
-  }));
+  await fc.assert(
+    fc.property(fc.integer({ min: 1, max: 6 }), rules, fc.nat(), (count, rule, seed) => {
+      const states = Array.from({ length: count }, () => "old");
+      const view = () =>
+        states.map((state, index) => ({
+          id: `web-${index}`,
+          index,
+          isReady: state !== "away",
+          isDone: state === "new",
+        }));
+      const floor = Math.min(rule.min, count - 1);
+      for (let step = 0; states.some((each) => each !== "new"); step++) {
+        assert(step < 1_000, "it ends");
+        const may = states.flatMap((state, index) =>
+          state === "old" && !rollingUpdateWait(`web-${index}`, view(), rule) ? [index] : []
+        );
+        const away = states.flatMap((state, index) => state === "away" ? [index] : []);
+        // Hosts act in any order, so randomly either start or finish an update.
+        const isChange = may.length > 0 && (away.length === 0 || (seed >> step % 16) % 2 === 0);
+        if (isChange) states[may[seed % may.length]] = "away";
+        else states[away[seed % away.length]] = "new";
+        const ready = states.filter((each) => each !== "away").length;
+        assert(ready >= floor, `${ready} of ${count} ready, with ${JSON.stringify(rule)}`);
+      }
+    }),
+  );
 });
 
 Deno.test("rollingUpdateWait() updates a quarter of the instances at a time by default", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { graph, host, plan, summarize, withClaims } from "../_shop.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 import type { ServicePlan } from "./service_plan.ts";
@@ -276,8 +276,8 @@ Deno.test("planService() creates one scratch directory per host, with a stable i
   }
 });
 
-Deno.test("planService() is idempotent: replanning any result changes no instance", () => {
-  fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
+Deno.test("planService() is idempotent: replanning any result changes no instance", async () => {
+  await fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
     const first = plan(clout, hosts);
     fc.pre(!first.problems.some(({ severity }) => severity === "error"));
     const again = plan(clout, withClaims(hosts, first.instances), {
@@ -288,8 +288,8 @@ Deno.test("planService() is idempotent: replanning any result changes no instanc
   }));
 });
 
-Deno.test("planService() never assigns one claim on a host to two instances", () => {
-  fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
+Deno.test("planService() never assigns one claim on a host to two instances", async () => {
+  await fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
     const { instances } = plan(clout, hosts);
     const keys = instances.flatMap(({ host, claims }) =>
       claims.map(({ kind, key }) => `${host} ${kind}/${key}`)
@@ -301,8 +301,8 @@ Deno.test("planService() never assigns one claim on a host to two instances", ()
   }));
 });
 
-Deno.test("planService() moves no instance when an unrelated node is added", () => {
-  fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
+Deno.test("planService() moves no instance when an unrelated node is added", async () => {
+  await fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
     const first = plan(clout, hosts);
     fc.pre(!first.problems.some(({ severity }) => severity === "error"));
     const newcomer = graph({ newcomer: { to: { port: "newport" } }, newport: { type: "Port" } });

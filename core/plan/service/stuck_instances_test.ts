@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Clout } from "../../clout/mod.ts";
 import { graph, host, plan, withClaims } from "../_shop.ts";
 import type { HostInventory } from "../placement/inventory.ts";
@@ -229,8 +229,8 @@ const story = fc.record({
   isScattered: fc.boolean(),
 });
 
-Deno.test("planService() never rejects an unchanged service, whatever happens to its hosts", () => {
-  fc.assert(
+Deno.test("planService() never rejects an unchanged service, whatever happens to its hosts", async () => {
+  await fc.assert(
     fc.property(story, ({ fates, allowed, ports, isScattered }) => {
       const nodes = Object.fromEntries(ports.flatMap((port, index) => [
         [`n${index}`, { properties: { cpus: 1, exclusive: true }, to: { port: `p${index}` } }],

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProblemError } from "../../base/mod.ts";
 import { name, parts, section, wasmModule } from "../../../tests/support/plugins/wasm_builder.ts";
 import { deniedWasiModule, guardModule, initializeExport, startExport } from "./guard_module.ts";
@@ -111,7 +111,7 @@ Deno.test("guardModule() suggests how to rebuild a rejected module", () => {
   check(/returns a 32-bit integer/, wasmModule(parts.types));
 });
 
-Deno.test("guardModule() either rejects a corrupted module or caps its memory", () => {
+Deno.test("guardModule() either rejects a corrupted module or caps its memory", async () => {
   const whole = wasmModule(
     parts.types,
     parts.functions,
@@ -120,7 +120,7 @@ Deno.test("guardModule() either rejects a corrupted module or caps its memory", 
     parts.code,
   );
   const change = fc.tuple(fc.nat(whole.length - 1), fc.nat(255));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 1, maxLength: 4 }), (changes) => {
       const bytes = whole.slice();
       for (const [at, byte] of changes) bytes[at] = byte;

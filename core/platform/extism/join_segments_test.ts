@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { name, parts, section, wasmModule } from "../../../tests/support/plugins/wasm_builder.ts";
 import { guardModule } from "./guard_module.ts";
 import { joinSegments } from "./join_segments.ts";
@@ -32,12 +32,12 @@ Deno.test("joinSegments() merges nearby data segments and keeps distant segments
   assert.deepEqual([...joined!], dataOf([[8, [1, 0, 0, 2]], [1_000, [3]]]));
 });
 
-Deno.test("merging data segments does not change a module's initial memory", () => {
+Deno.test("merging data segments does not change a module's initial memory", async () => {
   const step = fc.tuple(
     fc.integer({ min: -40, max: 400 }),
     fc.array(fc.nat(255), { maxLength: 9 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
       let at = 1_000;
       const module = moduleOf(dataOf(steps.map(([distance, bytes]) => [at += distance, bytes])));

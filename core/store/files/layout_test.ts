@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeName, encodeKey, encodeName } from "./layout.ts";
 
 Deno.test("encodeName() keeps simple names readable, and encodes any other name as a safe file name", () => {
@@ -20,9 +20,9 @@ Deno.test("encodeKey() shortens long keys to distinct file names", () => {
   assert.notEqual(encodeKey(path), encodeKey(`${path}y`));
 });
 
-Deno.test("decodeName() undoes encodeName()", () => {
+Deno.test("decodeName() undoes encodeName()", async () => {
   const names = fc.string({ unit: "grapheme", minLength: 1, maxLength: 5 });
-  fc.assert(fc.property(names, (name) => {
+  await fc.assert(fc.property(names, (name) => {
     const encoded = encodeName(name);
     assert.match(encoded, /^[^/.][^/]*$/);
     assert.equal(decodeName(encoded), name);

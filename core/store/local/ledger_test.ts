@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MemoryState, sweepCrashes } from "../../../tests/support/simulation/memory_store.ts";
 import type { StoreOptions } from "../files/context.ts";
 import { openLocalStore } from "./local_store.ts";
@@ -174,7 +174,7 @@ Deno.test("the journal stays small after many changes, and reads back correctly"
     resources: fc.subarray(["unit:a", "unit:b", "file:/c"]),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { maxLength: 600, size: "max" }), async (changes) => {
+    fc.property(fc.array(change, { maxLength: 600, size: "max" }), async (changes) => {
       const state = new MemoryState();
       const model = new Map<string, Set<string>>();
       await state.clock.run((async () => {

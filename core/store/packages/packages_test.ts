@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   MemoryState,
   problemCodeOf,
@@ -203,10 +203,10 @@ Deno.test("a crash at any point of put() or remove() leaves packages intact, and
   );
 });
 
-Deno.test("packageDigest() depends on paths, modes and contents, and not on their order", () => {
+Deno.test("packageDigest() depends on paths, modes and contents, and not on their order", async () => {
   const file = fc.record({ bytes: fc.uint8Array({ maxLength: 4 }), executable: fc.boolean() });
   const files = fc.dictionary(fc.stringMatching(/^[a-c]{1,2}$/), file, { minKeys: 1, maxKeys: 4 });
-  fc.assert(fc.property(files, fc.nat(), (record, pick) => {
+  await fc.assert(fc.property(files, fc.nat(), (record, pick) => {
     const entries = Object.entries(record);
     const digest = packageDigest(new Map(entries));
     assert.equal(packageDigest(new Map([...entries].reverse())), digest);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { deepEqual, equal } from "node:assert/strict";
 import { writeClout } from "../../clout/mod.ts";
 import { compile, validate } from "../compile/run.ts";
@@ -121,7 +121,7 @@ async function outcomes(files: ReadonlyMap<string, string>, entry: string, cache
 
 Deno.test("compile() and validate() give the same results with and without the cache, after any sequence of edits", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(
         fc.tuple(edits, fc.constantFrom("main.yaml", "main.yaml", "left.yaml", "right.yaml")),
         {

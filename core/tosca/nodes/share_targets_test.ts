@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { deepEqual, equal, ok } from "node:assert/strict";
 import {
   inOrderOfNeed,
@@ -75,8 +75,8 @@ const mappings = fc.array(
   { minLength: 1, maxLength: 4 },
 );
 
-Deno.test("shareTargets() finds a distribution that is as good as the best one found by brute force", () => {
-  fc.assert(
+Deno.test("shareTargets() finds a distribution that is as good as the best one found by brute force", async () => {
+  await fc.assert(
     fc.property(ends, mappings, fc.nat(6), (numbers, drawn, available) => {
       const all = numbers.map(endOf);
       const shares = drawn.map(({ limit, end }) => share(limit, all[end % all.length]));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { BinCompletion } from "./bin_completion.ts";
 import type { SearchProblem, SearchResult } from "./problem.ts";
@@ -95,8 +95,8 @@ const twoKinds: fc.Arbitrary<SearchProblem> = fc.record({
   };
 });
 
-Deno.test("search() agrees with brute force on problems with two resource kinds", () => {
-  fc.assert(
+Deno.test("search() agrees with brute force on problems with two resource kinds", async () => {
+  await fc.assert(
     fc.property(twoKinds, (problem) => {
       const result = search(problem);
       if (bruteForce(problem)) ok(isValid(problem, result), JSON.stringify(result));
@@ -106,8 +106,8 @@ Deno.test("search() agrees with brute force on problems with two resource kinds"
   );
 });
 
-Deno.test("search() agrees with brute force", () => {
-  fc.assert(
+Deno.test("search() agrees with brute force", async () => {
+  await fc.assert(
     fc.property(problems, (problem) => {
       const result = search(problem);
       if (bruteForce(problem)) ok(isValid(problem, result), JSON.stringify(result));
@@ -135,9 +135,9 @@ Deno.test('search() returns "budget" if it runs out of work before deciding', ()
   equal("failed" in result && result.failed, "budget");
 });
 
-Deno.test("bin completion returns only valid solutions", () => {
+Deno.test("bin completion returns only valid solutions", async () => {
   for (const each of [problems, twoKinds]) {
-    fc.assert(
+    await fc.assert(
       fc.property(each, (problem) => {
         const result = new BinCompletion(problem, 10_000).run();
         if ("choice" in result) ok(isValid(problem, result), JSON.stringify(result));
@@ -177,8 +177,8 @@ const full: fc.Arbitrary<SearchProblem> = fc.record({
   return { variables, capacities, kinds: capacities.map((_, index) => index % 2) };
 });
 
-Deno.test("search() deterministically solves exact packings with two resource kinds", () => {
-  fc.assert(
+Deno.test("search() deterministically solves exact packings with two resource kinds", async () => {
+  await fc.assert(
     fc.property(full, (problem) => {
       const result = search(problem);
       ok(isValid(problem, result), JSON.stringify(result));

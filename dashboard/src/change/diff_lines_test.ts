@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { diffLines } from "./diff_lines.ts";
 
 const diff = (before: string, after: string) =>
@@ -12,9 +12,9 @@ Deno.test("diffLines() omits unchanged lines", () => {
   deepEqual(diff("a\n", "a\n"), []);
 });
 
-Deno.test("diffLines() leaves the same number of unchanged lines in both texts", () => {
+Deno.test("diffLines() leaves the same number of unchanged lines in both texts", async () => {
   const lines = fc.array(fc.constantFrom("a", "b", "c", "d"), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(lines, lines, (oldLines, newLines) => {
       const changes = diffLines(oldLines.join("\n"), newLines.join("\n"));
       const count = (kind: string) => changes.filter((each) => each.kind === kind).length;

@@ -1,6 +1,6 @@
 /** Compares the import's resolved model of quadlets with the podman commands that podman's own generator writes. */
 import { deepStrictEqual, ok } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parentOf } from "../../../core/base/mod.ts";
 import { testWith } from "../../support/needs.ts";
 import { testSize } from "../../support/test_size.ts";
@@ -183,7 +183,7 @@ testWith(
     const numRuns = testSize({ sample: 100, full: 2_000 });
     let containers = 0;
     await fc.assert(
-      fc.asyncProperty(folders, async (files) => {
+      fc.property(folders, async (files) => {
         containers += await assertAgreement(files);
       }),
       // Shrinking would run the generator thousands of times, and the failure already names the option that differs.

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { JsonObject, ProblemCode, ProblemError } from "../../../core/base/mod.ts";
 import { sha256 } from "../../../core/store/files/sha256.ts";
 import type { Item } from "../../../core/plugin/mod.ts";
@@ -1028,7 +1028,7 @@ Deno.test("the process plugin's reconcile verb quotes any argument and variable 
       maxLength: 12,
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(text, { maxLength: 5 }), text, async (args, value) => {
+      fc.property(fc.array(text, { maxLength: 5 }), text, async (args, value) => {
         // The simulated systemd, unlike the real one, also turns "$$" into "$" in variables.
         const variable = value.replaceAll(/\$+/g, () => "$");
         const command = ["/bin/echo", ...args];

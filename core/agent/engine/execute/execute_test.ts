@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import assert from "node:assert/strict";
 import { problem } from "../../../base/mod.ts";
 import type { HostPlan, Step, Wait } from "../../../plan/mod.ts";
@@ -255,7 +255,7 @@ Deno.test("execute() produces the same outcomes with and without batching", asyn
     { maxLength: 30 },
   );
   await fc.assert(
-    fc.asyncProperty(drawn, fc.subarray(["s3", "s7", "s9", "s12"]), async (shapes, failing) => {
+    fc.property(drawn, fc.subarray(["s3", "s7", "s9", "s12"]), async (shapes, failing) => {
       const steps = shapes.map(({ needs, command }, index) =>
         step(`s${index}`, {
           needs: needs.filter((need) => need < index).map((need) => `s${need}`),

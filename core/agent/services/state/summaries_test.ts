@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import assert from "node:assert/strict";
 import { MemoryState } from "../../../../tests/support/simulation/memory_store.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
@@ -146,7 +146,7 @@ Deno.test("all() matches a full read after any sequence of writes", async () => 
     fc.record({ kind: fc.constant("sleep" as const), ms: fc.constantFrom(0, 1, 9_000, 11_000) }),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(act, { maxLength: 30 }), async (acts) => {
+    fc.property(fc.array(act, { maxLength: 30 }), async (acts) => {
       const state = await MemoryState.seeded();
       await state.clock.run((async () => {
         const store = await openStore(state.life().options);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import assert from "node:assert/strict";
 import { Float } from "../../../base/mod.ts";
 import { Call, Scalar, type Value } from "../../../clout/mod.ts";
@@ -14,8 +14,8 @@ Deno.test("valueToJson() converts values to plain JSON", () => {
   });
 });
 
-Deno.test("jsonToValue() and valueToJson() round-trip", () => {
-  fc.assert(fc.property(fc.jsonValue(), (json) => {
+Deno.test("jsonToValue() and valueToJson() round-trip", async () => {
+  await fc.assert(fc.property(fc.jsonValue(), (json) => {
     const plain = JSON.parse(JSON.stringify(json));
     assert.deepEqual(valueToJson(jsonToValue(plain)), plain);
   }));

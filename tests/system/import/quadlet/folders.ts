@@ -1,5 +1,5 @@
 /** Generates folders of quadlets that podman's generator accepts, with awkward quoting, layout and drop-ins. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** File contents by relative path. `@FOLDER@` stands for the folder's absolute path. */
 export type Folder = Readonly<Record<string, string>>;
