@@ -1,5 +1,6 @@
 /** Tests the cluster's image store with the real podman plugin. */
 import assert from "node:assert/strict";
+import { folderCacheOf } from "../../core/agent/services/items/artifact_names.ts";
 import { ContainerCluster } from "../support/simulation/container_cluster.ts";
 import { helloRef as ref } from "../support/simulation/simulated_service.ts";
 import { testSize } from "../support/test_size.ts";
@@ -173,5 +174,19 @@ Deno.test("a rebuild pulls its base, survives the next deploy, and can be rolled
     ]);
     await hosts.settle((await hosts.call(({ services }) => services.rollback(ref, {}))).generation);
     assert.deepEqual([distinct(hosts), hosts.count(builds)], [first, 2]);
+  });
+});
+
+Deno.test("the context of a build that a power cut interrupted is removed, although no build follows", async () => {
+  await ContainerCluster.with(["x86_64"], async (hosts) => {
+    await hosts.deploy({ source: "one" });
+    const { machine: { disk }, options } = hosts.cluster.of("alpha").host;
+    const folders = folderCacheOf(options.paths.data);
+    disk.makeDirectory(`${folders}/${"a".repeat(64)}/src`, 0o755, true);
+    disk.syncAll();
+    await hosts.cluster.powerOff("alpha");
+    await hosts.cluster.boot("alpha");
+    await hosts.pass(10_000);
+    assert.deepEqual([disk.list(folders), hosts.count(builds)], [[], 1]);
   });
 });

@@ -68,7 +68,7 @@ interface Services extends BuildOutputPorts {
   readonly background: BackgroundCommands;
   readonly bus: Bus;
   readonly recorder: Pick<Recorder, "record">;
-  readonly folders?: Pick<HostFolders, "hold" | "provide">;
+  readonly folders?: Pick<HostFolders, "hold" | "provide" | "prune">;
   readonly responseCache: Pick<PluginResponseCache, "forget">;
 }
 
@@ -220,6 +220,8 @@ export class BackgroundCommandTracker {
         this.#follow(step, Promise.resolve(command), command.ageMs).requesters
           .set(formatServiceRef(ref), requester);
       }
+      // A crash or a power cut leaves the folders of the commands that it interrupted.
+      void this.#services.folders?.prune();
     }, (error) => {
       this.#reattached = undefined;
       throw error;

@@ -37,13 +37,18 @@ export class HostFolders {
     const digests = foldersNamedIn(step.do);
     if (digests.length === 0) return () => Promise.resolve();
     this.#holds.add(digests);
-    return async () => {
+    return () => {
       this.#holds.delete(digests);
-      await this.#mutex.run(() => this.#removeUnheld()).catch((error) => {
-        const { what, why } = toProblem(error, "remove an unpacked folder");
-        this.#ports.logger.log("warning", what, { why: why ?? "" });
-      });
+      return this.prune();
     };
+  }
+
+  /** Removes the folders that no command holds. A failure is only logged. */
+  prune(): Promise<void> {
+    return this.#mutex.run(() => this.#removeUnheld()).catch((error) => {
+      const { what, why } = toProblem(error, "remove an unpacked folder");
+      this.#ports.logger.log("warning", what, { why: why ?? "" });
+    });
   }
 
   /**
