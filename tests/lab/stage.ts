@@ -7,6 +7,7 @@ import { makeDeb } from "../../scripts/release/package/deb.ts";
 import { addToRepository } from "../../scripts/release/package/repository.ts";
 import { cloudImageNeed, stageCloudImage } from "./cloud_image.ts";
 import { must } from "./command.ts";
+import { dependenciesNeed, stageDependencies } from "./dependencies.ts";
 import { exporterPackageNeed, stageExporterPackage } from "./exporter_package.ts";
 import { isFetched, stageFetched } from "./fetched.ts";
 import { ensureReleased, releasedCommits, releasedNeed, releaseName } from "./released.ts";
@@ -27,6 +28,7 @@ const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
  * - `tofu`, `terraform`: these programs; `providers`: a mirror with the provider `random`
  * - `cloud-image`: `cloud.raw`, the disk of a guest with cloud-init
  * - `node-exporter.deb`: Debian's package of the Prometheus node exporter
+ * - `dependencies`: pinned Python and npm projects with their packages, for `tests/lab/files/dependency_source`
  * - `docs`: the manual, for scenarios that run its snippets
  * - the contents of `tests/lab/files/`, always
  * - `plugins`: the built-in plugins, and `plugin_worker.js`, which runs them for a helper program
@@ -61,6 +63,7 @@ async function stageNeed(shared: string, need: string): Promise<void> {
   else if (isFetched(need)) await stageFetched(shared, need);
   else if (need === cloudImageNeed) await stageCloudImage(shared);
   else if (need === exporterPackageNeed) await stageExporterPackage(shared);
+  else if (need === dependenciesNeed) await stageDependencies(shared);
   else if (need === "plugins") await stagePlugins(shared);
   else await stageProgram(shared, need);
 }
