@@ -22,6 +22,7 @@ export function contextModeOf([kind, , , mode]: FolderEntry): number {
 }
 
 export const folderType = "org.khutulun:1.0::Folder";
+export const sourceFolderType = "org.khutulun:1.1::SourceFolder";
 
 export const folderLimits = {
   /** Files, directories and links. */
@@ -54,8 +55,16 @@ export interface PackedImage {
 /** As in Docker, a build context includes these files even if they are ignored. */
 const buildFiles = ["Containerfile", "Dockerfile", ".containerignore", ".dockerignore"];
 
+/** The dependencies on the user's machine would replace those that the build of a SourceFolder installs. */
+const localDependencies = [".venv", "venv", "**/node_modules", "**/__pycache__"];
+
 /** Returns the patterns that follow those of the ignore file, for an artifact with this name and `exclude` property. */
-export function folderPatterns(artifact: string, exclude: readonly string[]): string[] {
+export function folderPatterns(
+  artifact: string,
+  exclude: readonly string[],
+  isSource = false,
+): string[] {
+  if (isSource) return [...localDependencies, ...exclude];
   return [...artifact === "context" ? buildFiles.map((name) => `!${name}`) : [], ...exclude];
 }
 

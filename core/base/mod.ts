@@ -37,6 +37,7 @@ export {
   isFolderKey,
   joinBytes,
   type PackedImage,
+  sourceFolderType,
 } from "./folders.ts";
 export { fetchedPath, isEnvFile, privateFilesName } from "./package_paths.ts";
 export { isMemoryFileSystem, isSharedFileSystem } from "./file_systems.ts";

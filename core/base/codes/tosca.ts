@@ -69,6 +69,7 @@ export const toscaCodes = {
   TOSCA_EVALUATION: "A function has no result for its arguments",
   TOSCA_EVALUATION_CYCLE: "Values depend on each other in a cycle",
   TOSCA_VARIABLE: "A reference names no variable, or two nodes map to one variable",
+  TOSCA_SOURCE_FOLDER: "A SourceFolder is on the wrong node, or has an invalid property",
   TOSCA_UNFULFILLED: "A requirement has too few matching targets",
   TOSCA_FILTER_WAITS: "A node filter needs a value that is known only at run time",
   TOSCA_SEARCH_BUDGET: "The search for requirement targets reached its limit",

@@ -39,11 +39,17 @@ export async function readFolders(
     for (const [name, artifact] of artifactsIn(tree)) {
       const given = textOf(at(artifact, "file"));
       if (given === undefined || given.startsWith("/") || at(artifact, "repository")) continue;
-      if (!isFolderType(shortName(at(artifact, "type")), parents)) continue;
+      const type = builtInAncestor(shortName(at(artifact, "type")), parents);
+      if (type !== "Folder" && type !== "SourceFolder") continue;
+      const isSource = type === "SourceFolder";
       const path = normalPath(joinPath(parentOf(file), given));
       const exclude = at(at(artifact, "properties"), "exclude");
       const items = exclude?.kind === "list" ? exclude.items : [];
-      const patterns = folderPatterns(name, items.flatMap((each) => stringOf(each) ?? []));
+      const patterns = folderPatterns(
+        name,
+        items.flatMap((each) => stringOf(each) ?? []),
+        isSource,
+      );
       const key = JSON.stringify([path, patterns]);
       if (found.has(key) || (await env.files.stat(path || "."))?.kind !== "directory") continue;
       // The template is not part of a folder around it, so that editing the template rebuilds nothing.
@@ -54,7 +60,7 @@ export async function readFolders(
       );
       const folder = path === env.directory() ? "." : displayPath(env, path) || ".";
       const cache = await ChunkCache.open(env, prefix + patterns.join());
-      const ignoredBuildFiles = name === "context" ? [] : undefined;
+      const ignoredBuildFiles = name === "context" && !isSource ? [] : undefined;
       const entries = await listFolder(env, folder, {
         patterns,
         omitted,
@@ -99,13 +105,13 @@ export function buildFilesIn(documents: ReadonlyMap<string, Uint8Array>): string
 }
 
 /** A template's own type named `Folder` takes precedence over the built-in type. */
-function isFolderType(name: string, parents: ReadonlyMap<string, string>): boolean {
+function builtInAncestor(name: string, parents: ReadonlyMap<string, string>): string {
   const seen = new Set<string>();
   while (parents.has(name) && !seen.has(name)) {
     seen.add(name);
     name = parents.get(name)!;
   }
-  return name === "Folder";
+  return name;
 }
 
 function* artifactsIn(node: YamlNode): Generator<[string, YamlNode]> {

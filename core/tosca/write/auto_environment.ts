@@ -24,8 +24,9 @@ export function withAutoEnvironment(
   service: Instantiation,
   node: GraphNode,
   written: ValueMap,
+  isOnByDefault: boolean,
 ): ValueMap {
-  if (!written.has(flag) || !isProfileProperty(node, flag)) return written;
+  if (!written.has(flag) && !isOnByDefault || !isProfileProperty(node, flag)) return written;
   const properties = new Map(written);
   properties.delete(flag);
   if (written.get(flag) === false) return properties;

@@ -1,3 +1,4 @@
+import { sourceFolderType } from "../../base/mod.ts";
 import {
   type Artifact,
   type Capability,
@@ -41,6 +42,7 @@ import type {
 import { joinPath } from "../resolve/source_files.ts";
 import { withAutoEnvironment } from "./auto_environment.ts";
 import { usesFirstRelease } from "./first_release.ts";
+import { withSourceFolder } from "./source_folder.ts";
 import { toTriggers, workflowsOf } from "./workflows_to_clout.ts";
 
 /** Converts a representation graph to a Clout. Evaluates every value and reports evaluation errors. */
@@ -90,8 +92,10 @@ function outputsOf(service: Instantiation): ValueMap {
 
 function toVertex(service: Instantiation, node: GraphNode): Vertex {
   const { template, type } = node;
-  const properties = withAutoEnvironment(service, node, valuesOf(node.properties));
-  return separateOwnValues({
+  const artifacts = artifactsOf(service, node);
+  const hasSource = artifacts.values().some(({ types }) => types.includes(sourceFolderType));
+  const properties = withAutoEnvironment(service, node, valuesOf(node.properties), hasSource);
+  const vertex: Vertex = separateOwnValues({
     id: node.id,
     name: template.name,
     index: node.index,
@@ -105,7 +109,7 @@ function toVertex(service: Instantiation, node: GraphNode): Vertex {
       const isExternal = directives.some(({ value }) => value === "external");
       return [name, { ...toCapability(each), ...(isExternal && { isExternal }) }];
     })),
-    artifacts: artifactsOf(service, node),
+    artifacts,
     interfaces: interfacesOf(service, node, type.interfaces, template.definition.interfaces),
     edges: [...type.requirements.keys()].flatMap((name) =>
       (node.edges.get(name) ?? []).filter((each) => !each.target.isExternal).map((each) =>
@@ -115,6 +119,7 @@ function toVertex(service: Instantiation, node: GraphNode): Vertex {
     ...(node.substitution && { substitution: toSubstitution(node.substitution) }),
     source: positionOf(template.key),
   }, type.own);
+  return hasSource ? withSourceFolder(service, node, vertex) : vertex;
 }
 
 function toSubstitution(

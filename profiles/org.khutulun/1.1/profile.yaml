@@ -8,11 +8,63 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Account, Offer, Replication, Warning, Container, Container.allow_new_privileges, Container.auto_environment, Container.build_secrets, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Container.user_namespace, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
+  khutulun.added: [ Account, Offer, Replication, SourceFolder, Warning, Container, Container.allow_new_privileges, Container.auto_environment, Container.build_secrets, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.serves_sites, Container.service_user, Container.site_features, Container.user_namespace, Directory.single_copy, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.serves_sites, Process.settings, Process.site_features ]
 
 imports:
 - profile: org.khutulun:1.0
 - { profile: org.khutulun:1.0, namespace: khutulun-1.0 }
+
+artifact_types:
+
+  SourceFolder:
+    description: >-
+      The source code of a Process, which is built once for each version before any old replica stops. The result is a
+      read-only folder with the same path on every host. It is the process's default working directory, and
+      $get_artifact returns it. All nodes with the same artifact share the result. The folders .venv, venv, node_modules
+      and __pycache__ are not uploaded.
+    derived_from: Folder
+    properties:
+      install:
+        description: >-
+          A shell command that installs the dependencies into its working directory, such as "npm ci". That directory
+          has only the `install_inputs`. The command does not run again while it and its inputs are unchanged.
+        type: string
+        required: false
+      install_inputs:
+        description: The files and folders that `install` reads, such as a lock file, as relative paths.
+        type: list
+        entry_schema: string
+        required: false
+      build:
+        description: A shell command that runs for each version, in a folder with the source and the dependencies.
+        type: string
+        required: false
+      packages:
+        description: >-
+          The names of the Package nodes that the commands or their result need. Each node with this artifact requires
+          these packages.
+        type: list
+        entry_schema: string
+        required: false
+      environment:
+        description: Environment variables for the commands, such as PIP_INDEX_URL.
+        type: map
+        key_schema: { type: string, validation: { $matches: [ $value, "^[A-Za-z_][A-Za-z0-9_]*$" ] } }
+        entry_schema: string
+        required: false
+      secrets:
+        description: >-
+          Maps variable names to secrets for the commands. Each variable holds the path of a file with the secret's
+          value. A new value starts no build. The build fails if its result contains the value.
+        type: map
+        key_schema: { type: string, validation: { $matches: [ $value, "^[A-Za-z_][A-Za-z0-9_]*$" ] } }
+        entry_schema: string
+        required: false
+      search_path:
+        description: The folders of the result that come first in PATH, for the commands and for the process.
+        type: list
+        entry_schema: string
+        default: [ .venv/bin, node_modules/.bin, bin ]
 
 node_types:
 
@@ -27,7 +79,7 @@ node_types:
           Whether the process gets variables that are named after the nodes it requires: DB_HOST and DB_PORT for a
           connection to `db`, HTTP_PORT for the port `http`, PORT for its first port, and DATA_DIR for the directory
           `data`. `environment` overrides them. In `command`, `environment` and `working_directory`, "{{NAME}}" then
-          stands for the value of a variable. Defaults to false.
+          stands for the value of a variable. Defaults to true if the process has a SourceFolder, and otherwise to false.
         type: boolean
         required: false
       user:

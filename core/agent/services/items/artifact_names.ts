@@ -1,4 +1,4 @@
-import { folderKey, folderPatterns, folderType } from "../../../base/mod.ts";
+import { folderKey, folderPatterns, folderType, sourceFolderType } from "../../../base/mod.ts";
 import { type Artifact, type Clout, hasType } from "../../../clout/mod.ts";
 import type { Effect } from "../../../plan/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
@@ -24,13 +24,17 @@ export function isFolder({ types }: { readonly types: readonly string[] }): bool
   return types.includes(folderType);
 }
 
+export function isSource({ types }: { readonly types: readonly string[] }): boolean {
+  return types.includes(sourceFolderType);
+}
+
 /** Returns the key of an artifact in the index of its package. */
 export function indexKeyOf(name: string, artifact: Artifact): string {
   if (!isFolder(artifact)) return artifact.file;
   const exclude = artifact.properties.get("exclude");
   return folderKey(
     artifact.file,
-    folderPatterns(name, Array.isArray(exclude) ? exclude.map(String) : []),
+    folderPatterns(name, Array.isArray(exclude) ? exclude.map(String) : [], isSource(artifact)),
   );
 }
 

@@ -522,6 +522,13 @@ TOSCA_VARIABLE:
     Use one of the variables that the message lists, or rename a node. To pass the text `{{NAME}}`
     to the program, write `{{!NAME}}`.
 
+TOSCA_SOURCE_FOLDER:
+  cause: >-
+    A `SourceFolder` is on a node that is not a `Process`, or a node has two of them. Or a property
+    names an unknown `Package` node or a path outside the folder, or depends on an attribute.
+  fix: >-
+    Correct the artifact. `khutulun type show SourceFolder` describes its properties.
+
 TOSCA_UNFULFILLED:
   cause: >-
     A mandatory requirement has too few targets that match its type, filter and allocation. During
