@@ -34,7 +34,7 @@ export {
   difference,
   type VertexDifference,
 } from "./difference.ts";
-export { CloutIndex, edgeKey, hasType, type IncomingEdge } from "./query.ts";
+export { CloutIndex, edgeKey, hasType, type IncomingEdge, usersOf } from "./query.ts";
 export {
   addedAfterSecondRelease,
   firstReleaseNames,

@@ -16,6 +16,13 @@ export function edgeKey(edge: Pick<Edge, "name" | "index">): string {
   return `${edge.name}.${edge.index}`;
 }
 
+/** Returns the nodes that require a vertex. Omits substituted nodes, whose mapped relationships belong to their inner nodes. */
+export function usersOf({ vertexes }: Pick<Clout, "vertexes">, id: string): Vertex[] {
+  return [...vertexes.values()].filter(({ edges, substitution }) =>
+    !substitution && edges.some(({ target }) => target === id)
+  );
+}
+
 /** Lookup tables for repeated queries on a Clout. The tables are built once, in the constructor. */
 export class CloutIndex {
   readonly #incoming = new Map<string, IncomingEdge[]>();

@@ -1,5 +1,5 @@
 import { parseIp, type Problem, problem, type ProblemParts } from "../../base/mod.ts";
-import { type Clout, hasType, type Value, type Vertex } from "../../clout/mod.ts";
+import { type Clout, hasType, usersOf, type Value, type Vertex } from "../../clout/mod.ts";
 import { servesSites } from "./sites.ts";
 import { durationMs } from "./values.ts";
 
@@ -77,7 +77,7 @@ export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
     const where = { subject: vertex.id, ...(vertex.source && { position: vertex.source }) };
     const what = `Certificate "${vertex.id}" cannot be issued`;
     const settings = certificateSettingsOf(vertex);
-    const users = all.filter(({ edges }) => edges.some(({ target }) => target === vertex.id));
+    const users = usersOf({ vertexes }, vertex.id);
     const invalid = checkResolved(vertex) ?? checkSubject(settings, users) ??
       checkSettings(vertex, settings);
     if (invalid) return [problem("PLAN_CERTIFICATE", { what, where, ...invalid })];

@@ -12,6 +12,8 @@ function reasonsFor(properties: Record<string, Value>, isFront = true): string[]
       edges,
     }] as const;
   const vertexes = new Map([
+    // The abstract node that the proxy implements keeps its relationship, and is no front.
+    ["edge", { ...vertex("edge", "Edge", {}, [{ target: "tls" }])[1], substitution: {} }] as const,
     vertex("tls", "org.khutulun:1.0::Certificate", properties),
     vertex("proxy", "org.khutulun:1.1::Process", { serves_sites: isFront }, [{ target: "tls" }]),
   ]);

@@ -17,6 +17,7 @@ import {
   type Clout,
   type Edge,
   graphCall,
+  usersOf,
   type Value,
   type ValueMap,
   type Vertex,
@@ -62,7 +63,7 @@ export async function withAccounts(
       : await requireOffer(store, ref, account);
     const service = relativeName(serverOf(ref, account), ref);
     vertexes.set(account.id, withProperties(account, { service, node, url }));
-    for (const { id, edges } of clout.vertexes.values()) {
+    for (const { id, edges } of usersOf(clout, account.id)) {
       for (const edge of edges.filter(({ target }) => target === account.id)) {
         vertexes.set(id, withUrl(ref, vertexes.get(id)!, edge, vertexes.get(account.id)!));
       }
