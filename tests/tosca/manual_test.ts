@@ -33,12 +33,16 @@ Deno.test("every complete template in the manual validates", async () => {
   let count = 0;
   for (const page of walkFiles(root, ["README.md", "docs"], ".md")) {
     const text = await Deno.readTextFile(root + page);
+    // A page may define a profile for its later templates.
+    const known = [...profiles];
     for (const [, indent, block] of text.matchAll(/^( *)```yaml\n(.*?)^\1```$/gms)) {
       const template = block.replaceAll(new RegExp(`^${indent}`, "gm"), "");
       if (!/^tosca_definitions_version:/m.test(template) || template.startsWith(mistaken)) continue;
       const files = memoryFiles(new Map([["main.yaml", template]]));
-      const found = await problemsOf(files, "main.yaml", () => Promise.resolve(true));
+      const found = await problemsOf(files, "main.yaml", () => Promise.resolve(true), known);
       assert.equal(found, "", `${page}:\n${template}`);
+      const tree = new Map([["profile.yaml", new TextEncoder().encode(template)]]);
+      known.push(...findProfiles(tree, { prefix: `${page}/` }));
       count++;
     }
   }
@@ -49,8 +53,9 @@ async function problemsOf(
   files: SourceFiles,
   entry: string,
   hasFile: (path: string) => Promise<boolean>,
+  known = profiles,
 ): Promise<string> {
   const findArtifact = async (path: string) => await hasFile(path) ? {} : undefined;
-  const { problems } = await validate({ files, entry, profiles, findArtifact });
+  const { problems } = await validate({ files, entry, profiles: known, findArtifact });
   return problems.map((each) => formatProblem(each)).join("\n");
 }
