@@ -8,7 +8,7 @@ import type { CliEnvironment } from "../../core/cli/mod.ts";
 import { ChunkCache } from "../../core/cli/folders/chunk_cache.ts";
 import { type ChunkedFolder, chunkFolder } from "../../core/cli/folders/chunk_folder.ts";
 import { eventually } from "../support/eventually.ts";
-import { listFolder } from "../../core/cli/folders/list_folder.ts";
+import { listFolder, type Selection } from "../../core/cli/folders/list_folder.ts";
 import { LocalFiles } from "../../core/platform/mod.ts";
 import { userFiles } from "../../core/platform/terminal/mod.ts";
 import type { Command } from "../../core/ports/mod.ts";
@@ -141,6 +141,26 @@ Deno.test("env files are left out with a warning, unless an exception names them
   });
 });
 
+Deno.test("Git's data is left out, unless an exception names it or the folder is a build context", async () => {
+  const script = "mkdir .git lib; touch .git/HEAD .git/config .gitignore lib/.git";
+  const cases: readonly (readonly [string[], string[]])[] = [
+    [[], [".gitignore", "lib"]],
+    [["*", "!lib"], ["lib"]],
+    [["!.git", "**/config"], [".git", ".git/HEAD", ".gitignore", "lib"]],
+    [["!.git/HEAD"], [".git", ".git/HEAD", ".gitignore", "lib"]],
+  ];
+  await inDirectory(script, async (root) => {
+    const env = { files: userFiles } as CliEnvironment;
+    const paths = async (selection: Selection): Promise<string[]> =>
+      (await listFolder(env, root, selection)).map(([, path]) => path);
+    for (const [patterns, expected] of cases) deepEqual(await paths({ patterns }), expected);
+    deepEqual(
+      await paths({ ignoredBuildFiles: [] }),
+      [".git", ".git/HEAD", ".git/config", ".gitignore", "lib", "lib/.git"],
+    );
+  });
+});
+
 Deno.test("links that lead out, special files and a UTF-16 ignore file are refused", async () => {
   const cases: [string, RegExp][] = [
     ["ln -s /etc/hostname a", /link "a" to "\/etc\/hostname"/],
@@ -159,16 +179,16 @@ Deno.test("a folder above the limits is refused with its largest directories", a
   const filesOf = (count: number, sizeBytes: number) =>
     Array.from({ length: count }, (_, at) => ({ name: `f${at}`, kind: "file", sizeBytes }));
   const refused = (count: number, sizeBytes: number) => {
-    const top = [".git", "node_modules"].map((name) => ({ name, kind: "directory" }));
+    const top = [".idea", "node_modules"].map((name) => ({ name, kind: "directory" }));
     const entries = (path: string) =>
-      Promise.resolve(path === "app/" ? top : filesOf(path === "app/.git" ? 2 : count, sizeBytes));
+      Promise.resolve(path === "app/" ? top : filesOf(path === "app/.idea" ? 2 : count, sizeBytes));
     return list("app", { stat: () => Promise.resolve(undefined), entries });
   };
   await rejects(
     refused(100_000, 1),
-    because(/node_modules \(99998 files\), \.git.*app\/\.dockerignore/s),
+    because(/node_modules \(99998 files\), \.idea.*app\/\.dockerignore/s),
   );
-  await rejects(refused(20, 1e9), because(/node_modules \(16 GB\), \.git \(2(\.0)? GB\)/));
+  await rejects(refused(20, 1e9), because(/node_modules \(16 GB\), \.idea \(2(\.0)? GB\)/));
 });
 
 Deno.test("unpacking refuses entries that are not inside the new directory", async () => {

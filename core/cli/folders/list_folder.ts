@@ -46,11 +46,13 @@ export async function listFolder(
 ): Promise<FolderEntry[]> {
   const { ignoreFile, lines } = await readIgnoreFile(env, folder);
   const fileRules = parseIgnoreRules(lines, `"${ignoreFile}"`);
-  const rules = [
+  const givenRules = [
     ...fileRules,
     ...parseIgnoreRules(patterns, `the property "exclude" of the folder "${folder}"`),
   ];
   const isContext = ignoredBuildFiles !== undefined;
+  // As in Docker, a build context includes `.git`.
+  const rules = isContext ? givenRules : withoutGit(givenRules);
   const buildRules = isContext
     ? rules.slice(fileRules.length, fileRules.length + folderPatterns("context", []).length)
     : [];
@@ -138,6 +140,15 @@ export function escapingLinkIn(
   const links = new Map(entries.flatMap((it) => it[0] === "link" ? [[it[1], it[2]]] : []));
   const path = findEscapingLink(links);
   return path === undefined ? undefined : { path, target: links.get(path)! };
+}
+
+/** Adds a rule that leaves out Git's data. Only an exception that names `.git` overrides the rule. */
+function withoutGit(rules: readonly IgnoreRule[]): readonly IgnoreRule[] {
+  const first = rules.findIndex(({ isException, pattern }) =>
+    isException && pattern.split("/").includes(".git")
+  );
+  const added = parseIgnoreRules(["**/.git"], "the default rules");
+  return rules.toSpliced(first < 0 ? rules.length : first, 0, ...added);
 }
 
 /** An exception for a whole directory is no decision about the env files in the directory. */
