@@ -1,5 +1,6 @@
 import { didYouMean, fail } from "../base/mod.ts";
 import { importCompose } from "./compose/mod.ts";
+import { findProcfile, importProcfile } from "./procfile/mod.ts";
 import { importUnits } from "./units/mod.ts";
 import {
   createSourceMap,
@@ -28,6 +29,7 @@ export interface ImportResult extends SourceMap {
   readonly inputs: readonly string[];
   /** The values of the secrets that the template uses and the project contains, by secret name. Never print them. */
   readonly secrets: ReadonlyMap<string, Uint8Array | string>;
+  readonly procfile?: DraftResult["procfile"];
   /** Returns the text of a line of an imported file, or `undefined` for an env file. */
   lineOf(source: SourceLine): string | undefined;
 }
@@ -38,7 +40,10 @@ export async function importFiles(
   paths: readonly string[],
   options: ImportOptions,
 ): Promise<ImportResult> {
-  const result = await chooseImporter(paths)(files, paths, options);
+  const procfile = await findOnlyProcfile(files, paths, options);
+  const result = procfile === undefined
+    ? await chooseImporter(paths)(files, paths, options)
+    : await importProcfile(files, [procfile], options);
   checkSecrets(result, options);
   const { project, draft, texts } = result;
   const written = writeTemplate(draft, options.omitComments ? undefined : texts);
@@ -49,12 +54,28 @@ export async function importFiles(
     lineOf: ({ file, line }) =>
       texts.find((each) => each.file === file)?.text.split("\n")[line - 1],
     secrets: result.secrets.values,
+    procfile: result.procfile,
     nodes: countNodes(draft),
     notes: mergeNotes(draft.notes),
     inputs: [...draft.inputs].filter(([, input]) => input.default === undefined).map(([name]) =>
       name
     ),
   };
+}
+
+async function findOnlyProcfile(
+  files: ImportFiles,
+  paths: readonly string[],
+  options: ImportOptions,
+): Promise<string | undefined> {
+  const found = await Promise.all(paths.map((path) => findProcfile(files, path, options)));
+  const procfile = found.find((each) => each !== undefined);
+  if (procfile === undefined || paths.length === 1) return procfile;
+  fail("IMPORT_FORM", {
+    what: `Cannot import "${procfile}" together with other files`,
+    why: "A Procfile describes a whole service",
+    fix: "Run a separate import for the Procfile",
+  });
 }
 
 type Import = typeof importCompose;
@@ -77,13 +98,13 @@ function chooseImporter(paths: readonly string[]): Import {
   return others ? rejectEnvFile(others) : importCompose;
 }
 
-/** Wraps an importer to reject `--env`, which applies only to compose files. */
+/** Wraps an importer to reject `--env`, which does not apply to units. */
 function rejectEnvFile(importOthers: Import): Import {
   return async (files, paths, options) => {
     if (options.env === undefined) return await importOthers(files, paths, options);
     fail("IMPORT_OPTION", {
       what: `Cannot use the values in "${options.env}" for "${paths[0]}"`,
-      why: "Only compose files use variables from an env file",
+      why: "Only compose files and Procfiles use variables from an env file",
       fix: "Leave out --env",
     });
   };

@@ -1,5 +1,5 @@
 /**
- * Converts compose files, podman quadlets and systemd units to a TOSCA template.
+ * Converts compose files, Procfiles, podman quadlets and systemd units to a TOSCA template.
  *
  * The importer only reads, through `ImportFiles`: it writes no files and uses neither an agent nor the network. Each
  * setting that cannot be converted exactly produces a `Note` with its source line.
@@ -15,3 +15,4 @@ export type {
   SourceLine,
 } from "./draft/mod.ts";
 export { importFiles, type ImportResult } from "./import_files.ts";
+export { secretsInEnvFiles } from "./procfile/mod.ts";

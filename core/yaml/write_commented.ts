@@ -21,6 +21,8 @@ export interface Layout {
   readonly isApart?: boolean;
   /** Whether to use block style even if the collection would fit on one line. */
   readonly isTall?: boolean;
+  /** Whether a list of collections may use flow style too. */
+  readonly isWide?: boolean;
 }
 
 /** Encodes a path of keys and indexes as a key for the `layout` map of `writeCommented`. */
@@ -124,7 +126,7 @@ class CommentedWriter {
     if (!isCollection(item) || entryCount(item) === 0) return inline(item);
     const key = pathKey(path);
     if (this.layout.get(key)?.isTall || this.#blockPaths.has(key)) return undefined;
-    const line = flow(item);
+    const line = flow(item, this.layout.get(key)?.isWide);
     return line !== undefined && start.length + line.length <= columnsMax ? line : undefined;
   }
 }
@@ -138,14 +140,14 @@ function keyText(key: string): string {
 }
 
 /** Formats a value in flow style. Returns `undefined` if the value is too complex to read on one line. */
-function flow(item: Writable): string | undefined {
+function flow(item: Writable, isWide = false): string | undefined {
   if (typeof item === "string" && item.includes("\n")) return undefined;
   if (typeof item === "string") return /[,[\]{}:]/.test(item) ? quote(item) : inline(item);
   if (!isCollection(item)) return inline(item);
   if (Array.isArray(item)) {
     const items = item as readonly Writable[];
-    if (items.some((each) => isCollection(each) && !isCall(each))) return undefined;
-    const parts = items.map(flow);
+    if (!isWide && items.some((each) => isCollection(each) && !isCall(each))) return undefined;
+    const parts = items.map((each) => flow(each));
     return parts.includes(undefined) ? undefined : `[${parts.join(", ")}]`;
   }
   const entries = [...entriesOf(item)].filter(([, value]) => value !== undefined);

@@ -90,6 +90,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     draft: [],
     compose: ["draft"],
     units: ["draft", "compose"],
+    procfile: ["draft", "compose"],
   },
   tosca: {
     read: [],

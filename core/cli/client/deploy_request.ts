@@ -85,12 +85,19 @@ async function requestWithoutImages(
     });
   }
   const isLocal = template !== undefined && await isPath(env, template);
-  const source = isLocal ? await uploadTemplate(env, template, inputFiles) : undefined;
-  rejectComposeFlags(flags, template);
+  const { envFile = [] } = flags;
+  const source = isLocal
+    ? await uploadTemplate(env, template, [...inputFiles, ...envFile])
+    : undefined;
+  rejectComposeFlags(source ? { ...flags, envFile: undefined } : flags, template);
   const asked = Object.keys(inputs).length > 0 ? { inputs } : {};
   if (template === undefined) return { ref, body: asked };
   if (source === undefined) return { ref, body: { ...asked, template: { name: template } } };
-  const { upload, secrets } = source;
+  const { upload } = source;
+  const secrets = envFile.length === 0 ? source.secrets : {
+    ...source.secrets,
+    ...await (await import("./env_secrets.ts")).readEnvSecrets(env, ref.service, source, envFile),
+  };
   return { ref, body: { ...asked, template: { upload }, ...(secrets && { secrets }) }, source };
 }
 

@@ -47,6 +47,10 @@ export const templateFlags = {
   input: inputFlag,
   inputs: inputsFlag,
   ...composeFlags,
+  envFile: {
+    ...composeFlags.envFile,
+    brief: "Read a compose file's variables, or a template's secrets, from this file (repeatable)",
+  },
 } as const;
 export const serviceParameter = {
   parse: String,

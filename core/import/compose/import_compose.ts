@@ -7,7 +7,13 @@ import {
   projectName,
 } from "../draft/mod.ts";
 import { importProject } from "./import_project.ts";
-import { type ComposeProject, type LoadOptions, loadProject } from "./load/mod.ts";
+import {
+  type ComposeProject,
+  defaultNames,
+  type LoadOptions,
+  loadProject,
+  readEnvFiles,
+} from "./load/mod.ts";
 
 const defaultName = /^((?:docker-)?compose)\.ya?ml$/;
 
@@ -27,6 +33,23 @@ export async function importCompose(
     name: options.project && projectName(options.project),
   });
   return await importProject(files, new Draft(), project, options);
+}
+
+/** Whether Compose would find a project in a folder: by a default file name, or by the variable `COMPOSE_FILE`. */
+export async function selectsComposeFile(
+  files: ImportFiles,
+  folder: string,
+  { environment, env, envFiles = [] }: ImportOptions,
+): Promise<boolean> {
+  const names = await files.list(folder);
+  if (defaultNames.some((name) => names.includes(name))) return true;
+  if (environment?.has("COMPOSE_FILE")) return true;
+  const given = env === undefined ? envFiles : [env, ...envFiles];
+  for (const path of given.length > 0 ? given : [joinPath(folder, ".env")]) {
+    if (await files.kind(path) !== "file") continue;
+    if ((await readEnvFiles(files, [path])).variables.has("COMPOSE_FILE")) return true;
+  }
+  return false;
 }
 
 /** A single file with a default name stands for its folder, so that the override file and `COMPOSE_FILE` apply. */

@@ -2,11 +2,14 @@
  * Converts compose files to a template draft. `importProject()` runs one converter (`KeyImport`) for each key of each
  * service. The quadlet import reuses it by first translating quadlets to a compose project.
  */
-export { importCompose } from "./import_compose.ts";
+export { whyNoSecretValue } from "./environment.ts";
+export { importCompose, selectsComposeFile } from "./import_compose.ts";
 export { importProject } from "./import_project.ts";
 export { noteUnpinnedImage } from "./image.ts";
 export {
+  type EnvFiles,
   hasUnsetUse,
+  readEnvFiles,
   scalarAt,
   scalarText,
   sliceScalar,

@@ -88,6 +88,8 @@ export class Draft {
   readonly remarks: (readonly [TemplatePath, string])[] = [];
   /** Whether the template may have values from env files. */
   hasPrivateValues = false;
+  /** Whether the template has no empty lines between its parts, and short properties and requirements on one line. */
+  isCompact = false;
   readonly #taken = new Set<string>();
 
   /** Reserves node names, so that `freeName()` does not return them. */

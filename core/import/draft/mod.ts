@@ -16,6 +16,7 @@ export { type CommentedFile, isSetting } from "./place_comments.ts";
 export {
   type DeployedMount,
   type DraftResult,
+  encodingOf,
   type ImportFiles,
   type ImportOptions,
   limits,

@@ -79,6 +79,8 @@ export interface DraftResult {
   readonly draft: Draft;
   readonly texts: readonly CommentedFile[];
   readonly secrets: SecretNames;
+  /** Set for a Procfile. `envFiles` are the files from which a deploy can read the values of the secrets. */
+  readonly procfile?: { readonly envFiles: readonly string[] };
 }
 
 /** Derives a valid service name from text such as a folder name. */
@@ -127,17 +129,21 @@ export async function readText(
 
 const importable = /^(docker-)?compose[\w.-]*\.ya?ml$|\.(container|pod|service|timer)$/;
 
+/** Returns the encoding that a byte order mark announces, or else UTF-8. */
+export function encodingOf([first, second]: Uint8Array): string {
+  if (first === 0xff && second === 0xfe) return "utf-16le";
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+}
+
 function textOf(bytes: Uint8Array, what: string): string {
-  const isWide = (bytes[0] === 0xff && bytes[1] === 0xfe) ||
-    (bytes[0] === 0xfe && bytes[1] === 0xff);
-  if (!isTextFile(bytes) && !isWide) {
+  const encoding = encodingOf(bytes);
+  if (!isTextFile(bytes) && encoding === "utf-8") {
     fail("IMPORT_FILE", {
       what,
       why: "It is not a text file: it contains NUL bytes",
       fix: "Name a compose file, a quadlet or a unit",
     });
   }
-  const encoding = !isWide ? "utf-8" : bytes[0] === 0xff ? "utf-16le" : "utf-16be";
   let text: string;
   try {
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);

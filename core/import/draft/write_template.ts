@@ -37,15 +37,14 @@ export function writeTemplate(
     tosca_definitions_version: "tosca_2_0",
     imports: [{ profile: "org.khutulun:1.1" }],
     service_template: service as unknown as Writable,
-  }, withBlockLayout(layout, nodes, draft.inputs.size > 0));
+  }, withBlockLayout(layout, draft));
   return { template: top === "" ? text : `${top}\n${text}`, settings };
 }
 
-/** Adds layout hints: block style and a preceding blank line for each major part of the template. */
+/** Adds layout hints: block style and a preceding blank line for each major part, unless the draft is compact. */
 function withBlockLayout(
   comments: ReadonlyMap<string, Layout>,
-  nodes: readonly NodeDraft[],
-  hasInputs: boolean,
+  { nodes, inputs, isCompact }: Draft,
 ): ReadonlyMap<string, Layout> {
   const layout = new Map(comments);
   const add = (path: TemplatePath, more: Layout) => {
@@ -55,14 +54,18 @@ function withBlockLayout(
   add(["imports"], { isApart: true });
   add(["service_template"], { isApart: true, isTall: true });
   for (const part of ["inputs", "node_templates", "policies"]) {
-    const isFirst = part === "inputs" || (part === "node_templates" && !hasInputs);
-    add(["service_template", part], { isTall: true, isApart: !isFirst });
+    const isFirst = part === "inputs" || (part === "node_templates" && inputs.size === 0);
+    add(["service_template", part], { isTall: true, isApart: !isFirst && !isCompact });
   }
-  nodes.forEach(({ name, type }, at) => {
+  nodes.values().forEach(({ name, type, artifacts }, at) => {
     if (!blockStyleTypes.has(type)) return;
     const path = ["service_template", "node_templates", name];
-    add(path, { isTall: true, isApart: at > 0 });
-    add([...path, "properties"], { isTall: true });
+    add(path, { isTall: true, isApart: at > 0 && !isCompact });
+    if (!isCompact) return add([...path, "properties"], { isTall: true });
+    add([...path, "requirements"], { isWide: true });
+    for (const key of artifacts.keys()) {
+      add([...path, "artifacts", key, "properties"], { isTall: true });
+    }
   });
   return layout;
 }
@@ -99,13 +102,15 @@ function targetOf(target: Writable, nodes: readonly NodeDraft[]): Writable {
 
 function nodeOf(node: NodeDraft, nodes: readonly NodeDraft[]): Writable {
   const { type, copy, description, count, properties, artifacts, requirements } = node;
+  // Without its own list, a copy would inherit the requirements of its source.
+  const inherits = nodes.some((each) => each.name === copy && each.requirements.length > 0);
   return {
     ...(copy === undefined ? { type } : { copy }),
     description,
     count,
     properties: properties.size > 0 ? inOrder(properties) : undefined,
     artifacts: artifacts.size > 0 ? artifacts : undefined,
-    requirements: requirements.length > 0
+    requirements: requirements.length > 0 || inherits
       ? requirements.map(([name, target]) => new Map([[name, targetOf(target, nodes)]]))
       : undefined,
   };

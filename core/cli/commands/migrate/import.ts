@@ -77,7 +77,9 @@ export async function importTemplate(
     });
   } else {
     report(env, result, path, isRefused);
-    if (!isRefused && path !== standardOutput && await isCompose(env, paths[0])) {
+    if (
+      !isRefused && path !== standardOutput && !result.procfile && await isCompose(env, paths[0])
+    ) {
       const deploy = shellLine([
         env.program,
         "service",
@@ -160,12 +162,32 @@ function report(env: CliEnvironment, result: ImportResult, path: string, isRefus
     out.write(`\nDropped ${formatCount(result.settings, "commented-out setting")}\n`);
   }
   if (isRefused || path === standardOutput) return;
+  if (result.procfile) return out.write(formatDeploy(env, result, path));
   const given = inputs.map((name) => ` --input ${name}=…`).join("");
   out.write(
     `\nNext: ${env.program} ${
       withScope(env, `service plan ${project} ${shellQuote(path)}${given}`)
     }\n`,
   );
+}
+
+/** Formats the one command that deploys an imported Procfile, with its secrets. */
+function formatDeploy(env: CliEnvironment, result: ImportResult, path: string): string {
+  const { project, inputs, secrets, procfile } = result;
+  const hasSite = inputs.includes("site");
+  const envFiles = secrets.size > 0 ? procfile!.envFiles : [];
+  const command = shellLine([
+    ...["service", "deploy", project, path],
+    ...hasSite ? ["--input", `site=${project}.example.org`] : [],
+    ...envFiles.flatMap((file) => ["--env-file", file]),
+  ]);
+  const stored = secrets.size > 0
+    ? `\nThe deploy stores ${formatCount(secrets.size, "secret")}: ${
+      [...secrets.keys()].join(", ")
+    }`
+    : "";
+  const label = hasSite ? "Next, with your site's name" : "Next";
+  return `${stored}\n${label}: ${env.program} ${withScope(env, command)}\n`;
 }
 
 function summarizeNotes(notes: readonly Note[]): string {

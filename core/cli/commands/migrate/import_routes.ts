@@ -5,8 +5,9 @@ import { switchFlag, textFlag } from "../../parser/flags.ts";
 
 /** `khutulun import`, which works without an agent. */
 export const importCommand = command<ImportFlags, string[]>({
-  brief: "Turn compose files, quadlets or systemd units into a template",
+  brief: "Turn compose files, a Procfile, quadlets or units into a template",
   details:
+    "A folder stands for its compose project, or else for its Procfile, whose build command is proposed from the lock files. " +
     "Several compose files are merged in order. Nothing is deployed, and no file is overwritten without --replace. Settings that need your decision, " +
     "behave differently or cannot be converted are listed with their source lines, and added to the template as comments. " +
     "To keep editing a compose file instead, deploy it directly: khutulun service deploy NAME compose.yaml",
@@ -19,9 +20,12 @@ export const importCommand = command<ImportFlags, string[]>({
       ),
       env: textFlag(
         "FILE",
-        "Read values of variables from this file (default: .env beside the compose file)",
+        "Read values of variables from this file (default: .env beside the compose file or Procfile)",
       ),
-      envFile: composeProjectFlags.envFile,
+      envFile: {
+        ...composeProjectFlags.envFile,
+        brief: "Read variables from this file instead of .env (repeatable)",
+      },
       profile: composeProjectFlags.profile,
       project: textFlag("NAME", "Name the service (default: the name in the file, or its folder)"),
       secret: {
@@ -48,7 +52,7 @@ export const importCommand = command<ImportFlags, string[]>({
       parameter: {
         parse: String,
         placeholder: "FILE",
-        brief: "Compose file, quadlet or unit",
+        brief: "Compose file, Procfile, their folder, quadlet or unit",
       },
     },
   },

@@ -191,3 +191,27 @@ Deno.test("import accepts CRLF line endings, a byte order mark and UTF-16", asyn
     deepEqual([found.code, found.stdout], [0, plain.stdout]);
   }
 });
+
+Deno.test("import of a Procfile prints one command that deploys the site with its secrets", async () => {
+  const files = {
+    "shop/Procfile": "web: serve\n",
+    "shop/go.mod": "",
+    "shop/.env": "TOKEN=hunter2",
+  };
+  const { code, stdout, written } = await runInMemory(["import", "shop"], { files });
+  deepEqual([code, [...written.keys()]], [0, ["shop.yaml"]]);
+  equal(
+    stdout,
+    `shop.yaml: 1 process, 1 port, 1 package. 0 settings need your decision, 0 behave differently, 0 could not be converted
+
+The deploy stores 1 secret: shop--token
+Next, with your site's name: khutulun service deploy shop shop.yaml --input site=shop.example.org --env-file shop/.env
+`,
+  );
+  const here = await runInMemory(["import", "."], { files: { Procfile: "worker: work\n" } });
+  match(
+    here.stdout,
+    /none of package-lock.json[^]*\nNext: khutulun service deploy ann ann.yaml\n$/,
+  );
+  match(here.written.get("ann.yaml")!, /file: "?\."?\n/);
+});

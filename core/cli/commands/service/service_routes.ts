@@ -85,6 +85,7 @@ const deploy = command<DeployFlags, [string, string?]>({
     "they get their defaults.",
     "TEMPLATE may be a compose file, or a folder with one. Its variables come from --input, the shell and .env,",
     "and its passwords are stored as secrets. A setting that is not supported stops the deploy, unless --ignore names it.",
+    "For a template, --env-file stores each variable, such as API_KEY, for which the template uses the secret NAME--api-key.",
     "New instances start at once. Running instances get a rolling update; if one fails or does not stay up,",
     "the service rolls back automatically. Options override the Update policies of the template.",
   ].join(" "),

@@ -13,14 +13,14 @@ IMPORT_FILE:
     The path that `khutulun import` tried to read is missing, is a folder, or is an empty, binary or
     non-UTF-8 file. No template was written.
   fix: >-
-    Give the path of a compose file, quadlet or systemd unit, and save the file as UTF-8. See
-    deploy/import.md in the manual.
+    Give the path of a compose file, Procfile, quadlet or systemd unit, and save the file as UTF-8.
+    See deploy/import.md in the manual.
 
 IMPORT_FORM:
   cause: >-
-    `khutulun import` reads compose files with `services`, quadlets with a container, and systemd
-    units with `ExecStart=`. The file is none of these, or the command mixes different kinds of
-    files.
+    `khutulun import` reads compose files with `services`, Procfiles with `NAME: COMMAND` lines,
+    quadlets with a container, and systemd units with `ExecStart=`. The file is none of these, or
+    the command mixes different kinds of files.
   fix: >-
     Import each kind of file separately. A TOSCA template needs no import: use `khutulun service
     deploy SERVICE FILE`. Kubernetes manifests are not supported. See deploy/import.md in the
@@ -43,11 +43,11 @@ IMPORT_MISSPELLED:
 
 IMPORT_OPTION:
   cause: >-
-    `--secret` names a variable that no imported service has, or `--env` was used with files that
-    are not compose files. No template was written. As a warning, the code means that `--ignore` or
+    `--secret` names a variable that no imported service has, or an option such as `--env` does not
+    apply to this kind of file. No template was written. As a warning, the code means that `--ignore` or
     `--input` names a key or variable that the compose project does not have.
   fix: >-
-    Check the spelling in `--secret VARIABLE=SECRET`, and use `--env` only with compose files. See
+    Check the spelling in `--secret VARIABLE=SECRET`, or leave out the option. See
     deploy/import.md in the manual.
 
 IMPORT_UNSUPPORTED:

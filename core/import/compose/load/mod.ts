@@ -5,6 +5,8 @@
  */
 export { loadProject } from "./load_project.ts";
 export type { ComposeProject, LoadOptions, LoadWarning } from "./project.ts";
+export { type EnvFiles, readEnvFiles } from "./read_env_files.ts";
+export { defaultNames } from "./settings.ts";
 export {
   hasUnsetUse,
   InterpolatedScalar,

@@ -16,7 +16,12 @@ export interface Settings {
   readonly lookup: Lookup;
 }
 
-const defaultNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+export const defaultNames = [
+  "compose.yaml",
+  "compose.yml",
+  "docker-compose.yml",
+  "docker-compose.yaml",
+];
 const overrideNames = ["compose", "docker-compose"].flatMap((name) =>
   ["yml", "yaml"].map((extension) => `${name}.override.${extension}`)
 );
@@ -121,7 +126,7 @@ async function findFiles(
   fail("IMPORT_FILE", {
     what: `Cannot import "${files.nameOf(folder)}"`,
     why: `It is a folder without ${defaultNames.join(", ").replace(/, (?=\S+$)/, " or ")}`,
-    fix: "Name a compose file, a quadlet or a unit",
+    fix: "Name a compose file, a quadlet, a unit, or a folder with a Procfile",
   });
 }
 
