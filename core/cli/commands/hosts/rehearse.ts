@@ -149,6 +149,8 @@ async function templateRequest(
     // Placement does not depend on passwords, so they are not sent.
     return { ...request, body: { ...request.body, secrets: undefined } };
   }
+  // A rehearsal sends no secrets, so `--env-file` has no meaning for a template.
+  rejectComposeFlags(flags, template);
   const [file = ""] = template.split("/").filter((part) => part !== "" && part !== ".").slice(-1);
   const name = file.replace(/\.(ya?ml|csar|zip|tar|tgz|tar\.gz)$/i, "").toLowerCase()
     .replaceAll(/[^a-z0-9-]+/g, "-").replaceAll(/^-+|-+$/g, "");

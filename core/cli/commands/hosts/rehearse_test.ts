@@ -106,3 +106,9 @@ Deno.test("host reboot previews the downtime and its dependents, and offers --wi
   );
   assert.match(stdout, /\nDown until alpha is back: shop\/db-0\n.* add --with-data\n/);
 });
+
+Deno.test("rehearse refuses --env-file for a template, because it sends no secrets", async () => {
+  const { code, stderr, calls } = await run("rehearse --template app.yaml --env-file .env");
+  assert.deepEqual([code, calls], [2, []]);
+  assert.match(stderr, /Cannot use --env-file without a compose file/);
+});
