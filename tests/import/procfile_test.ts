@@ -93,6 +93,7 @@ Deno.test("import: an invalid line of a Procfile is reported with its number", a
     ["worker: # later", /"worker" is empty/],
     ["worker: a 'b", /no closing quote/],
     ["worker: a \\\n  b", /continues on the next line/],
+    ["worker: a\u00a0b", /no-break space/],
     ["Web: other", /already defined in line 1/],
   ];
   for (const [line, why] of cases) {

@@ -16,6 +16,7 @@ export interface Command {
 
 const singleQuoted = String.raw`'[^']*'`;
 const doubleQuoted = String.raw`"(?:[^"\\]|\\.)*"`;
+const quoted = new RegExp(`${singleQuoted}|${doubleQuoted}`, "gs");
 /** A parameter or a command substitution without nested quotes or brackets, which may contain spaces. */
 const substitution = String.raw`\$\{[^{}'"]*\}|\$\([^()'"]*\)|` + "`[^`]*`";
 const word = String.raw`(?:${singleQuoted}|${doubleQuoted}|${substitution}|\\.|[^ \t'"\\;&|<>()])+`;
@@ -45,6 +46,11 @@ export function convertCommand(line: string): Command | { readonly error: string
   if (tokens.length === 0) return { error: "is empty" };
   if (tokens.includes("'") || tokens.includes('"')) return { error: "has no closing quote" };
   if (/^(\\|&&|\|\|?)$/.test(tokens.at(-1)!)) return { error: "continues on the next line" };
+  if (tokens.some((each) => /[^\S \t]/.test(each.replaceAll(quoted, "")))) {
+    return {
+      error: "has a special space, such as a no-break space, which does not separate words",
+    };
+  }
   const words = plainWords(tokens);
   if (words) return { words, line, keepsShell: false };
   const script = line.slice(0, found.at(-1)!.index + tokens.at(-1)!.length);
