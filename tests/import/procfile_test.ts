@@ -57,6 +57,15 @@ Deno.test("import: web and the worker wait for the migration, which inherits no 
   deepEqual(targets("release"), []);
 });
 
+Deno.test("import: a migration does not inherit a worker's restart setting, which the planner refuses for a job", async () => {
+  const { template } = await importShop(samples.go);
+  const { vertexes } = await compiled(template, inShop(samples.go), []);
+  const restarts = ["worker", "release"].map((name) =>
+    vertexes.get(name)!.properties.get("restart")
+  );
+  deepEqual(restarts, ["always", "on-failure"]);
+});
+
 Deno.test("import: a template with web, a worker, a migration and an account has at most 35 lines", async () => {
   const { template } = await importShop(flask);
   const account = "{ service: db, name: shop, variable: DATABASE_URL }";

@@ -48,6 +48,10 @@ export async function importProcfile(
   });
   const [first] = nodes;
   first.artifacts.set("source", artifact);
+  // A job must not inherit a worker's `restart: always`.
+  if (migration !== undefined && first.properties.has("restart")) {
+    draft.nodes.get(migration)!.properties.set("restart", "on-failure");
+  }
   // The check only connects, because an application may answer any path with a redirect or an error.
   if (processes[0].name === "web") {
     draft.policy("health", "HealthCheck", first.name, { port: ports[0]! });

@@ -21,5 +21,5 @@ service_template:
       requirements: [{ dependency: release }]
     release:
       copy: worker
-      properties: { command: [migrate], schedule: once }
+      properties: { command: [migrate], schedule: once, restart: on-failure }
       requirements: []
