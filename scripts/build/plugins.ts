@@ -127,7 +127,12 @@ function readSources(folders: readonly string[]): Map<string, string> {
     ...walkFiles(root, folders, ".ts"),
     ...walkFiles(root, folders.filter((each) => each !== kit), ".yaml"),
   ];
-  return new Map(paths.map((path) => [path, Deno.readTextFileSync(`${root}${path}`)]));
+  const read = (path: string): string => Deno.readTextFileSync(`${root}${path}`);
+  // A plugin imports a shell script as the constant `text`, so that the script is a file that ShellCheck and tests can use.
+  const scripts = [...walkFiles(root, folders, ".sh")].map((path) =>
+    [`${path}.ts`, `export const text: string = ${JSON.stringify(read(path))};`] as const
+  );
+  return new Map([...paths.map((path) => [path, read(path)] as const), ...scripts]);
 }
 
 async function digestOf(sources: ReadonlyMap<string, string>): Promise<string> {
