@@ -12,7 +12,7 @@ import {
 import { environmentFileLines } from "./environment_files";
 import { ExecRequest } from "./exec_request";
 import { lowPorts } from "./program_text";
-import { accessSettings, sandboxLines } from "./sandbox";
+import { accessSettings, sandboxLines } from "../_shared/sandbox";
 import { managerVersion } from "./version";
 import { namespaceLines } from "./next_start";
 
@@ -70,7 +70,8 @@ export function sandboxedCommand(
   argv.push(runDependency("JoinsNamespaceOf", unit));
   for (let i = 0; i < properties.length; i++) argv.push(runProperty(properties[i]));
   // The shell searches the program's PATH.
-  const script = `unset KHUTULUN_COMMAND; exec ${shellWords(request.command)} <&3 3<&-`;
+  const command = json.textsOr("before", []).concat(request.command);
+  const script = `unset KHUTULUN_COMMAND; exec ${shellWords(command)} <&3 3<&-`;
   argv.push(`--setenv=KHUTULUN_COMMAND=${script}`);
   argv = argv.concat(["--", "/bin/sh", "-c", request.isCheck ? fromVariable : reportingStop]);
   if (request.isCheck) return argv;

@@ -37,7 +37,7 @@ import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
 import { boundMounts, losesMount, programText } from "./program_text";
 import { findReplaced, replacedIn, ReplacedUnit } from "./replaced_unit";
-import { fragilePath, fragilePathsFrom } from "./sandbox";
+import { fragilePath, fragilePathsFrom } from "../_shared/sandbox";
 import { sandboxedCommand } from "./sandboxed_command";
 import { withSecretValues } from "./secret_values";
 import { ranLongEnough, restartBackoffMs } from "./restart_backoff";

@@ -13,7 +13,7 @@ import { environmentFileLines } from "./environment_files";
 import { limitLines } from "./limits";
 import { lowPorts } from "./program_text";
 import { replacedLines } from "./replaced_unit";
-import { sandboxLines } from "./sandbox";
+import { sandboxLines } from "../_shared/sandbox";
 import { secretValueLines } from "./secret_values";
 import { Sections } from "./sections";
 import { timeSpan } from "./time_span";

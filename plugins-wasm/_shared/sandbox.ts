@@ -1,6 +1,6 @@
 /** The hardening directives of a sandboxed program (systemd.exec(5)), for its unit and for the commands that run beside it. */
 import { Json } from "../../plugin-pdk/assemblyscript/mod";
-import { bindPath, temporaryPath } from "../_shared/unit_syntax";
+import { bindPath, temporaryPath } from "./unit_syntax";
 
 /** These need only seccomp, so they also work in a user's manager. */
 const basicDirectives = [
