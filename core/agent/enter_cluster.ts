@@ -129,7 +129,7 @@ export async function enterCluster(
     ...ownCapabilities,
     confines: options.mode === "system" && options.systemd === "system" && !options.isRelocated,
     boot: options.boot,
-    facts: options.facts,
+    facts: { ...options.facts, dataDirectory: options.paths.data },
     ...(duplicates.length > 0 && { duplicates }),
   };
   await hostDocument.write(spec).catch(async (error) => {

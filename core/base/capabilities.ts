@@ -61,6 +61,7 @@ const published = {
   "runs": { without: "cannot run operations or workflows", legacy: (host) => host.runs },
   "site-settings": { without: "ignores the settings and wildcard names of sites" },
   "slots": { without: "cannot keep the new replica of a start-first update" },
+  "source-folders": { without: "does not build SourceFolder artifacts" },
   "start-first": { without: "has no start-first or held updates", legacy: (host) => host.surges },
   "state-backups": { without: "makes no automatic backups of the state" },
   "state-move": { without: "cannot follow a move of the state" },

@@ -25,12 +25,19 @@ import {
 } from "../../plugin-pdk/assemblyscript/mod";
 import { packageFilesOf } from "../_shared/package_files";
 import { slotOf } from "../_shared/slot";
+import { buildResources, sourceFolderOf } from "../_shared/source_folder";
 import { isArchive, ObsoleteFolder, obsoleteFolders, unpackerOf } from "./archive";
 import { Artifacts } from "./artifacts";
 import { isJob, retriesOf, retryMsOf, setJob } from "./job";
 import { setLimits } from "./limits";
 import { InsideVariables } from "./inside_variables";
 import { Program } from "./program";
+import {
+  describeExports,
+  provideReleases,
+  releaseForCommands,
+  removeUnusedReleases,
+} from "./releases";
 import { reloadableFiles, reloadSignal } from "./reload";
 import { packageType, replacedUnit, setReplaced } from "./replaced";
 import { sandboxOf } from "./sandbox";
@@ -77,6 +84,7 @@ class Process extends Plugin {
     const artifacts = artifactsOf(request);
     for (let i = 0; i < artifacts.length; i++) artifacts[i].checkObsolete();
     const scripts = new Scripts(request);
+    const builds = provideReleases(request);
     scripts.callScript("reconcile", true);
     const given: Json[] = [];
     for (let i = 0; i < request.items.length; i++) {
@@ -86,8 +94,8 @@ class Process extends Plugin {
       program.check(request.host);
       if (item.want == "running" && unit === null) program.checkEntry();
       const definition = describeProgram(item, program, request.host, unit);
-      const needs = unit === null ? [] as string[] : unit.textsOr("needs", []);
-      const image = unit === null ? [] as string[] : unit.textsOr("image", []);
+      const needs = unit === null ? builds.textsOr(item.id, []) : unit.textsOr("needs", []);
+      const image = unit === null ? needs : unit.textsOr("image", []);
       const content = scripts.addContent(item, artifacts[i].content());
       if (packageFilesOf(item).length > 0) content.setText("packages", packageFilesOf(item));
       definition.set("content", content)
@@ -106,11 +114,13 @@ class Process extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       artifacts[i].removeObsolete(stepsIn(answerFor(request.items[i], found)));
     }
+    removeUnusedReleases(request, answersFor(request, found));
     scripts.callScript("reconcile", false, found);
     return answersOf(request, artifacts, response, scripts);
   }
 
   override observe(request: Request): Answer[] {
+    if (request.options.has("exportImageTo")) return describeExports(request);
     const artifacts = artifactsOf(request);
     const given: Json[] = [];
     for (let i = 0; i < request.items.length; i++) {
@@ -140,6 +150,7 @@ class Process extends Plugin {
     }
     const removed = callPlugin("systemd", "remove", given).at("items").asList();
     new Scripts(request).callScript("remove", false, removed);
+    removeUnusedReleases(request, answersFor(request, removed));
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
@@ -159,7 +170,7 @@ class Process extends Plugin {
   override interact(request: Request): Answer[] {
     const given: Json[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      const program = new Program(request.items[i]);
+      const program = new Program(request.items[i], false, releaseForCommands(request.items[i]));
       program.checkEntry();
       const before = program.enclosure.isHost
         ? program.prefix
@@ -223,7 +234,9 @@ function artifactsOf(request: Request): Artifacts[] {
   const artifacts: Artifacts[] = [];
   for (let i = 0; i < request.items.length; i++) {
     const unit = givenUnit(request, request.items[i]);
-    const others = unit === null ? [] as string[] : unit.textsOr("artifacts", []);
+    const others = unit === null
+      ? [sourceFolderOf(request.items[i])]
+      : unit.textsOr("artifacts", []);
     const reloadable = reloadableFiles(request.items[i], request.host, unit);
     artifacts.push(new Artifacts(request.items[i], request.host, others, reloadable));
   }
@@ -365,7 +378,7 @@ function answersOf(
     if (givenUnit(request, item) !== null) answer.data(run.objectOr("data"));
     const resources = run.textsOr("owned", []);
     const all = resources.concat(artifacts[i].resources())
-      .concat(scriptResources(item, request.host));
+      .concat(scriptResources(item, request.host)).concat(buildResources(item));
     answers.push(answer.owned(resources.length > 0 ? all : item.owned));
   }
   return answers;
@@ -387,6 +400,12 @@ function answerFor(item: Item, answers: Json[]): Json {
   }
   panic(`the systemd plugin returned no answer for ${item.id}`);
   return Json.null();
+}
+
+function answersFor(request: Request, answers: Json[]): Json[] {
+  const ordered: Json[] = [];
+  for (let i = 0; i < request.items.length; i++) ordered.push(answerFor(request.items[i], answers));
+  return ordered;
 }
 
 function directoryOf(item: Item, host: Host): string {

@@ -16,5 +16,5 @@ reads:
 writes:
   - "{data}/{name}"
   - "{data}/{name}/*"
-calls: [systemd, script]
+calls: [systemd, script, source-folder]
 limits: { deadline: 10 s, memory: 128 MiB }

@@ -1,17 +1,24 @@
 import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
 import { runAsOf } from "../_shared/run_as";
+import { releaseOf, searchPathOf } from "../_shared/source_folder";
 import { isShellVariable } from "../_shared/variables";
 import { checkJob, isJob } from "./job";
 import { settingsProblem } from "./settings";
 import { Enclosure } from "./enclosure";
+
+/**
+ * Runs a command with folders in front of its PATH. The unit's own PATH stays unchanged, because systemd does not search it, and
+ * the unit's commands that run as root must not find the programs of a build.
+ */
+const withSearchPath = 'PATH=$0$PATH; export PATH; exec "$@"';
 
 /** The validated configuration of a program, built from its node's properties. */
 export class Program {
   /** The command from the node, without any prefix. */
   readonly command: string[];
   readonly enclosure: Enclosure;
-  /** The command prefix that enters the enclosing instance. Empty if the program runs directly on the host. */
+  /** The command prefix that enters the enclosing instance, or that sets the search path of a built folder. */
   readonly prefix: string[];
   /**
    * The variables set on the host. For a program inside another instance, the variables and the directory are in
@@ -37,15 +44,26 @@ export class Program {
   readonly restartLimit: i64;
   readonly restartWithinMs: i64;
 
-  /** @param isGiven Whether another plugin supplies the unit. If so, only the restart and stop settings are used. */
-  constructor(private readonly item: Item, private readonly isGiven: bool = false) {
+  /**
+   * @param isGiven Whether another plugin supplies the unit. If so, only the restart and stop settings are used.
+   * @param release The built folder to use instead of the item's current one.
+   */
+  constructor(
+    private readonly item: Item,
+    private readonly isGiven: bool = false,
+    release: string = "",
+  ) {
     const json = item.properties;
     this.command = isGiven ? [] : json.at("command").asTexts();
     const enclosure = new Enclosure(item);
     const environment = json.objectOr("environment");
-    const directory = json.textOr("working_directory", "");
+    const current = releaseOf(item);
+    const folder = release == "" ? current : release;
+    const directory = json.textOr("working_directory", current).replace(current, folder);
     this.enclosure = enclosure;
-    this.prefix = enclosure.isHost
+    this.prefix = folder != ""
+      ? ["/bin/sh", "-c", withSearchPath, searchPathOf(item, folder)]
+      : enclosure.isHost
       ? []
       : enclosure.commandPrefix(environment, directory, enclosure.enter);
     this.environment = enclosure.isHost ? environment : Json.object();

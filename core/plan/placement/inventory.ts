@@ -38,6 +38,7 @@ export interface HostInventory {
   readonly unknownPlugin?: string;
   /** The host's agent is too old to use Folder artifacts. */
   readonly lacksFolders?: boolean;
+  readonly lacksSourceFolders?: boolean;
   /** The host's agent is too old to follow a `Handover`. */
   readonly lacksHandovers?: boolean;
   /** Set if the host cannot join the overlay of an elastic network. */

@@ -31,6 +31,11 @@ export class ImageFiles {
     this.#index = new LinkedGenerations(context, this.#root, "index", plainCodec("images"));
   }
 
+  /** The directory that contains the directories of all images. */
+  get root(): string {
+    return this.#root;
+  }
+
   async read(): Promise<ImageIndexSpec> {
     return (await this.#index.newest())?.spec ?? emptyIndex;
   }

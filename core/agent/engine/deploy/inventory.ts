@@ -103,6 +103,7 @@ async function readHost(
     ...(isLost && membership.liveness(id) !== "alive" && { isLost }),
     ...(unknown && { unknownPlugin: unknown.manifest.name }),
     ...(!hasCapability(spec, "folders") && { lacksFolders: true }),
+    ...(!hasCapability(spec, "source-folders") && { lacksSourceFolders: true }),
     ...(!hasCapability(spec, "handovers") && { lacksHandovers: true }),
     machine: machineOf(spec),
     capacity: capacityOf(spec),

@@ -1,18 +1,17 @@
 /** Adds the values to a graph that come from the request or the namespace, instead of the template. */
 import type { Clout, Vertex } from "../../../clout/mod.ts";
-import { hasTrait, imageTraitOf } from "../../../plugin/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { readConfinement } from "../../services/confinement/read_confinement.ts";
-import { imageKindOf } from "../../services/images/image_need.ts";
+import { buildInputsOf, imageKindOf } from "../../services/images/image_need.ts";
 
 /** Makes `ServiceSpec.rebuilt` an input of each build, so that a rebuild has its own image and can be rolled back. */
 export function withRebuild(clout: Clout, rebuilt: number | undefined): Clout {
   if (rebuilt === undefined) return clout;
   return mapVertexes(clout, (vertex) => {
     const { artifacts } = vertex;
-    if (imageKindOf(vertex, (name) => artifacts.get(name)) !== "built") return vertex;
-    const { context, recipe } = imageTraitOf(vertex)!;
-    const name = artifacts.has(recipe) ? recipe : context;
+    if (imageKindOf(vertex, artifacts) !== "built") return vertex;
+    const [name] = buildInputsOf(vertex);
     const properties = new Map(artifacts.get(name)!.properties).set(
       "khutulun.rebuild",
       BigInt(rebuilt),

@@ -25,13 +25,25 @@ export interface BuildOutputPorts {
 const shownLines = 12;
 const lineLengthMax = 200;
 
-export function isBuildStep({ key, owns }: Step): boolean {
-  return key.startsWith("build ") && owns.some((each) => each.startsWith("other:image:"));
+export function isBuildStep(step: Step): boolean {
+  return isImageBuild(step) || isFolderBuild(step);
+}
+
+export function isImageBuild(step: Step): boolean {
+  return builds(step, "other:image:");
+}
+
+export function isFolderBuild(step: Step): boolean {
+  return builds(step, "other:release:");
 }
 
 /** Whether a step builds as the user of its service. Such a build counts against the quotas of its namespace. */
 export function isRootlessBuild(step: Step): boolean {
-  return isBuildStep(step) && step.owns.some((each) => each.startsWith("other:builder:"));
+  return builds(step, "other:builder:") || isFolderBuild(step);
+}
+
+function builds({ key, owns }: Step, resource: string): boolean {
+  return key.startsWith("build ") && owns.some((each) => each.startsWith(resource));
 }
 
 /** Replaces the node's build log in shared storage. Ignores other steps and cancelled builds. */

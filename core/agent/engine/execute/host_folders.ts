@@ -4,7 +4,7 @@ import { ifMissing, type Logger } from "../../../ports/mod.ts";
 import { removeTree, type Store } from "../../../store/mod.ts";
 import { folderCacheOf, foldersNamedIn } from "../../services/items/artifact_names.ts";
 import { syncFolder, unpackFolder, type UnpackPorts } from "./unpack_folder.ts";
-import { isBuildStep } from "./build_output.ts";
+import { isImageBuild } from "./build_output.ts";
 
 interface FolderPorts extends UnpackPorts {
   readonly store: Pick<Store, "chunks">;
@@ -60,14 +60,14 @@ export class HostFolders {
     for (const digest of foldersNamedIn(step.do)) {
       const path = `${this.#cache}/${hexOf(digest)}`;
       // Only a build context may have links that leave the folder, so other steps do not reuse its copy.
-      const marker = `${path}.${this.#boot}${isBuildStep(step) ? ".context" : ""}`;
+      const marker = `${path}.${this.#boot}${isImageBuild(step) ? ".context" : ""}`;
       await this.#mutex.run(async () => {
         // A private file in a build context must not become readable for the host's users.
         await files.makeDirectory(this.#cache, { parents: true, mode: 0o700 });
         if (!await files.stat(marker)) await removeTree(this.#ports, path);
         await this.#create(path, this.#chunksOf(namespace, digest, signal), {
           isDurable: false,
-          isBuildContext: isBuildStep(step),
+          isBuildContext: isImageBuild(step),
         });
         await files.makeDirectory(marker, { parents: true });
       });

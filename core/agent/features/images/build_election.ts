@@ -19,7 +19,8 @@ import type { ImageIndexSpec, ImageKey } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
-import { isSameKey } from "../../services/images/image_need.ts";
+import { architectureOf, isSameKey, nounOf } from "../../services/images/image_need.ts";
+import { isFolderPlatform } from "../../services/images/source_folders.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import { awayTest, hasPeers } from "./cluster.ts";
 import { activeLease, withLease } from "./image_index.ts";
@@ -60,7 +61,7 @@ export class BuildElection {
     const wait = await this.#elect(ref, key).catch((error) => {
       if (!(error instanceof ProblemError)) throw error;
       const { what, why } = error.problem;
-      logger.log("warning", `Building the image of ${item} without a lease: ${what}`, {
+      logger.log("warning", `Building the ${nounOf(key)} of ${item} without a lease: ${what}`, {
         ...ref,
         why,
       });
@@ -71,9 +72,9 @@ export class BuildElection {
     const name = (await store.host(wait.builder).read())?.name ?? wait.builder;
     fail("AGENT_STEP_LASTS", {
       severity: "warning",
-      what: `Waiting for host "${name}" to build the image of ${item}`,
+      what: `Waiting for host "${name}" to build the ${nounOf(key)} of ${item}`,
       where: { subject: item },
-      fix: "Wait: the agent loads the image when that host has published it",
+      fix: `Wait: the agent loads the ${nounOf(key)} when that host has published it`,
     });
   }
 
@@ -147,7 +148,9 @@ export class BuildElection {
     for (const host of new Set(hosts)) {
       if (host === self) break;
       const facts = (await store.host(host).read())?.facts;
-      if (facts && (facts.architecture ?? "") === key.architecture) return host;
+      if (facts && architectureOf(facts, isFolderPlatform(key.architecture)) === key.architecture) {
+        return host;
+      }
     }
     return self;
   }

@@ -1,3 +1,4 @@
+import type { JsonObject } from "../../../base/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 
@@ -10,6 +11,7 @@ export function awayTest({ host, membership }: Kernel): (other: string) => boole
   return (other) => other !== host && isAway(membership.liveness(other));
 }
 
-export function architectureOf({ options }: Kernel): string {
-  return String(options.facts.architecture ?? "");
+/** Returns the facts of this host's record. */
+export function factsOf({ options: { facts, paths } }: Kernel): JsonObject {
+  return { ...facts, dataDirectory: paths.data };
 }

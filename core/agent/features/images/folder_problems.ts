@@ -2,6 +2,7 @@ import { hasCapability, olderAgentProblem, type Problem, problem } from "../../.
 import { kernelArchitecture } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import type { ValidatedDraft } from "../../engine/deploy_hooks.ts";
+import { sourceIn } from "../../services/images/source_folders.ts";
 import { indexKeyOf, isFolder } from "../../services/items/artifact_names.ts";
 
 /**
@@ -25,6 +26,9 @@ export async function folderProblems(
     if (!hasCapability(spec, "folders")) {
       add(olderAgentProblem(spec, "folders", { what, where }));
       continue;
+    }
+    if (sourceIn(vertex.artifacts) && !hasCapability(spec, "source-folders")) {
+      add(olderAgentProblem(spec, "source-folders", { what, where }));
     }
     if (hasSecrets && !hasCapability(spec, "builds")) {
       add(olderAgentProblem(spec, "builds", { what, where }));

@@ -9,10 +9,11 @@ import { type Instance, partsOfInstanceId, type Step } from "../../../plan/mod.t
 import type { ImageIndexSpec } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { type ImageNeed, imageNeedOf } from "../../services/images/image_need.ts";
+import { isFolderPlatform } from "../../services/images/source_folders.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
 import type { BuildElection } from "./build_election.ts";
-import { architectureOf, hasPeers } from "./cluster.ts";
+import { factsOf, hasPeers } from "./cluster.ts";
 import { findImage, isExact } from "./image_index.ts";
 
 const stepsMax = 2_000;
@@ -151,7 +152,9 @@ export class ImageOffers {
     if (image && this.#failedLoads.get(node) === undefined && await files.has(image.directory)) {
       const { directory, format, id } = image;
       const loadStep = `load ${directory}${
-        image.node === need.key.node ? "" : ` for ${need.key.node}`
+        image.node === need.key.node || isFolderPlatform(image.architecture)
+          ? ""
+          : ` for ${need.key.node}`
       }`;
       this.#steps.set(loadStep, { need, directory });
       const isOfReplica = replicas.some((each) =>
@@ -171,11 +174,16 @@ export class ImageOffers {
     if (!need.isBuilt) return {};
     const buildStep = buildStepOf(ref, need);
     this.#steps.set(buildStep, { need });
-    return { buildStep, hasPeers: hasPeers(this.kernel) };
+    return {
+      buildStep,
+      hasPeers: hasPeers(this.kernel),
+      // The build of a folder reuses the dependencies of stored releases.
+      ...(isFolderPlatform(need.key.architecture) && { path: files.root }),
+    };
   }
 
   #needsOf(items: readonly BuiltItem[]): ImageNeed[] {
-    return items.flatMap(({ item }) => imageNeedOf(item, architectureOf(this.kernel)) ?? []);
+    return items.flatMap(({ item }) => imageNeedOf(item, factsOf(this.kernel)) ?? []);
   }
 }
 
@@ -205,8 +213,10 @@ function predecessorOffer(
   return { replaces: { image, owned: [...owned.get(old.id)!], isRestart } };
 }
 
+/** Each node has its own name for an image, but the nodes with the same folder share its path, and therefore one step. */
 export function buildStepOf(ref: ServiceRef, { key }: ImageNeed): string {
-  return `build ${formatServiceRef(ref)} ${key.node} ${key.source}`;
+  const owner = isFolderPlatform(key.architecture) ? "(folder)" : key.node;
+  return `build ${formatServiceRef(ref)} ${owner} ${key.source}`;
 }
 
 /** Identifies an item's node. The replicas on one host share their image steps. */

@@ -6,7 +6,7 @@
  * 3. It replaces the lease with the image's entry, unless the lease was revoked or another host was first.
  */
 import { formatServiceRef, lowerFirst, type ServiceRef, toProblem } from "../../../base/mod.ts";
-import type { ImageIndexSpec, ImageLeaseSpec } from "../../../store/mod.ts";
+import type { ImageIndexSpec, ImageKey, ImageLeaseSpec } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { afterMs, type Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
@@ -15,12 +15,13 @@ import {
   type ImageNeed,
   imageNeedOf,
   isSameKey,
+  nounOf,
 } from "../../services/images/image_need.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { readLocalState } from "../../services/state/local_state.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import { architectureOf, awayTest, hasPeers } from "./cluster.ts";
+import { awayTest, factsOf, hasPeers } from "./cluster.ts";
 import { currentStatus } from "./diverged_images.ts";
 import { describeExport, exportImage, type ImageExport, refuse } from "./image_export.ts";
 import { activeLease, findImage, isExact, withInstance, withLease } from "./image_index.ts";
@@ -45,7 +46,7 @@ interface Watched {
   /** The failed exports, by node. */
   readonly failures: Map<
     string,
-    { readonly source: string; readonly why: string; readonly atMs: number }
+    { readonly key: ImageKey; readonly why: string; readonly atMs: number }
   >;
   /** The time since which this host should have each node's built image, in the current generation. */
   readonly builtAtMs: Map<string, number>;
@@ -80,7 +81,7 @@ export class ImagePublisher {
     const { generation, spec: { clout } } = graph!;
     if (known?.generation === generation) return;
     const hasImages = clout.vertexes.values().some((vertex) =>
-      imageKindOf(vertex, (artifact) => vertex.artifacts.get(artifact))
+      imageKindOf(vertex, vertex.artifacts)
     );
     known?.builtAtMs.clear();
     if (known) known.generation = generation;
@@ -114,9 +115,9 @@ export class ImagePublisher {
   }
 
   /** Returns the exports that have failed on this host. */
-  failures(): { readonly ref: ServiceRef; readonly node: string; readonly why: string }[] {
+  failures(): { readonly ref: ServiceRef; readonly key: ImageKey; readonly why: string }[] {
     return [...this.#services.values()].flatMap(({ ref, failures }) =>
-      [...failures].map(([node, { why }]) => ({ ref, node, why }))
+      [...failures.values()].map(({ key, why }) => ({ ref, key, why }))
     );
   }
 
@@ -161,7 +162,7 @@ export class ImagePublisher {
     const run = { state, snapshot, signal: AbortSignal.any([shutdown, watched.deleted.signal]) };
     // Other hosts may be waiting for the built images.
     const wanted = planner.items(snapshot).flatMap((built) => {
-      const need = imageNeedOf(built.item, architectureOf(this.kernel));
+      const need = imageNeedOf(built.item, factsOf(this.kernel));
       return need && built.problem === undefined ? [{ built, need }] : [];
     }).sort((a, b) => Number(b.need.isBuilt) - Number(a.need.isBuilt));
     const needs = wanted.map(({ need }) => need);
@@ -208,7 +209,7 @@ export class ImagePublisher {
     const { clock, logger, store } = this.kernel;
     const { node, source } = need.key;
     const failed = failures.get(node);
-    const leftMs = failed?.source === source ? failed.atMs + retryMs - clock.monotonicMs() : 0;
+    const leftMs = failed?.key.source === source ? failed.atMs + retryMs - clock.monotonicMs() : 0;
     if (leftMs > 0) return leftMs;
     try {
       const image = await describeExport(this.kernel, run.snapshot, built);
@@ -223,8 +224,11 @@ export class ImagePublisher {
         if (clock.monotonicMs() - sinceMs < unknownGraceMs) return leasePollMs;
       }
       const why = lowerFirst(cause ?? what);
-      logger.log("warning", `Cannot publish the image of ${need.item.id}`, { ...ref, why });
-      failures.set(node, { source, why, atMs: clock.monotonicMs() });
+      logger.log("warning", `Cannot publish the ${nounOf(need.key)} of ${need.item.id}`, {
+        ...ref,
+        why,
+      });
+      failures.set(node, { key: need.key, why, atMs: clock.monotonicMs() });
       const lease = { ...this.#leaseFor(run, need), failure: why };
       // On full storage, the incomplete directory must be removed before the index can be written.
       const own = (await store.images(ref).read()).leases.find((each) =>

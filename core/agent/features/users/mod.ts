@@ -77,8 +77,9 @@ function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): Rec
   };
 }
 
+/** A SourceFolder is built by the service's user, even if its process runs as another user. */
 function usesServiceUser(item: Item): boolean {
-  return item.want !== "absent" && hasServiceIds(item);
+  return item.want !== "absent" && (hasServiceIds(item) || "build_user_id" in item.properties);
 }
 
 /** Returns the service, its user, and the first item that runs as that user. */
@@ -86,5 +87,9 @@ function accountNeededBy(items: readonly Item[]): Parameters<Accounts["ensure"]>
   const item = items.find(usesServiceUser);
   if (item === undefined) return undefined;
   const { id, namespace, properties, service } = item;
-  return [{ namespace, service }, serviceUserOf(Number(properties.user_id)), id];
+  return [
+    { namespace, service },
+    serviceUserOf(Number(properties.build_user_id ?? properties.user_id)),
+    id,
+  ];
 }

@@ -1,8 +1,9 @@
-/** Identifies the image that an instance needs from the cluster's image store. */
-import { folderType, stableJson } from "../../../base/mod.ts";
+/** Identifies the image that an instance needs from the cluster's image store. The built folder of a process counts as an image. */
+import { folderType, type JsonObject, stableJson } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { imageTraitOf, type Item } from "../../../plugin/mod.ts";
 import { type ImageKey, sha256 } from "../../../store/mod.ts";
+import { isFolderPlatform, platformOf, sourceDigest, sourceIn } from "./source_folders.ts";
 
 export interface ImageNeed {
   readonly key: ImageKey;
@@ -21,22 +22,49 @@ interface Typed {
  */
 export function imageKindOf(
   node: Typed,
-  artifact: (name: string) => Typed | undefined,
+  artifacts: ReadonlyMap<string, Typed>,
 ): "built" | "named" | undefined {
+  if (sourceIn(artifacts)) return "built";
   const trait = imageTraitOf(node);
-  if (trait === undefined || artifact(trait.shipped)) return undefined;
-  const hasContext = artifact(trait.context)?.types.includes(folderType);
-  return hasContext || artifact(trait.recipe) ? "built" : "named";
+  if (trait === undefined || artifacts.has(trait.shipped)) return undefined;
+  const hasContext = artifacts.get(trait.context)?.types.includes(folderType);
+  return hasContext || artifacts.has(trait.recipe) ? "built" : "named";
+}
+
+/** Returns the names of the artifacts that define a node's build. The first one has the build's settings. */
+export function buildInputsOf(
+  node: Typed & { readonly artifacts: ReadonlyMap<string, Typed> },
+): string[] {
+  const [source] = sourceIn(node.artifacts) ?? [];
+  if (source !== undefined) return [source];
+  const trait = imageTraitOf(node);
+  return (trait ? [trait.recipe, trait.context] : []).filter((name) => node.artifacts.has(name));
+}
+
+/** Returns the `architecture` in the key of an image or a built folder, from the facts of a host's record. */
+export function architectureOf(facts: JsonObject, isFolder: boolean): string {
+  return isFolder ? platformOf(facts) : String(facts.architecture ?? "");
+}
+
+/** Returns the word for a stored image in messages. */
+export function nounOf({ architecture }: Pick<ImageKey, "architecture">): string {
+  return isFolderPlatform(architecture) ? "folder" : "image";
 }
 
 /** `item` must not have rendered files, because their digests differ between replicas. */
-export function imageNeedOf(item: Item, architecture: string): ImageNeed | undefined {
+export function imageNeedOf(item: Item, facts: JsonObject): ImageNeed | undefined {
   const { artifacts, id, kind: itemKind, properties, want } = item;
   const revision = Number(properties.image_revision ?? item.revision);
-  const kind = imageKindOf(item, (name) => artifacts[name]);
+  const kind = imageKindOf(item, new Map(Object.entries(artifacts)));
   if (kind === undefined || itemKind !== "instance" || want !== "running") return undefined;
-  const source = kind === "built" ? buildDigest(item) : properties[imageTraitOf(item)!.property];
+  const [, folder] = sourceIn(Object.entries(artifacts)) ?? [];
+  const source = folder
+    ? sourceDigest(folder.digest, folder.properties)
+    : kind === "built"
+    ? buildDigest(item)
+    : properties[imageTraitOf(item)!.property];
   if (typeof source !== "string") return undefined;
+  const architecture = architectureOf(facts, folder !== undefined);
   const key = { node: partsOfInstanceId(id).node, source, architecture };
   return { key, isBuilt: kind === "built", item: { id, revision } };
 }

@@ -18,6 +18,7 @@ import {
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import type { HostFacts, Item, ItemArtifact, Relation, SeenInstance } from "../../../plugin/mod.ts";
+import { releasePath, sourceDigest } from "../images/source_folders.ts";
 import type { PinnedPlugin } from "../packages/plugin_resolver.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { type TrustedPlace, trustedPlaceOf } from "../state/trusted_ends.ts";
@@ -29,6 +30,7 @@ import {
   folderPathOf,
   indexKeyOf,
   isFolder,
+  isSource,
   isUnpacked,
 } from "./artifact_names.ts";
 import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
@@ -240,8 +242,10 @@ export class ItemValues {
       ? this.snapshot.artifact(indexKeyOf(name, artifact))
       : undefined;
     if (stored === undefined) return `${folder}/${fileNameOf(artifact)}`;
-    const { strip } = this.evaluate(artifact.properties, instance).json;
-    return `${folder}/${folderNameOf(artifact, stored.digest, Number(strip ?? 0))}`;
+    const properties = this.evaluate(artifact.properties, instance).json;
+    return isSource(artifact)
+      ? releasePath(this.host, this.snapshot.ref, sourceDigest(stored.digest, properties))
+      : `${folder}/${folderNameOf(artifact, stored.digest, Number(properties.strip ?? 0))}`;
   }
 
   /** Evaluates the declared values of an instance's node, or of one of its links, once. */

@@ -23,6 +23,7 @@ import {
   type SeenInstance,
 } from "../../../plugin/mod.ts";
 import { confineItems } from "../confinement/confined_items.ts";
+import { releasesDirectory, sourceIn } from "../images/source_folders.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
 import { podOf, sharesPodCheck } from "../state/pods.ts";
 import { literalValuesFile, valuesFile } from "../state/secret_values.ts";
@@ -113,6 +114,8 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
       ...(vertex && ruledProperties(snapshot.clout, vertex.name)),
       ...(snapshot.confinement && snapshot.serviceUser && isWorkload(of) &&
         { namespace_slice: sliceOf(snapshot.ref.namespace) }),
+      ...(snapshot.serviceUser && sourceIn(Object.entries(artifacts)) &&
+        { build_user_id: snapshot.serviceUser.id }),
       ...(callers && { callers }),
       ...formerHolders(known, instance),
       ...(trusted && tlsMountProperties(known, instance)),
@@ -175,12 +178,12 @@ function outdatedPlugin({ name, realises, version }: Manifest): Obstacle {
 }
 
 /**
- * Returns the parts of the data directory that a sandboxed process may read: its own files and certificates, and the files of the
+ * Returns the parts of the data directory that a sandboxed process may read: its own files, certificates and releases, and the files of the
  * service's instances that its properties refer to.
  */
 function visiblePaths(
   { host: { paths: { data } }, snapshot }: ItemValues,
-  { id, slot = id }: Instance,
+  { id, slot = id, vertex }: Instance,
   properties: JsonObject,
   hasCertificates: boolean,
 ): string[] {
@@ -192,7 +195,11 @@ function visiblePaths(
     return slotOf(each) === slot || isMentioned(path) ? [path] : [];
   });
   const certificates = hasCertificates ? [trustedDirectory(data, snapshot.nameOf(slot))] : [];
-  return [...new Set([...paths, ...certificates])];
+  const releases = releasesDirectory(data, snapshot.ref);
+  const hasSource = sourceIn(snapshot.clout.vertexes.get(vertex)?.artifacts ?? []) !== undefined;
+  // A release refers to the folder of its dependencies, whose name only the build knows.
+  const built = hasSource || isMentioned(releases) ? [releases] : [];
+  return [...new Set([...paths, ...certificates, ...built])];
 }
 
 /**

@@ -10,6 +10,7 @@ import type { Clout } from "../../../clout/mod.ts";
 import { isCertificate, isWorkload, readBackups, sitesIn } from "../../../plan/mod.ts";
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
+import { sourceIn } from "../images/source_folders.ts";
 import { possibleReferrers, secretKey } from "../references/find_referrers.ts";
 import { runAsOf } from "../users/run_as.ts";
 import { inheritableVariable, textAround } from "./secret_values.ts";
@@ -55,6 +56,12 @@ export function secretValuesOf(
       )
       .map(([name, secret]) => [name, secret, ...textAround(item.properties, name, isLiteral)]);
   return { values: select(false), literalValues: select(true) };
+}
+
+/** Returns the secrets that the commands of a SourceFolder read. The item's program starts without them. */
+export function sourceSecretsOf({ artifacts }: Pick<Item, "artifacts">): readonly string[] {
+  const [, source] = sourceIn(Object.entries(artifacts)) ?? [];
+  return Object.values(source?.properties.secrets ?? {}).map(String);
 }
 
 export function secretNamesOf(item: Pick<Item, "types" | "properties" | "own">): readonly string[] {
@@ -149,6 +156,7 @@ export function secretsNamedIn(clout: Clout): Map<string, string> {
   for (const [id, vertex] of clout.vertexes) {
     if (!isWorkload(vertex) && !isCertificate(vertex)) continue;
     const maps = secretPropertiesOf(vertex).map((property) => vertex.properties.get(property));
+    maps.push(sourceIn(vertex.artifacts)?.[1].properties.get("secrets"));
     const login = isCertificate(vertex)
       ? vertex.properties.get("external_account_key")
       : pluginSecretOf(vertex, (name) => vertex.properties.get(name));

@@ -9,7 +9,13 @@ import {
 import { type HostInventory, partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { Outcome } from "../../../../rehearse/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { imageKindOf, imageNeedOf } from "../../../services/images/image_need.ts";
+import {
+  architectureOf,
+  imageKindOf,
+  imageNeedOf,
+  nounOf,
+} from "../../../services/images/image_need.ts";
+import { sourceIn } from "../../../services/images/source_folders.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { buildItems } from "../../../services/items/items.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
@@ -29,7 +35,7 @@ export async function findMissingImages(
     if (graph === undefined || rehearsed.isDeployed) continue;
     const moving = outcomes.flatMap((outcome) => {
       const vertex = graph.spec.clout.vertexes.get(outcome.instance.vertex);
-      const kind = vertex && imageKindOf(vertex, (name) => vertex.artifacts.get(name));
+      const kind = vertex && imageKindOf(vertex, vertex.artifacts);
       const isMoving = outcome.from !== undefined && outcome.instance.want !== "stopped";
       return kind && isMoving && sameJson(outcome.ref, ref) ? [{ ...outcome, kind }] : [];
     });
@@ -40,10 +46,12 @@ export async function findMissingImages(
     );
     const built = moving.filter(({ kind }) => kind === "built").map(({ instance }) => instance.id);
     const builds = await buildSources(context, state, built);
-    for (const { instance: { id }, kind, to } of moving) {
+    for (const { instance: { id, vertex }, kind, to } of moving) {
+      const isFolder = sourceIn(graph.spec.clout.vertexes.get(vertex)!.artifacts) !== undefined;
       // A host that the rehearsal adds does not exist yet. The images are published for it when it joins.
       for (const target of hosts.filter((each) => to.includes(each.id))) {
-        const wanted = (await store.host(target.id).read())?.facts.architecture ?? "";
+        const wanted = architectureOf((await store.host(target.id).read())?.facts ?? {}, isFolder);
+        const noun = nounOf({ architecture: wanted });
         const isStored = current.some(({ architecture, node, source }) =>
           (node === partsOfInstanceId(id).node || source === builds.get(id)) &&
           architecture === wanted
@@ -51,16 +59,16 @@ export async function findMissingImages(
         if (isStored) continue;
         problems.push(problem("AGENT_IMAGE_UNPUBLISHED", {
           severity: "warning",
-          what: `The image of ${
+          what: `The ${noun} of ${
             formatServiceRef(ref)
           }/${id} would be missing on host "${target.name}"`,
           why: `The cluster does not store it${
-            wanted && ` for ${wanted}`
-          }. Unless that host has the image, it must ${
+            isFolder ? " for that host's architecture and distribution" : wanted && ` for ${wanted}`
+          }. Unless that host has the ${noun}, it must ${
             kind === "built" ? "build it" : "pull it from its registry"
           }`,
           fix: message(
-            "Wait until the image is published, or see the cause: ",
+            `Wait until the ${noun} is published, or see the cause: `,
             suggest(`why ${formatServiceRef(ref)}`),
           ),
         }));
@@ -84,6 +92,6 @@ async function buildSources(
   );
   return new Map(
     items.filter(({ item }) => ids.includes(item.id) && item.want === "running")
-      .map(({ item }) => [item.id, imageNeedOf(item, "")?.key.source]),
+      .map(({ item }) => [item.id, imageNeedOf(item, {})?.key.source]),
   );
 }

@@ -21,6 +21,7 @@ import {
   secretsDirectory,
   type SecretValue,
   secretValuesOf,
+  sourceSecretsOf,
 } from "../../../services/state/secrets_read.ts";
 import { ReaderFiles } from "./reader_files.ts";
 
@@ -73,7 +74,7 @@ export class SecretFiles {
   }
 
   async #provideTo(item: Item): Promise<void> {
-    const wanted = secretNamesOf(item);
+    const wanted = [...new Set([...secretNamesOf(item), ...sourceSecretsOf(item)])];
     const { open, runtime } = this.#options;
     if (wanted.length === 0) return;
     const reader = secretReaderOf(item);

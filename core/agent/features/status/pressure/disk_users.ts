@@ -91,7 +91,8 @@ async function serviceDirectories(context: AgentContext): Promise<LocalResource[
     ...each,
     name: `/var/lib/containers/khutulun-builds/${each.name}`,
   }));
-  return [...found, ...caches, ...await writableLayers(context, units)];
+  const releases = await localResources(context, "other:builds:");
+  return [...found, ...caches, ...releases, ...await writableLayers(context, units)];
 }
 
 /** Finds the overlay directories in which the units' processes have their root. */

@@ -6,7 +6,7 @@ import { indexKeyOf } from "../../../services/items/artifact_names.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { firstRun } from "./next_run.ts";
 import { readJobs, runsOf } from "./run_records.ts";
-import { imageTraitOf } from "../../../../plugin/mod.ts";
+import { buildInputsOf } from "../../../services/images/image_need.ts";
 
 /** Properties that control how a job runs, and are therefore not part of its version. */
 const unversionedProperties = new Set([
@@ -35,10 +35,7 @@ export function jobVersion(
 
 /** Returns a digest of the settings of a job's build, such as its arguments, or `undefined` if the job is not built. */
 export function buildVersion(vertex: Vertex): string | undefined {
-  const trait = imageTraitOf(vertex);
-  const inputs = (trait ? [trait.recipe, trait.context] : []).flatMap((name) =>
-    vertex.artifacts.get(name) ?? []
-  );
+  const inputs = buildInputsOf(vertex).map((name) => vertex.artifacts.get(name)!);
   if (inputs.length === 0) return undefined;
   // The context's digest has the effect of `exclude`.
   const settings = inputs.flatMap(({ properties }) => [...properties]).filter(([name, value]) =>
