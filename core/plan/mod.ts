@@ -49,6 +49,8 @@ export {
   needsEachHostReplan,
   nodesOnEachHost,
 } from "./instances/each_host.ts";
+export { whyNotSelected } from "./placement/eligibility.ts";
+export { optionalReplicasKey, readPolicies } from "./policies/placement_policies.ts";
 export {
   type ExternalNode,
   externalNodeOf,

@@ -62,13 +62,14 @@ export function replicasOnHosts(
     ...known.tombstones.filter((each) => each.vertex === vertex),
   ]);
   // If the node has no replica yet, at least one replica must be placed.
+  const isOptional = selectors.some((each) => each.isOptional);
   const first = hosts.some(({ id }) => isThere.has(id))
     ? undefined
     : hosts.find(({ liveness }) => liveness === "alive");
   return hosts.map(({ id: host, liveness }) => ({
     index: indexes.get(host)!,
     host,
-    isOptional: liveness !== "alive" || !(isThere.has(host) || host === first?.id),
+    isOptional: isOptional || liveness !== "alive" || !(isThere.has(host) || host === first?.id),
   }));
 }
 
@@ -99,6 +100,7 @@ function shouldHaveReplica(
   isThere: boolean,
 ): boolean {
   if (host.liveness === "left" || host.isLost) return false;
+  if (host.liveness === "dead" && selectors.some(({ isOptional }) => isOptional)) return false;
   if (host.isDraining && !(isThere && host.usedLocally?.includes(node))) return false;
   return (isThere || !host.isCordoned) &&
     selectors.every((each) => whyNotSelected(host, each) === undefined);

@@ -52,7 +52,10 @@ export function eachHostProblems(
     })];
   });
   const names = new Set(instances.map(({ vertex }) => vertex.name));
-  const nowhere = [...policies.eachHost].filter(([template]) => !names.has(template));
+  const nowhere = [...policies.eachHost].filter(([template]) =>
+    !names.has(template) &&
+    !policies.placement.some((each) => each.isOptional && each.templates.includes(template))
+  );
   const sent = instances.filter(({ id, home }) =>
     home !== undefined && (unbound?.has(id) || (sentTo?.get(id) ?? home) !== home)
   );

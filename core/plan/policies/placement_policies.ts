@@ -84,7 +84,12 @@ export interface SelectorPolicy extends NamedPolicy {
    */
   readonly count?: number;
   readonly ratio?: number;
+  /** The replicas of the `each_host` node are dropped on hosts that are down, or on which they do not fit. */
+  readonly isOptional?: boolean;
 }
+
+/** The metadata of an `each_host` node whose replicas the service does not depend on. */
+export const optionalReplicasKey = "khutulun.optional_replicas";
 
 /** The policy types that the agent and plugins implement, rather than the placer. */
 const runtimePolicyTypes = [
@@ -243,6 +248,9 @@ class PolicyReader implements PlacementPolicies {
       labels: new Map(labels),
       ...(count !== undefined && { count }),
       ...(ratio !== undefined && { ratio }),
+      ...(common.templates.some((name) =>
+        this.#index.ofTemplate(name)[0].metadata.has(optionalReplicasKey)
+      ) && { isOptional: true }),
     });
     const isHostLocal = policy.properties.get("host_local") === true;
     if (policy.properties.get("each_host") !== true) {

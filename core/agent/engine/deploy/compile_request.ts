@@ -30,6 +30,7 @@ import type { PackageFiles } from "../../services/packages/upload.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { withInnerAliases } from "./inner_aliases.ts";
 import { withPackedImages } from "./packed_folders.ts";
+import { withPlatformBuilds } from "./platform_builds.ts";
 import { withIsolatedNetworks, withRebuild } from "./request_values.ts";
 import { withAccounts } from "./accounts.ts";
 
@@ -87,11 +88,12 @@ export async function compileRequest(
 }
 
 async function compileWith(
-  { language, profiles: catalog, store }: EngineContext,
+  context: EngineContext,
   ref: ServiceRef,
   { isDeploy, rebuilt, ...request }: ResolvedRequest,
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
+  const { language, profiles: catalog, store } = context;
   const { namespace } = ref;
   const earlierDefaults = isDeploy ? undefined : deployed?.clout;
   const { current, digests: profiles, asRecorded } = await catalog.forDeploy(namespace);
@@ -111,13 +113,11 @@ async function compileWith(
       ...packed.problems,
       ...redactor.view(templateWarnings(packed.value)),
     ];
+    if (hasErrors(problems)) return { problems };
+    let clout = await withAccounts(store, ref, withRebuild(packed.value, rebuilt), earlierDefaults);
+    clout = await withPlatformBuilds(context, namespace, clout, deployed?.clout);
     return {
-      clout: hasErrors(problems) ? undefined : await withIsolatedNetworks(
-        store,
-        namespace,
-        await withAccounts(store, ref, withRebuild(packed.value, rebuilt), earlierDefaults),
-        earlierDefaults,
-      ),
+      clout: await withIsolatedNetworks(store, namespace, clout, earlierDefaults),
       problems,
     };
   };

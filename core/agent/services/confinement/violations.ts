@@ -66,7 +66,14 @@ interface Element {
 const plainName = /^\w[\w.-]*$/;
 
 /** The metadata keys that affect only placement and messages. */
-const harmlessMetadata = ["follows", "content", "hosts", "leads_to", "secret_commands"].map((
+const harmlessMetadata = [
+  "follows",
+  "content",
+  "hosts",
+  "leads_to",
+  "optional_replicas",
+  "secret_commands",
+].map((
   each,
 ) => `khutulun.${each}`);
 
