@@ -99,6 +99,7 @@ export {
 } from "./roles.ts";
 export { hiddenValue, redactedCharactersMin, redactedText, Redactor } from "./redactor.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
+export { passesThroughShell } from "./shell_variables.ts";
 export {
   compareSites,
   formatSite,

@@ -1,3 +1,5 @@
+import { passesThroughShell } from "../../base/mod.ts";
+
 /** The search path to use if this process has no `PATH`. */
 const pathDefault = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -16,22 +18,6 @@ function pathOfHost(): string {
   const folders = (Deno.env.get("PATH") ?? "").split(":");
   return folders.filter((each) => !each.endsWith("/node_compat_bin")).join(":");
 }
-
-/** Variables that a POSIX shell sets, overwrites or treats as read-only. */
-const shellVariables = new Set([
-  ...["PWD", "OLDPWD", "SHLVL", "_", "IFS", "PS1", "PS2", "PS4", "OPTIND", "OPTARG", "PPID"],
-  ...[
-    "LINENO",
-    "RANDOM",
-    "SECONDS",
-    "UID",
-    "EUID",
-    "ENV",
-    "BASHOPTS",
-    "SHELLOPTS",
-    "POSIXLY_CORRECT",
-  ],
-]);
 
 /** Variables that a shell adds to the environment of its commands. */
 const shellAdditions = ["PWD", "OLDPWD", "SHLVL", "_"];
@@ -52,13 +38,4 @@ export function environmentThroughShell(
     else argv.push(`${name}=${value}`);
   }
   return { outer, argv };
-}
-
-/**
- * Names that start with `khutulun_` are excluded, because the wrapper script assigns them and the shell would export
- * the new values.
- */
-function passesThroughShell(name: string): boolean {
-  return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name) && !shellVariables.has(name) &&
-    !name.startsWith("khutulun_");
 }
