@@ -59,6 +59,8 @@ const published = {
   "quotas": { without: "ignores the quotas of namespaces" },
   "reference-index": { without: "does not index the references of the services that it deploys" },
   "runs": { without: "cannot run operations or workflows", legacy: (host) => host.runs },
+  "script-logs": { without: "does not keep the output of scripts" },
+  "script-secrets": { without: "cannot give secrets to scripts" },
   "site-settings": { without: "ignores the settings and wildcard names of sites" },
   "slots": { without: "cannot keep the new replica of a start-first update" },
   "source-folders": { without: "does not build SourceFolder artifacts" },

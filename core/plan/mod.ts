@@ -126,7 +126,14 @@ export {
 } from "./instances/names.ts";
 export { type DirectoryDisposal, keepData, removedDirectories } from "./steps/keep_data.ts";
 export { targetOf, targetsAllReplicas } from "./instances/links.ts";
-export { hasOperations, isScripted, operationSide, runsAtDeploy } from "./graph/operations.ts";
+export {
+  hasOperations,
+  isAutomatic,
+  isScripted,
+  isTeardown,
+  operationSide,
+  runsAtDeploy,
+} from "./graph/operations.ts";
 export { dependencyType, type Ordered, topologicalOrder } from "./graph/dependency_order.ts";
 export {
   type IsolationRule,

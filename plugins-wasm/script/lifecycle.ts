@@ -4,6 +4,7 @@ import { bootOfStart, currentBoot, recordBoot, withBoot, withoutBoot } from "./b
 import { OperationsFolder, recordFiles } from "./folder";
 import { Operation, operationsOf } from "./operation";
 import { creating, Roles, rolesOf, starting } from "./roles";
+import { SecretVersions } from "./secret_versions";
 
 /** The timeout of a script. */
 const scriptMsMax: i32 = 600_000;
@@ -23,13 +24,16 @@ export class Lifecycle {
   private readonly isBeside: bool;
   /** The host's current boot. Empty if a boot does not rerun `start`, because systemd starts the item's program. */
   private readonly boot: string;
+  private readonly secrets: SecretVersions;
 
   /** Reads the host, so it must be called before the first step. */
   constructor(private readonly item: Item, request: Request) {
     const isBeside = request.options.booleanOr("beside", false);
     this.roles = rolesOf(item);
-    this.folder = new OperationsFolder(item, request.host, isBeside ? ".operations" : "");
+    const folder = new OperationsFolder(item, request.host, isBeside ? ".operations" : "");
     const operations = operationsOf(item);
+    this.folder = folder;
+    this.secrets = new SecretVersions(item, folder, operations.values());
     this.operations = operations;
     this.isBeside = isBeside;
     this.boot = !isBeside && operations.has(starting) ? currentBoot() : "";
@@ -91,7 +95,7 @@ export class Lifecycle {
     const last = this.last();
     const isPermanent = last.length == 0 || last == creating;
     if (isPermanent && folder.isDone(undoing)) keys.push(folder.clearRecord(undoing));
-    return keys;
+    return keys.concat(this.secrets.pin());
   }
 
   /** Appends the steps that run operations in sequence, and returns the keys on which later steps must depend. */
@@ -105,7 +109,7 @@ export class Lifecycle {
       const argv = [`${this.folder.path}/once`, name, this.markOf(name)];
       this.folder.step(key, `run "${name}" of ${this.item.id}`, recordFiles(name))
         .needingAll(needs).gated(gate).lasting().within(scriptMsMax).fix(this.fixOf(name))
-        .having(call.at("variables"))
+        .having(this.withIdentity(call.at("variables")))
         .exec(argv.concat([call.at("script").asText()]).concat(this.undoneBy(name)));
       needs = [key];
     }
@@ -126,6 +130,15 @@ export class Lifecycle {
       }
     }
     return content;
+  }
+
+  /** Adds the names of the service and its namespace. They are in no marker, so their addition has rerun no script. */
+  private withIdentity(variables: Json): Json {
+    const all = Json.object().setText("KHUTULUN_NAMESPACE", this.item.json.at("namespace").asText())
+      .setText("KHUTULUN_SERVICE", this.item.service);
+    const names = variables.keys();
+    for (let i = 0; i < names.length; i++) all.set(names[i], variables.at(names[i]));
+    return all;
   }
 
   private fixOf(name: string): string {

@@ -9,15 +9,21 @@ const interfaces = [
 /** The number of digest characters that identify a version of an operation. */
 const digitsShown: i32 = 8;
 
+/** The agent sets this input, which is not a variable. */
+const secretVersionInput = "khutulun.secret_version";
+
 /** The script that implements one operation of a node. */
 export class Operation {
   /** The script, followed by the files that it depends on. */
   readonly files: Json[];
-  /** A short digest of the operation's files and inputs, and of the node's package files. */
-  readonly mark: string;
+  /** A short digest of the operation's files and inputs, and of the node's package files. `SecretVersions` extends it. */
+  mark: string;
+  /** Changes with the values of the operation's secrets. Empty if new values do not rerun the operation. */
+  readonly secretVersion: string;
 
   constructor(readonly name: string, private readonly json: Json, packageFiles: string) {
     this.files = json.at("files").asList();
+    this.secretVersion = json.at("inputs").textOr(secretVersionInput, "");
     const digest = json.at("digest").asText();
     this.mark = digest.substr(digest.indexOf(":") + 1, digitsShown) + packageFiles;
   }
@@ -33,6 +39,7 @@ export class Operation {
     const names = inputs.keys();
     const variables = Json.object();
     for (let i = 0; i < names.length; i++) {
+      if (names[i] == secretVersionInput) continue;
       if (names[i].includes("=")) panic(`the input "${names[i]}" cannot be a variable`);
       const value = inputs.find(names[i]);
       if (value === null) continue;

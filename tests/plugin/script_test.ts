@@ -69,7 +69,8 @@ Deno.test("operations run once, and rerun if their inputs change", () =>
     const [first, second] = steps.filter(({ do: effect }) => "exec" in effect);
     const undone = ["configure", "start", "stop", "delete"];
     const argv = [`${folder}/once`, "create", "-", "./create.sh", ...undone];
-    deepEqual(first.do, { exec: { argv, env: {}, lasting: true } });
+    const env = { KHUTULUN_NAMESPACE: "default", KHUTULUN_SERVICE: "shop" };
+    deepEqual(first.do, { exec: { argv, env, lasting: true } });
     deepEqual([second.needs, second.gate], [[first.key], "start"]);
     equal("exec" in second.do && second.do.exec.env?.port, "80");
     deepEqual([items[0].phase, items[0].attributes], [

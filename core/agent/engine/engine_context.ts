@@ -2,6 +2,7 @@ import type { HostCheckPlugins } from "../services/packages/host_check_plugins.t
 import type { RequirementChecker } from "../services/packages/requirement_checker.ts";
 import type { ServicesContext } from "../services/services_context.ts";
 import type { BackgroundCommandTracker } from "./execute/background_commands.ts";
+import type { ScriptCommands } from "./execute/script_commands.ts";
 import type { HostFolders } from "./execute/host_folders.ts";
 import type { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
@@ -19,6 +20,7 @@ export interface EngineContext extends ServicesContext {
   /** The cache of recent plugin responses. */
   readonly responseCache: PluginResponseCache;
   readonly backgroundCommands: BackgroundCommandTracker;
+  readonly scripts: ScriptCommands;
   readonly hostChecks: HostCheckPlugins;
   readonly requirementChecker: RequirementChecker;
   readonly folders: HostFolders;

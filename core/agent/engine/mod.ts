@@ -22,6 +22,7 @@ import type { EngineContext } from "./engine_context.ts";
 import { emptyFiles, idleProcesses } from "./execute/empty_host.ts";
 import { BackgroundCommandTracker } from "./execute/background_commands.ts";
 import type { Feature } from "./feature.ts";
+import { ScriptCommands } from "./execute/script_commands.ts";
 import { HostFolders } from "./execute/host_folders.ts";
 import { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
@@ -70,6 +71,7 @@ export function createKernel(
   const responseCache = new PluginResponseCache(clock, ports.unitWatch, catalog);
   const hooks = new HookChain<ReconcileHooks>();
   const folders = new HostFolders(services, options.paths.data, options.boot);
+  const scripts = new ScriptCommands(services, (secret) => hooks.first("openSecret", secret)!);
   const context: EngineContext = {
     ...services,
     containerChecks: new ContainerChecks(
@@ -79,6 +81,7 @@ export function createKernel(
     ),
     folders,
     hooks,
+    scripts,
     deployHooks: new HookChain(),
     rollouts: new RolloutSummaries(services),
     hostChecks: new HostCheckPlugins(services, ports.pluginRuntime),
@@ -91,6 +94,7 @@ export function createKernel(
       background: ports.background,
       folders,
       responseCache,
+      scripts,
     }),
   };
   return { ...context, ports, peerAddresses, deployer: new Deployer(context) };

@@ -57,6 +57,10 @@ export function hasOperations({ service, vertexes }: Clout): boolean {
 
 const teardownOperations = new Set(["stop", "delete", "remove_source", "remove_target"]);
 
+export function isTeardown(operation: string): boolean {
+  return teardownOperations.has(operation);
+}
+
 /** Whether a node or relationship has a script that runs at its removal. */
 export function hasTeardown(owner: Pick<Vertex, "interfaces">): boolean {
   return automaticScriptsOf(owner).some((name) => teardownOperations.has(name));

@@ -38,6 +38,8 @@ export interface TaskResult {
   readonly why?: string;
   readonly problem?: Problem;
   readonly outputs?: JsonObject;
+  /** The end of the script's standard output and error, redacted. */
+  readonly log?: string;
 }
 
 /**

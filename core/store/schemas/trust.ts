@@ -26,6 +26,8 @@ export interface SecretSpec {
   /** The time at which the secret was set, RFC 3339. `by` is the author. */
   readonly at: string;
   readonly by: string;
+  /** The time at which the secret got this value, if the same value was set again later. */
+  readonly unchangedSince?: string;
   /** The service whose deploy set the value. Absent after `secret set`. */
   readonly service?: string;
   /** The processes that were running with an earlier value when the secret was set, by service. */

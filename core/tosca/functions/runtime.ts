@@ -57,7 +57,10 @@ class Evaluator {
     const builtIn = builtInFunctions.get(call.name);
     const own = builtIn ? undefined : nativeFunction(call.name);
     if (!builtIn && !own) {
-      throw new EvaluationError(`the function "$${call.name}" cannot be run here`);
+      const hint = /(^|:)secret$/.test(call.name)
+        ? ": it must be the whole input of an operation, and its argument must be known at the deploy"
+        : "";
+      throw new EvaluationError(`the function "$${call.name}" cannot be run here${hint}`);
     }
     for (const [index, arg] of args.entries()) {
       const kind = builtIn?.params[Math.min(index, builtIn.params.length - 1)];

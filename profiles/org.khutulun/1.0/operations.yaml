@@ -3,15 +3,25 @@ tosca_definitions_version: tosca_2_0
 description: The lifecycle interfaces. Their names follow the community's Simple Profile 2.0.
 
 metadata:
-  khutulun.added: [ Lifecycle.Standard, Relationship.Configure ]
+  khutulun.added: [ Lifecycle.Standard, Relationship.Configure, secret ]
+
+functions:
+
+  secret:
+    description: >-
+      The value of a secret in the service's namespace (khutulun secret set), for a script. The call must be the whole
+      input of an operation, as in `PASSWORD: { $secret: db-password }`. Only the script's environment gets the value.
+    signatures:
+    - { arguments: [ string ], result: string }
 
 interface_types:
 
   Lifecycle.Standard:
     description: >-
       Each operation may have a script. The script receives the inputs as environment variables, and writes outputs as
-      NAME=VALUE lines to the file that KHUTULUN_OUTPUTS names. A successful operation reruns only if its inputs or
-      files change. An interrupted operation runs again.
+      NAME=VALUE lines to the file that KHUTULUN_OUTPUTS names. KHUTULUN_SERVICE and KHUTULUN_NAMESPACE name the
+      service. A successful operation reruns only if its inputs or files change, or at a restart if a `$secret` input has
+      a new value. An interrupted operation runs again.
     operations:
       create:
         description: Runs first, and only once per host.

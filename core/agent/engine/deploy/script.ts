@@ -17,6 +17,7 @@ import {
 } from "../../../plan/mod.ts";
 import { temporaryOf } from "../execute/effects.ts";
 import { foldersNamedIn } from "../../services/items/artifact_names.ts";
+import { secretsInEnvironment } from "../../services/state/script_secrets.ts";
 
 /**
  * Renders host plans as a POSIX shell script with the agent's steps in order. Readiness waits become comments, because
@@ -50,10 +51,24 @@ function renderStep(plan: HostPlan, step: Step): string[] {
     const condition = step.gate === "start" ? "ready" : "stopped";
     lines.push(comment(`(once ${condition}: ${awaited.join(", ")})`));
   }
-  const commands = renderEffect(step.do);
+  const commands = withSecrets(plan.ref.namespace, step.do, renderEffect(step.do));
   // Comment out the removal of a shared resource: only the administrator knows whether it is still in use.
   const isOpen = step.sole === undefined;
   return [...lines, ...isOpen ? commands : commands.join("\n").split("\n").map(comment)];
+}
+
+/** Runs a script's command in a subshell that has the script's secrets. The dot preserves a value's final line breaks. */
+function withSecrets(namespace: string, effect: Effect, commands: string[]): string[] {
+  const secrets = "exec" in effect ? secretsInEnvironment(effect.exec.env) : [];
+  const assignments = secrets.flatMap(([variable, name]) => [
+    `${variable}=$(${showSecret({ namespace, name })} && echo .)`,
+    `export ${variable}="\${${variable}%.}"`,
+  ]);
+  return secrets.length > 0 ? ["(", ...assignments, ...commands, ")"] : commands;
+}
+
+function showSecret({ namespace, name }: SecretSource): string {
+  return shellLine(["khutulun", "secret", "show", name, "--namespace", namespace, "--reveal"]);
 }
 
 /** Escapes line breaks, which would let names from templates and plugins inject commands. */
@@ -120,9 +135,8 @@ function renderChecked({ check: _, ...effect }: WriteEffect, check: readonly str
 }
 
 /** The first line stops the script if the secret is missing, because `set -e` ignores failures before a pipe. */
-function renderSecret({ namespace, name, through }: SecretSource, install: string): string[] {
-  const show = ["khutulun", "secret", "show", name, "--namespace", namespace, "--reveal"];
-  const commands = [show, ...through ? [through] : []].map(shellLine);
+function renderSecret(source: SecretSource, install: string): string[] {
+  const commands = [showSecret(source), ...source.through ? [shellLine(source.through)] : []];
   return [`${commands[0]} >/dev/null`, [...commands, install].join(" | ")];
 }
 

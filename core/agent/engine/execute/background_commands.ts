@@ -29,6 +29,7 @@ import {
   storeBuildOutput,
 } from "./build_output.ts";
 import type { HostFolders } from "./host_folders.ts";
+import type { ScriptCommands } from "./script_commands.ts";
 import { sliceOf } from "../../services/confinement/slices.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
@@ -70,6 +71,7 @@ interface Services extends BuildOutputPorts {
   readonly recorder: Pick<Recorder, "record">;
   readonly folders?: Pick<HostFolders, "hold" | "provide" | "prune">;
   readonly responseCache: Pick<PluginResponseCache, "forget">;
+  readonly scripts?: Pick<ScriptCommands, "runOf" | "environmentOf" | "keepOutput">;
 }
 
 interface Run {
@@ -134,6 +136,9 @@ export class BackgroundCommandTracker {
   ): Promise<CommandResult> {
     await this.#reattach();
     const key = formatServiceRef(requester.ref);
+    const { scripts } = this.#services;
+    const script = this.#find(step, key) ? undefined : scripts?.runOf(step);
+    if (script) command = { ...command, env: await scripts!.environmentOf(requester.ref, script) };
     const run = this.#find(step, key) ?? this.#start(step, command, requester);
     if (!sameJson(run.step.do, step.do)) throw new ProblemError(this.#describe(run));
     const items = new Set([...run.requesters.get(key)?.items ?? [], ...itemsOf(step)]);
@@ -217,7 +222,12 @@ export class BackgroundCommandTracker {
       for (const command of commands) {
         const { step, ref, isRemoval }: CommandNote = JSON.parse(command.note);
         const requester = { ref, isRemoval, items: new Set(itemsOf(step)), isWaiting: false };
-        this.#follow(step, Promise.resolve(command), command.ageMs).requesters
+        const { scripts } = this.#services;
+        const script = scripts?.runOf(step);
+        // Load the values of a script's secrets for redaction. A secret may have been removed since the start.
+        const loaded = script && scripts!.environmentOf(ref, script).catch(() => {});
+        const started = loaded ? loaded.then(() => command) : Promise.resolve(command);
+        this.#follow(ref, step, started, command.ageMs).requesters
           .set(formatServiceRef(ref), requester);
       }
       // A crash or a power cut leaves the folders of the commands that it interrupted.
@@ -260,12 +270,12 @@ export class BackgroundCommandTracker {
         return start();
       })
       : start();
-    const run: Run = this.#follow(step, started, 0);
+    const run: Run = this.#follow(ref, step, started, 0);
     run.starting = Promise.allSettled([started]).then(() => delete run.starting);
     return run;
   }
 
-  #follow(step: Step, started: Promise<BackgroundCommand>, ageMs: number): Run {
+  #follow(ref: ServiceRef, step: Step, started: Promise<BackgroundCommand>, ageMs: number): Run {
     const stop = new AbortController();
     const over = Promise.withResolvers<void>();
     const run: Run = {
@@ -281,8 +291,14 @@ export class BackgroundCommandTracker {
     this.#runs.add(run);
     const releaseFolders = this.#services.folders?.hold(step);
     const onLine = (line: string) => this.#onOutput(run, line);
+    const { scripts } = this.#services;
+    const script = scripts?.runOf(step);
     started
-      .then((command) => command.wait({ onLine, stop: stop.signal, detach: this.#detach.signal }))
+      .then((command) => {
+        const ended = command.wait({ onLine, stop: stop.signal, detach: this.#detach.signal });
+        // No pass collects the result of a slow script that has recorded its own success, so the output is kept here.
+        return script ? ended.then((it) => it && scripts!.keepOutput(ref, script, it)) : ended;
+      })
       .catch((error) => ({ exit: -1, stdout: "", stderr: String(error), truncated: false }))
       .then((result) => {
         if (result === undefined) return over.resolve();

@@ -58,6 +58,8 @@ export interface EffectPorts {
   readonly redactor?: Redactor;
   /** Returns the words by which the problem of a failed step names its command. Defaults to all arguments. */
   readonly shownCommand?: (argv: readonly string[]) => readonly string[];
+  /** Receives the result of a step's command, whether or not the command has succeeded. */
+  readonly onResult?: (result: CommandResult) => Promise<void>;
   readonly setAside?: (step: Step, effect: AsideEffect) => Promise<void>;
   /** Removes a step's resources from the ledger, after its command has failed without creating them. */
   readonly disown?: (step: Step) => Promise<void>;
@@ -119,6 +121,7 @@ async function exec(
   const result = effect.lasting && ports.runInBackground && signal
     ? await ports.runInBackground(step, command, signal)
     : await (ports.withFolders?.(step, run) ?? run());
+  if (ports.onResult) await ports.onResult(result);
   if (result.exit !== undefined && (effect.okExit ?? [0]).includes(result.exit)) return;
   // A killed command may have created some of its resources, so they stay in the ledger.
   const hasFailed = result.exit !== undefined || /^not-/.test(result.failure ?? "");

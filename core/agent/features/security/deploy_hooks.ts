@@ -13,6 +13,10 @@ import {
   suggest,
 } from "../../../base/mod.ts";
 import { stayingData } from "../../services/data/kept_data.ts";
+import { isTeardown } from "../../../plan/mod.ts";
+import { scriptSecretsOf } from "../../services/state/script_secrets.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import { olderScriptHosts } from "./script_secret_checks.ts";
 import { replacedSecretFacts } from "./secret_facts.ts";
 import { siteSecretProblems } from "./site_secrets/secret_checks.ts";
 
@@ -32,7 +36,10 @@ export function secretDeployHooks(
         secrets.map(({ name }) => name),
       );
       if (missing.length > 0 || !isRequested) return missing;
-      return await siteSecretProblems(draft, (ref) => trust.openSecret(ref), clock.nowMs());
+      return [
+        ...await olderScriptHosts(store, draft),
+        ...await siteSecretProblems(draft, (ref) => trust.openSecret(ref), clock.nowMs()),
+      ];
     },
     facts: (change) => replacedSecretFacts(store, change),
     async reserve({ secrets, state: { ref: { namespace, service } } }, by) {
@@ -47,10 +54,27 @@ export function secretDeployHooks(
         ? await stayingData(store, result.state, result.purge)
         : [];
       if (staying.length > 0) return [keptSecretsWarning(result.state.ref, secrets, staying)];
-      for (const secret of secrets) await store.removeSecret(secret);
-      return [];
+      const needed = teardownSecrets(result.state, secrets);
+      for (const secret of secrets) if (!needed.includes(secret)) await store.removeSecret(secret);
+      return needed.map(teardownSecretWarning);
     },
   };
+}
+
+/** Returns the secrets that teardown scripts read. These scripts run after the deletion is committed. */
+function teardownSecrets({ graph }: ServiceState, secrets: readonly SecretRef[]): SecretRef[] {
+  const read = [...graph?.spec.clout.vertexes.values() ?? []]
+    .flatMap((vertex) => scriptSecretsOf(vertex, isTeardown));
+  return secrets.filter(({ name }) => read.some(([, secret]) => secret === name));
+}
+
+function teardownSecretWarning({ namespace, name }: SecretRef): Problem {
+  return problem("PLAN_SECRET_KEPT", {
+    severity: "warning",
+    what: `The secret "${name}" is kept`,
+    why: "A teardown script of the service reads it",
+    fix: message("After the deletion: ", suggest(`secret remove ${name} --namespace ${namespace}`)),
+  });
 }
 
 function keptSecretsWarning(

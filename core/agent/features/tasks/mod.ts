@@ -3,6 +3,7 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { ServiceHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
+import { pruneScriptLogs } from "../../services/state/script_logs.ts";
 import { JobHandler } from "./jobs/job_handler.ts";
 import { JobController } from "./jobs/job_controller.ts";
 import { plannedJobs } from "./jobs/job_version.ts";
@@ -24,6 +25,9 @@ export function tasksFeature(kernel: Kernel) {
     hooks: {
       forService: (ref) => jobHooks(new JobController(kernel, ref)),
       previewJobOrders: (snapshot) => plannedJobs(kernel.store, snapshot.ref, snapshot),
+      beforeRelease: async (ref, items) => {
+        if (items.length > 0) await pruneScriptLogs(kernel, ref);
+      },
       onService(state) {
         runner.onServiceChanged(state);
         triggers.onServiceChanged(state);

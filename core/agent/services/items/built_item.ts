@@ -108,6 +108,8 @@ export interface ServiceSnapshot {
   readonly serviceUser?: ServiceUser;
   /** Set if the service's namespace is confined. */
   readonly confinement?: ConfinementGrants;
+  /** See `readSecretVersions`. */
+  readonly secretVersions?: ReadonlyMap<string, string>;
   /** The cluster's DNS zone. */
   readonly zone?: Zone;
   /** Looks up a file in the service's package. */

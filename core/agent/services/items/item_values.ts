@@ -79,6 +79,7 @@ export class ItemValues {
     return buildOperations({ interfaces, artifacts: vertex!.artifacts, isRun, inputs, ...brings }, {
       evaluate: (values) => this.evaluate(values, instance),
       artifact: snapshot.artifact,
+      secretVersions: snapshot.secretVersions,
     });
   }
 

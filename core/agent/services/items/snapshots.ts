@@ -13,6 +13,7 @@ import type { PackageFiles } from "../packages/upload.ts";
 import { type DrainingFronts, readDrainingFronts } from "../sites/fronts.ts";
 import type { SiteCache } from "../sites/site_cache.ts";
 import type { SiteWatcher } from "../sites/site_watcher.ts";
+import { readSecretVersions } from "../state/script_secrets.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { needsServiceUser } from "../users/run_as.ts";
 import type { UserIds } from "../users/user_ids.ts";
@@ -67,6 +68,7 @@ export class SnapshotBuilder {
         ? await this.userIds?.of(parts.ref, userId)
         : undefined,
       confinement: await this.confinements.of(parts.ref.namespace, parts.clout),
+      secretVersions: await readSecretVersions(this.store, parts.ref.namespace, parts.clout),
       addresses: await this.addressesOf(related),
       elsewhere: copies,
       remote,

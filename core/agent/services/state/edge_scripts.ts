@@ -23,6 +23,11 @@ export function isOfScripts(item: string): boolean {
   return scriptsItem.test(item);
 }
 
+/** Returns the side on which a script item runs, or `undefined` for any other item. */
+export function sideOfScripts(item: string): "source" | "target" | undefined {
+  return scriptsItem.exec(item)?.[2] as "source" | "target" | undefined;
+}
+
 /** Returns the host that should run a script item, or `undefined` if the relationship no longer has the scripts. */
 export function hostOfScripts(item: string, { byId }: Pick<Wiring, "byId">): string | undefined {
   const [, id, found] = scriptsItem.exec(item) ?? [];

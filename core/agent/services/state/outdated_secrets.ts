@@ -9,8 +9,9 @@ import {
   type ServiceRef,
   suggest,
 } from "../../../base/mod.ts";
-import type { Instance } from "../../../plan/mod.ts";
+import { type Instance, slotOf } from "../../../plan/mod.ts";
 import type { SecretRef, SecretSpec, Store } from "../../../store/mod.ts";
+import { rerunsForSecret, scriptSecretsOf } from "./script_secrets.ts";
 import { secretPropertiesOf, secretsNamedIn, secretsOf, usersOfSecret } from "./secrets_read.ts";
 import { observedHere, readServiceStates, type ServiceState } from "./service_state.ts";
 import { valueToJson } from "./values.ts";
@@ -96,11 +97,14 @@ export function outdatedIn(state: ServiceState, secret: string, readers: Readers
     .map((each) => each.split(" ")[0]);
 }
 
-/** Returns `INSTANCE HOST REVISION PID` for each running process that reads a secret. Jobs read secrets on each run. */
+/**
+ * Returns `INSTANCE HOST REVISION PID` for each running process that reads a secret. Jobs read secrets on each run.
+ * Only a new revision reruns a setup script, so the slot replaces the pid of an instance with such a script.
+ */
 function processesOf(state: ServiceState, secret: string): string[] {
   return state.instances.flatMap((instance) => {
     const observed = instance.want === "running" ? observedHere(state, instance) : undefined;
-    const pid = observed?.attributes.pid;
+    const pid = scriptsRead(state, instance, secret) ? slotOf(instance) : observed?.attributes.pid;
     const isRunning = observed !== undefined && !["stopped", "absent"].includes(observed.phase);
     return isRunning && pid && reads(state, instance, secret)
       ? [`${instance.id} ${instance.host} ${observed.revision} ${pid}`]
@@ -108,8 +112,16 @@ function processesOf(state: ServiceState, secret: string): string[] {
   });
 }
 
-export function reads({ graph }: ServiceState, { vertex }: Instance, secret: string): boolean {
+function scriptsRead({ graph }: ServiceState, { vertex }: Instance, secret: string): boolean {
   const node = graph?.spec.clout.vertexes.get(vertex);
+  return node !== undefined &&
+    scriptSecretsOf(node, rerunsForSecret).some(([, name]) => name === secret);
+}
+
+/** Whether an instance needs a restart to get a secret's new value, for its program or its setup scripts. */
+export function reads(state: ServiceState, instance: Instance, secret: string): boolean {
+  if (scriptsRead(state, instance, secret)) return true;
+  const node = state.graph?.spec.clout.vertexes.get(instance.vertex);
   return node !== undefined && secretPropertiesOf(node).some((property) => {
     if (property === "build_secrets") return false;
     const properties = { [property]: valueToJson(node.properties.get(property) ?? null) };

@@ -18,6 +18,11 @@ const replacedValuesMax = 16;
 
 type Context = Pick<AgentContext, "files" | "host" | "options" | "redactors" | "store">;
 
+/** Returns the source for the values that an item's latest script has received. They are redacted until the service is gone. */
+export function scriptSource(item: string): string {
+  return `script ${item}`;
+}
+
 /** Updates `context.redactors` for a service. Each source is read once; `SecretFiles` reports later changes. */
 export async function loadRedactor(context: Context, state: ServiceState): Promise<Redactor> {
   const { files, host, options, redactors, store } = context;
@@ -37,7 +42,10 @@ export async function loadRedactor(context: Context, state: ServiceState): Promi
   for (const item of graph && secretsNamedIn(graph.spec.clout).size > 0 ? items : []) {
     await load(item, () => readProvidedValues(files, options.paths.runtime, item));
   }
-  redactors.retain(ref, (source) => source === inputs || items.has(source));
+  redactors.retain(
+    ref,
+    (source) => source === inputs || items.has(source) || source.startsWith(scriptSource("")),
+  );
   return redactors.of(ref);
 }
 

@@ -88,6 +88,13 @@ export function literalValuesText(variables: readonly SecretVariable[]): string 
   }).join("");
 }
 
+/** Returns a secret's value for the environment of a script, or the reason why no variable can hold the value. */
+export function variableTextOf(name: string, value: Uint8Array): string | { readonly why: string } {
+  if (name.length + 1 + value.length > variableBytesMax) return { why: "it exceeds 128 KiB" };
+  const text = textOf(value);
+  return text === undefined || text.includes("\0") ? { why: "it is not UTF-8 text" } : text;
+}
+
 function textOf(value: Uint8Array): string | undefined {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(value);

@@ -13,6 +13,7 @@ import type { SecretRef, Store } from "../../../store/mod.ts";
 import { sourceIn } from "../images/source_folders.ts";
 import { possibleReferrers, secretKey } from "../references/find_referrers.ts";
 import { runAsOf } from "../users/run_as.ts";
+import { activitySecretsIn, scriptSecretsOf } from "./script_secrets.ts";
 import { inheritableVariable, textAround } from "./secret_values.ts";
 
 /**
@@ -134,7 +135,10 @@ function secretCommandOf(clout: Clout, id: string, secret: string): string | und
       const secrets = vertex.properties.get(property);
       return secrets instanceof Map && secrets.get(variable) === secret;
     });
-    if (isForSecret && typeof command === "string") return command;
+    const isForScript = scriptSecretsOf(vertex).some(([input, name]) =>
+      input === variable && name === secret
+    );
+    if ((isForSecret || isForScript) && typeof command === "string") return command;
   }
   return undefined;
 }
@@ -164,6 +168,12 @@ export function secretsNamedIn(clout: Clout): Map<string, string> {
     for (const name of login ? [...names, login] : names) {
       if (typeof name === "string" && !wanted.has(name)) wanted.set(name, id);
     }
+  }
+  for (const [id, vertex] of clout.vertexes) {
+    for (const [, name] of scriptSecretsOf(vertex)) if (!wanted.has(name)) wanted.set(name, id);
+  }
+  for (const [name, owner] of activitySecretsIn(clout)) {
+    if (!wanted.has(name)) wanted.set(name, owner);
   }
   for (const { settings: { login, certificate } = {}, ports } of sitesIn(clout)) {
     for (const name of [login, certificate]) {

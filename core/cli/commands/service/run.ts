@@ -1,4 +1,11 @@
-import { fail, formatServiceRef, message, type ServiceRef, suggest } from "../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  message,
+  type ServiceRef,
+  suggest,
+  visibleLine,
+} from "../../../base/mod.ts";
 import type { RunView } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { InputFlags, WatchFlags } from "../../parser/flags.ts";
@@ -87,9 +94,12 @@ export async function showRuns(
     );
     return;
   }
-  if (!flags.watch && flags.output !== "table" && flags.output !== "wide") {
+  if (!flags.watch) {
     const run = await withAgent(env, flags, (client) => client.call("runOf", { path: at }));
-    return await showRun(env, flags, run);
+    if (flags.output !== "table" && flags.output !== "wide") return await showRun(env, flags, run);
+    await printRows(env, flags.output, run.tasks, taskListing(env));
+    const logs = formatLogs(run);
+    return env.stdout.write(logs === "" ? "" : `\n${logs}`);
   }
   const fetch = (client: Parameters<Parameters<typeof withAgent>[2]>[0]) =>
     client.call("runOf", { path: at }).then(({ tasks }) => tasks);
@@ -153,7 +163,9 @@ function taskListing(env: CliEnvironment): Listing<RunView["tasks"][number]> {
 /** Prints a run's result and outputs. Returns the exit code. */
 async function reportRun(env: CliEnvironment, flags: RunFlags, run: RunView): Promise<number> {
   const { id, name, state, ref, problem } = run;
-  if (flags.output !== "table" && flags.output !== "wide") await showRun(env, flags, run);
+  const isForReading = flags.output === "table" || flags.output === "wide";
+  if (isForReading) env.stderr.write(formatLogs(run));
+  if (!isForReading) await showRun(env, flags, run);
   else if (state === "running") {
     env.stdout.write(`The run continues in the agents. ${followHint(env, ref, id)}\n`);
   } else if (state === "done") {
@@ -186,6 +198,13 @@ function followRun(env: CliEnvironment, flags: RunFlags, { id, ref }: RunView): 
       fix: continues,
     }),
   });
+}
+
+/** Formats the output of a run's scripts, with the instance before each line. */
+function formatLogs({ tasks }: RunView): string {
+  return tasks.flatMap(({ instance, log }) =>
+    log?.split("\n").map((line) => `${instance} | ${visibleLine(line)}\n`) ?? []
+  ).join("");
 }
 
 function formatDoneCount({ tasks }: RunView): string {

@@ -330,6 +330,7 @@ const logs = command<LogFlags, [string, string?]>({
   details: [
     "Each line starts with its time and instance. With one INSTANCE, and an output that is not a",
     "terminal, lines are printed unchanged, for use by other programs; --times adds times.",
+    "The output of an instance's scripts has the name INSTANCE.scripts.",
   ].join(" "),
   load: async () => (await import("./logs.ts")).showLogs,
   parameters: {

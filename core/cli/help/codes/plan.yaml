@@ -58,7 +58,7 @@ PLAN_PATH_SHARED:
 
 PLAN_SECRET_KEPT:
   cause: >-
-    A manual rollback keeps the current secrets, because a database may already have the new password. A purge keeps the secrets while data of the service stays.
+    A manual rollback keeps the current secrets, because a database may already have the new password. A purge keeps the secrets while data of the service stays, and the secrets that its teardown scripts read.
   fix: >-
     Add `--restore-secrets` to the rollback. To delete kept data and its secrets, run `khutulun data purge SERVICE --volumes --confirm`.
 

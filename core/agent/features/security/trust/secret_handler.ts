@@ -70,6 +70,7 @@ export class SecretHandler {
           ...(only && { only }),
           at,
           by,
+          ...(isSame && before && { unchangedSince: before.unchangedSince ?? before.at }),
           ...(service !== undefined && { service }),
           ...(readers && Object.keys(readers).length > 0 && { readers }),
         };

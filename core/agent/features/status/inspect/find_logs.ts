@@ -1,25 +1,44 @@
-import type { JsonObject, ServiceRef } from "../../../../base/mod.ts";
+import { type JsonObject, ProblemError, type ServiceRef } from "../../../../base/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import {
   type AttachCommand,
   logName,
   type LogOptions,
   type LogPosition,
-  type LogPositions,
 } from "../../../runtime/members/attach.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import { findJob } from "../../tasks/jobs/job_handler.ts";
 import { findRunSpan } from "../../tasks/jobs/run_span.ts";
 import { findLocalCommands } from "./attach_commands.ts";
-import { findRemoteCommands, hasLocalWorkload, resumePosition } from "./remote_commands.ts";
+import { findRemoteCommands, hasLocalWorkload } from "./remote_commands.ts";
+import { logLinesDefault, readUntil } from "./log_requests.ts";
+import { findScriptLogs, isScriptLogName } from "./script_log_commands.ts";
 import { withByteOffset } from "./log_files.ts";
 import { replicasNamed } from "../../../services/state/named_instances.ts";
 import { loadRedactor } from "../../../services/state/redaction.ts";
 
-const logLinesDefault = 100;
+/** The problems of a request for which no program has a log. */
+const noProgramCodes = ["AGENT_NOT_SUPPORTED", "AGENT_INSTANCE_UNKNOWN"];
 
 /** Returns the commands that print the logs of one instance, of a node's replicas, or of a whole service. */
 export async function findLogs(
+  context: EngineContext,
+  ref: ServiceRef,
+  name: string | undefined,
+  options: LogOptions,
+): Promise<AttachCommand[]> {
+  if (options.own || options.run !== undefined) {
+    return await findProgramLogs(context, ref, name, options);
+  }
+  const state = await requireService(context.store, ref);
+  const scripts = await findScriptLogs(context, ref, name, options);
+  if (scripts.length > 0 && name !== undefined && isScriptLogName(state, name)) return scripts;
+  const programs = await findProgramLogs(context, ref, name, options).catch(ifNoLog(scripts));
+  return [...scripts, ...programs];
+}
+
+/** Like `findLogs`, without the output of scripts. */
+export async function findProgramLogs(
   context: EngineContext,
   ref: ServiceRef,
   name: string | undefined,
@@ -33,7 +52,7 @@ export async function findLogs(
   if (replicas.length > 0) {
     const live = replicas.filter(({ host }) => context.membership.liveness(host) !== "dead");
     const each = (live.length > 0 ? live : replicas).map(({ id }) =>
-      findLogs(context, ref, id, { ...options, here, own: own ?? true })
+      findProgramLogs(context, ref, id, { ...options, here, own: own ?? true })
     );
     return (await Promise.all(each)).flat();
   }
@@ -61,7 +80,7 @@ export async function findLogs(
     instance,
     "logs",
     after ? (id) => ({ ...request, ...sinceOptions(positionOf(id), request) }) : request,
-  );
+  ).catch(ifNoLog(remote));
   // A deploy prints this output without being asked, often into the log of a CI job.
   const redactor = own && isJobRun &&
     await loadRedactor(context, await requireService(context.store, ref));
@@ -76,10 +95,13 @@ export async function findLogs(
   ];
 }
 
-/** Returns the position at which to resume a log, or `undefined` if the log has not been read before. */
-function readUntil(after: LogPositions, name: string): LogPosition | undefined {
-  const position = resumePosition(after, name);
-  return "atUs" in position && position.atUs <= 0 ? undefined : position;
+/** Returns a handler that ignores the absence of a program's log, if there are other logs to show. */
+function ifNoLog(others: readonly AttachCommand[]): (error: unknown) => AttachCommand[] {
+  return (error) => {
+    const hasNoLog = error instanceof ProblemError && noProgramCodes.includes(error.problem.code);
+    if (hasNoLog && others.length > 0) return [];
+    throw error;
+  };
 }
 
 /** Returns plugin options that request all lines after a position. Log files resume by byte offset instead. */

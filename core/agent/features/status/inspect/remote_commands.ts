@@ -12,12 +12,14 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import {
   type AttachCommand,
   logName,
+  type LogOptions,
   type LogPosition,
   type LogPositions,
   type RemoteAttachRequest,
 } from "../../../runtime/members/attach.ts";
 import type { PeerAddress } from "../../../runtime/members/membership.ts";
 import type { Peers } from "../../../runtime/members/peers.ts";
+import { scriptPlugin } from "../../../services/items/edge_items.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 
 /**
@@ -34,30 +36,39 @@ export async function findRemoteCommands(
     instance === undefined
       ? each.want === "running" && isWorkload(state, each)
       : each.want !== "absent" && each.id === instance
-  );
+  ).filter((each) => !("logs" in show) || !hasOnlyScripts(each));
   const commands: AttachCommand[] = [];
   for (const { id, host } of wanted) {
     if (host === context.host) continue;
     // For a whole service, skip dead hosts: their logs are unreachable, and their instances are rescheduled.
     if (instance === undefined && context.membership.liveness(host) === "dead") continue;
-    const peer = { host: await addressOf(context, ref, id, host), ref, instance: id };
-    const command = { instance: id, argv: [], env: {} };
     if (!("logs" in show)) {
-      commands.push({ ...command, elsewhere: { ...peer, show } });
-      continue;
-    }
-    const name = logName(id, host);
-    const { after, ...logs } = show.logs;
-    const known = after && resumePosition(after, name);
-    const positions = after && { ...after, of: new Map(known && [[name, known]]) };
-    commands.push({
-      ...command,
-      elsewhere: { ...peer, show: { logs: { ...logs, ...(positions && { after: positions }) } } },
-      lines: "placed",
-      log: { name, ...(known && { after: known }) },
-    });
+      const peer = { host: await addressOf(context, ref, id, host), ref, instance: id };
+      commands.push({ instance: id, argv: [], env: {}, elsewhere: { ...peer, show } });
+    } else commands.push(await remoteLogCommand(context, ref, { id, host }, show.logs));
   }
   return commands;
+}
+
+/** Returns the command that reads a log through the agent of another host. */
+export async function remoteLogCommand(
+  context: EngineContext,
+  ref: ServiceRef,
+  { id, host }: Pick<Instance, "id" | "host">,
+  { after, ...logs }: LogOptions,
+): Promise<AttachCommand> {
+  const peer = { host: await addressOf(context, ref, id, host), ref, instance: id };
+  const name = logName(id, host);
+  const known = after && resumePosition(after, name);
+  const positions = after && { ...after, of: new Map(known && [[name, known]]) };
+  return {
+    instance: id,
+    argv: [],
+    env: {},
+    elsewhere: { ...peer, show: { logs: { ...logs, ...(positions && { after: positions }) } } },
+    lines: "placed",
+    log: { name, ...(known && { after: known }) },
+  };
 }
 
 /** Whether an instance of the service runs a workload on this host. */
@@ -89,6 +100,11 @@ export function attachAnywhere(
 function isWorkload({ graph }: ServiceState, { vertex }: Instance): boolean {
   const found = graph?.spec.clout.vertexes.get(vertex);
   return found !== undefined && followsOf(found) === undefined;
+}
+
+/** Whether an instance has no program, so that its only log is the log of its scripts. */
+export function hasOnlyScripts({ plugin }: Instance): boolean {
+  return plugin === scriptPlugin;
 }
 
 async function addressOf(

@@ -13,7 +13,7 @@ import type { AttachCommand, LogOptions } from "../../../runtime/members/attach.
 import { readFronts } from "../../../services/sites/fronts.ts";
 import { isSameService, readSiteHolders } from "../../../services/sites/site_claims.ts";
 import { requireService } from "../../../services/state/service_state.ts";
-import { findLogs } from "./find_logs.ts";
+import { findProgramLogs } from "./find_logs.ts";
 
 /** `ref` is the site's service or a front. `name` selects an instance of the front. */
 export async function findSiteLogs(
@@ -40,7 +40,9 @@ export async function findSiteLogs(
     siteFeaturesOf(service.graph?.spec.clout.vertexes.get(vertex)).includes("access_log")
   );
   const found = await Promise.all(
-    fronts.map(({ instance, service }) => findLogs(context, service.ref, instance.id, options)),
+    fronts.map(({ instance, service }) =>
+      findProgramLogs(context, service.ref, instance.id, options)
+    ),
   );
   const match = `--identifier=site:${owner.namespace}/${owner.service}/${site}`;
   const commands = found.flat().flatMap((each) => {

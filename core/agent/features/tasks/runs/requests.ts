@@ -34,6 +34,8 @@ const runTask = z.strictObject({
   tookMs: z.number().optional(),
   why: z.string().optional(),
   outputs: jsonObject.optional(),
+  /** The end of the script's standard output and error. */
+  log: z.string().optional(),
 }).meta({ id: "RunTask" });
 
 export const runView = z.strictObject({

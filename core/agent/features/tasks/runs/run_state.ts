@@ -92,7 +92,7 @@ export class RunState {
     const why = isForgotten
       ? `host "${nameOf(host)}" was skipped with --forget`
       : result?.problem?.why ?? result?.problem?.what ?? result?.why;
-    const { at, tookMs, outputs } = result ?? {};
+    const { at, tookMs, outputs, log } = result ?? {};
     return {
       id: task.id,
       instance: task.instance,
@@ -103,6 +103,7 @@ export class RunState {
       ...(tookMs !== undefined && { tookMs }),
       ...(why !== undefined && { why }),
       ...(outputs && { outputs }),
+      ...(log !== undefined && { log }),
     };
   }
 

@@ -31,7 +31,7 @@ export function scriptSteps(
   item: string,
   name: string,
   folder: string,
-  { files, inputs }: Pick<ItemOperation, "files" | "inputs">,
+  { files, env }: Pick<ItemOperation, "files"> & { readonly env: Readonly<Record<string, string>> },
   timeoutMs: number = scriptMsMax,
 ): Step[] {
   const step = (key: string, why: string, effect: Step["do"]): Step => ({
@@ -50,7 +50,7 @@ export function scriptSteps(
       })
     ),
     step("exec", `run "${name}" of ${item}`, {
-      exec: { argv: [run, `./files/${files[0].fileName}`], env: variablesOf(inputs) },
+      exec: { argv: [run, `./files/${files[0].fileName}`], env },
     }),
   ];
 }
@@ -61,7 +61,7 @@ export function scriptName([_wrapper, script]: readonly string[]): string[] {
 }
 
 /** Converts inputs to environment variables. Values other than strings are encoded as JSON. */
-function variablesOf(inputs: JsonObject): Record<string, string> {
+export function variablesOf(inputs: JsonObject): Record<string, string> {
   return Object.fromEntries(Object.entries(inputs).map(([name, value]) => [name, textOf(value)]));
 }
 

@@ -9,11 +9,13 @@ import {
   toProblem,
 } from "../../../../base/mod.ts";
 import { jsonToValue, type Vertex } from "../../../../clout/mod.ts";
-import type { Instance, RunTask, Step } from "../../../../plan/mod.ts";
+import { type Instance, operationSide, type RunTask, type Step } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
+import type { CommandResult } from "../../../../ports/mod.ts";
 import type { InstanceRunStateSpec, TaskResult } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { runStep } from "../../../engine/execute/effects.ts";
+import { outputLines } from "../../../engine/execute/script_commands.ts";
 import { refuseConfinedRun } from "../../../services/confinement/confined_items.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
@@ -21,13 +23,14 @@ import { ItemValues } from "../../../services/items/item_values.ts";
 import { readRunState, runStateOf, withRunOutputs } from "../../../services/items/run_outputs.ts";
 import { endsAsInputs } from "../../../services/state/edge_scripts.ts";
 import { loadRedactor } from "../../../services/state/redaction.ts";
+import { secretVersionInput } from "../../../services/state/script_secrets.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";
 import { taskHostResolver } from "./task_hosts.ts";
 import type { PersistedRunState } from "./persisted_run_state.ts";
 import { scriptOf } from "./step_builder.ts";
 import type { RunState } from "./run_state.ts";
-import { doneFile, readOutputs, scriptName, scriptSteps } from "./script_steps.ts";
+import { doneFile, readOutputs, scriptName, scriptSteps, variablesOf } from "./script_steps.ts";
 
 type Outcome = Omit<TaskResult, "at" | "tookMs">;
 
@@ -41,6 +44,9 @@ export type Prepared =
 
 /** Only outputs with such names become environment variables of later scripts. */
 const variableName = /^[A-Za-z_]\w*$/;
+
+/** The size limit of the output in a task's result, which is in shared storage. `service logs` shows more. */
+const logCharactersMax = 4_096;
 
 /** Executes single tasks of runs on this host. */
 export class TaskRunner {
@@ -85,7 +91,7 @@ export class TaskRunner {
       const redactor = await loadRedactor(this.#context, state);
       const prepared = task.does === "check"
         ? { outcome: check(known, instance, task) }
-        : this.#prepareCall(run, task, { known, instance, snapshot, redactor });
+        : this.#prepareCall(run, task, { known, instance, snapshot });
       return "outcome" in prepared ? { outcome: redactor.view(prepared.outcome) } : prepared;
     } catch (error) {
       if (error instanceof ProblemError && error.problem.code.startsWith("STATE_")) throw error;
@@ -106,11 +112,10 @@ export class TaskRunner {
   #prepareCall(
     run: RunState,
     task: RunTask,
-    { known, instance, snapshot, redactor }: {
+    { known, instance, snapshot }: {
       readonly known: ItemValues;
       readonly instance: Instance;
       readonly snapshot: ServiceSnapshot;
-      readonly redactor: Redactor;
     },
   ): Exclude<Prepared, "moved"> {
     const vertex = snapshot.clout.vertexes.get(instance.vertex);
@@ -135,43 +140,60 @@ export class TaskRunner {
     const operation = operations![task.name];
     const given = known.attributes(instance).outputs as JsonObject | undefined;
     const earlier = Object.entries(given ?? {}).filter(([name]) => variableName.test(name));
-    const inputs = { ...Object.fromEntries(earlier), ...operation.inputs };
+    const { ref } = run;
+    const { [secretVersionInput]: _, ...inputs } = operation.inputs;
+    const env = variablesOf({
+      ...Object.fromEntries(earlier),
+      KHUTULUN_NAMESPACE: ref.namespace,
+      KHUTULUN_SERVICE: ref.service,
+      ...inputs,
+    });
     const folder = this.#folderOfTask(run, task);
-    const steps = scriptSteps(
-      task.link ?? task.instance,
-      task.name,
-      folder,
-      {
-        files: operation.files,
-        inputs,
-      },
-      parseDurationMs(String(vertex?.metadata.get("khutulun.run_time_limit")).replaceAll(" ", "")),
-    );
+    const item = task.link ?? task.instance;
+    const isAtTarget = link !== undefined &&
+      operationSide(...scriptOf(link.edge, task.name)!) === "target";
+    const script = {
+      item,
+      instance: isAtTarget ? link.target.id : task.instance,
+      label: task.name,
+      env,
+    };
+    const timeLimit = String(vertex?.metadata.get("khutulun.run_time_limit")).replaceAll(" ", "");
     return {
       begin: async (signal) => {
+        const { files, redactors, scripts } = this.#context;
+        let log = "";
         try {
-          const outputs = await this.#runScript(steps, folder, redactor, signal);
-          if (Object.keys(outputs).length === 0) return { state: "done" };
+          const call = { files: operation.files, env: await scripts.environmentOf(ref, script) };
+          const redactor = redactors.of(ref);
+          const steps = scriptSteps(item, task.name, folder, call, parseDurationMs(timeLimit));
+          await this.#runSteps(steps, redactor, signal, async (result) => {
+            log = endOf(outputLines(await scripts.keepOutput(ref, script, result)));
+          });
+          const outputs = readOutputs(await files.readText(`${folder}/${doneFile}`));
+          const done = { state: "done", ...(log !== "" && { log }) } as const;
+          if (Object.keys(outputs).length === 0) return done;
           if (link === undefined) await this.#persistOutputs(run, instance, outputs, given ?? {});
-          return { state: "done", outputs: redactor.json(outputs) };
+          return { ...done, outputs: redactor.json(outputs) };
         } catch (error) {
-          return failed(error, task);
+          return { ...failed(error, task), ...(log !== "" && { log }) };
         }
       },
     };
   }
 
-  /** Runs a script, and returns its outputs. */
-  async #runScript(
+  /** Runs the steps of a script. `onResult` receives the result of its command, also after a failure. */
+  async #runSteps(
     steps: readonly Step[],
-    folder: string,
     redactor: Redactor,
     signal: AbortSignal,
-  ): Promise<Record<string, string>> {
+    onResult: (result: CommandResult) => Promise<void>,
+  ): Promise<void> {
     const { files, options, processes, stateFiles } = this.#context;
     const ports = { files, processes, host: options.hostName, artifacts: stateFiles, redactor };
-    for (const step of steps) await runStep(step, { ...ports, shownCommand: scriptName }, signal);
-    return readOutputs(await files.readText(`${folder}/${doneFile}`));
+    for (const step of steps) {
+      await runStep(step, { ...ports, shownCommand: scriptName, onResult }, signal);
+    }
   }
 
   /** Persists a script's outputs, which become attributes of the instance. */
@@ -252,6 +274,11 @@ function withInputs(
   const interfaceName = name.slice(0, name.lastIndexOf("."));
   const alone = { ...of, operations: new Map([[operation!, called]]) };
   return { interfaces: new Map([[interfaceName, alone]]) };
+}
+
+function endOf(lines: readonly string[]): string {
+  const text = lines.join("\n");
+  return text.length > logCharactersMax ? `…${text.slice(-logCharactersMax)}` : text;
 }
 
 function failed(error: unknown, { name }: RunTask): Outcome {
