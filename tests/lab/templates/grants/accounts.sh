@@ -1,0 +1,2 @@
+#!/bin/sh
+ls /mnt/lab/accounts

@@ -1,0 +1,5 @@
+#!/bin/sh
+set -eu
+[ -n "$PASSWORD" ]
+rm -f "/mnt/lab/accounts/${SOURCE%-*}"
+echo revoked
