@@ -31,5 +31,6 @@ export async function withEarlySteps(
     if (keys.has(key)) { for (const need of needs) keys.add(need); }
   }
   const early = steps.filter(({ key }) => keys.has(key) && !planned.has(key));
-  return { ...plan, steps: [...early, ...plan.steps] };
+  // An early step may need a planned step, such as the installation of a package, and can wait only for earlier steps.
+  return { ...plan, steps: [...plan.steps, ...early] };
 }
