@@ -112,15 +112,16 @@ export class Artifacts {
    *
    * @param image Steps that fetch the container's image. A rendered file may be validated in a container, so it waits
    * for them.
+   * @param build Steps that provide the process's folder. If they fail, the old version must still have its files.
    */
-  write(image: string[]): string[] {
+  write(image: string[], build: string[]): string[] {
     const keys: string[] = [];
     for (let i = 0; i < this.differing.length; i++) {
       const artifact = this.item.artifacts.at(this.differing[i]);
       const path = this.pathOf(artifact);
       const key = `write ${path}`;
       new Step(key, this.item.id, `copy "${artifact.at("fileName").asText()}" for ${this.item.id}`)
-        .needingAll(isRendered(artifact) ? image : [])
+        .needingAll(isRendered(artifact) ? image : []).needingAll(build)
         .owning(`directory:${this.directory}`).owning(`file:${path}`)
         .copy(path, modeOf(artifact), artifact.at("path").asText(), artifact.at("digest").asText());
       (this.reloadable.includes(this.differing[i]) ? this.reloadKeys : keys).push(key);
@@ -140,6 +141,7 @@ export class Artifacts {
     }
     for (let i = 0; i < this.leftover.length; i++) {
       new Step(`remove ${this.leftover[i]}`, this.item.id, `remove "${this.leftover[i]}"`)
+        .needingAll(build)
         .remove(this.leftover[i]);
     }
     return keys;

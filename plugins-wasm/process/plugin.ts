@@ -41,7 +41,7 @@ import {
 import { reloadableFiles, reloadSignal } from "./reload";
 import { packageType, replacedUnit, setReplaced } from "./replaced";
 import { sandboxOf } from "./sandbox";
-import { scriptResources, Scripts } from "./scripts";
+import { scriptResources, Scripts, stopSteps } from "./scripts";
 import { Enclosure } from "./enclosure";
 
 /** The relationship to a port that the program listens on. */
@@ -85,7 +85,7 @@ class Process extends Plugin {
     for (let i = 0; i < artifacts.length; i++) artifacts[i].checkObsolete();
     const scripts = new Scripts(request);
     const builds = provideReleases(request);
-    scripts.callScript("reconcile", true);
+    scripts.callScript("reconcile", true, builds);
     const given: Json[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
@@ -94,14 +94,16 @@ class Process extends Plugin {
       program.check(request.host);
       if (item.want == "running" && unit === null) program.checkEntry();
       const definition = describeProgram(item, program, request.host, unit);
-      const needs = unit === null ? builds.textsOr(item.id, []) : unit.textsOr("needs", []);
-      const image = unit === null ? needs : unit.textsOr("image", []);
+      const build = builds.textsOr(item.id, []);
+      const needs = unit === null ? build : unit.textsOr("needs", []);
+      const image = unit === null ? [] as string[] : unit.textsOr("image", []);
       const content = scripts.addContent(item, artifacts[i].content());
       if (packageFilesOf(item).length > 0) content.setText("packages", packageFilesOf(item));
+      if (build.length > 0) definition.set("builds", Json.texts(build));
       definition.set("content", content)
         .set(
           "needs",
-          Json.texts(artifacts[i].write(image).concat(scripts.stepsOf(item)).concat(needs)),
+          Json.texts(artifacts[i].write(image, build).concat(scripts.stepsOf(item)).concat(needs)),
         )
         .set(
           "reload",
@@ -115,7 +117,7 @@ class Process extends Plugin {
       artifacts[i].removeObsolete(stepsIn(answerFor(request.items[i], found)));
     }
     removeUnusedReleases(request, answersFor(request, found));
-    scripts.callScript("reconcile", false, found);
+    scripts.callScript("reconcile", false, stopSteps(found));
     return answersOf(request, artifacts, response, scripts);
   }
 
@@ -149,7 +151,7 @@ class Process extends Plugin {
       given.push(Json.object().setText("id", item.id).set("properties", unitOnly(request, item)));
     }
     const removed = callPlugin("systemd", "remove", given).at("items").asList();
-    new Scripts(request).callScript("remove", false, removed);
+    new Scripts(request).callScript("remove", false, stopSteps(removed));
     removeUnusedReleases(request, answersFor(request, removed));
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {

@@ -7,21 +7,15 @@ export class Scripts {
   constructor(private readonly request: Request) {}
 
   /**
-   * Calls the script plugin for the items that have scripts and whose desired state matches `isRunning`. `stopped`
-   * holds the systemd plugin's answers, whose stop steps must run before the scripts.
+   * Calls the script plugin for the items that have scripts and whose desired state matches `isRunning`. `after`
+   * has the keys of the steps that must run before the scripts, by item id.
    */
-  callScript(verb: string, isRunning: bool, stopped: Json[] = []): void {
+  callScript(verb: string, isRunning: bool, after: Json = Json.object()): void {
     const given: Json[] = [];
-    const after = Json.object();
     for (let i = 0; i < this.request.items.length; i++) {
       const item = this.request.items[i];
       if ((item.want == "running") != isRunning || !hasScripts(item, this.request.host)) continue;
       given.push(Json.object().setText("id", item.id));
-      for (let n = 0; n < stopped.length; n++) {
-        if (stopped[n].at("id").asText() != item.id) continue;
-        const data = stopped[n].objectOr("data");
-        after.set(item.id, Json.texts(data.textsOr("stopped", data.textsOr("steps", []))));
-      }
     }
     if (given.length == 0) return;
     const options = Json.object().set("beside", Json.boolean(true)).set("after", after);
@@ -54,6 +48,17 @@ export class Scripts {
   private dataOf(item: Item): Json {
     return this.answers.has(item.id) ? this.answers.get(item.id).objectOr("data") : Json.object();
   }
+}
+
+/** Returns the keys of the stop steps in the systemd plugin's answers, by item id. */
+export function stopSteps(answers: Json[]): Json {
+  const steps = Json.object();
+  for (let i = 0; i < answers.length; i++) {
+    const data = answers[i].objectOr("data");
+    const keys = data.textsOr("stopped", data.textsOr("steps", []));
+    steps.set(answers[i].at("id").asText(), Json.texts(keys));
+  }
+  return steps;
 }
 
 /** Returns the resources that an item owns for its scripts. */

@@ -3,7 +3,7 @@
  * and reruns only if its files or inputs change. `start` also reruns after a boot.
  *
  * Other plugins can call it to run the scripts of their programs. They set `options.beside`, and pass each item's stop
- * steps in `options.after`. The answer's `data` then has `steps`, which must run before the start, and `content`, whose
+ * or build steps in `options.after`. The answer's `data` then has `steps`, which must run before the start, and `content`, whose
  * change needs a restart.
  */
 import {
@@ -41,7 +41,8 @@ class Script extends Plugin {
     for (let i = 0; i < all.length; i++) {
       const isRunning = request.items[i].want == "running";
       const due = all[i].due();
-      const before = isRunning ? all[i].prepare() : stepsBefore(request, request.items[i]);
+      const given = stepsBefore(request, request.items[i]);
+      const before = isRunning ? all[i].prepare().concat(given) : given;
       // Exclude "modify" from the returned steps, so that it does not restart the program.
       const first = due.filter((each) => each != "modify");
       const steps = all[i].run(first, before, isRunning ? "start" : "stop");
@@ -82,7 +83,7 @@ function observeAll(request: Request): Lifecycle[] {
   return all;
 }
 
-/** Returns the steps that stop an item's program, if the calling plugin passed any. */
+/** Returns the steps that stop an item's program or build its folder, if the calling plugin passed any. */
 function stepsBefore(request: Request, item: Item): string[] {
   return request.options.objectOr("after").textsOr(item.id, []);
 }

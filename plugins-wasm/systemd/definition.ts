@@ -12,7 +12,7 @@ const defaultStopMs: i64 = 90_000;
  *      literalValues?, workingDirectory?, user?, group?, restart, restartMs, stopMs, bindsLowPorts?, afterStop?, sandbox?,
  *      inlineCommand?, podmanVariables?,
  *      fenced?, unwell?, startLimit?, startLimitMs?, memoryMax?, cpusMax?, slice?, replaces?, replacedUnit?,
- *      content: {name: digest}, needs: [step key], after: [unit], boundTo?: [unit],
+ *      content: {name: digest}, needs: [step key], builds?: [step key], after: [unit], boundTo?: [unit],
  *      reload?: {signal, files, needs: [step key]}, job?: see `Job`}
  *
  * Instead of `description`, `command` and the related fields, a caller may supply the unit's text. See `UnitLocation`.
@@ -63,6 +63,8 @@ export class Definition {
   readonly content: Json;
   /** Keys of the steps that must run before the start. */
   readonly needs: string[];
+  /** The keys in `needs` that provide the program's folder. Until they succeed, the unit of the old version stays unchanged. */
+  readonly builds: string[];
   /** The signal that makes the program reload its files. Empty if the program cannot reload. */
   readonly reloadSignal: string;
   /** The joined digests of the reloadable files. Empty if there are none. */
@@ -123,6 +125,7 @@ export class Definition {
     this.stopMs = isProgram ? json.at("stopMs").asInteger() : defaultStopMs;
     this.content = json.objectOr("content");
     this.needs = json.textsOr("needs", []);
+    this.builds = json.textsOr("builds", []);
     const reload = json.objectOr("reload");
     this.reloadSignal = reload.textOr("signal", "");
     this.reloadFiles = reload.textOr("files", "");

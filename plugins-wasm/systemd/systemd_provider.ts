@@ -567,8 +567,10 @@ export class SystemdProvider extends Provider {
       const why = isOver
         ? `reset ${item.id} so that it can run again`
         : `stop ${item.id}, which is becoming a job`;
-      this.step(item, `stop ${unit}`, why).within(stopTimeoutMs)
-        .exec(this.systemctl(["stop", unit]));
+      const stop = this.step(item, `stop ${unit}`, why).within(stopTimeoutMs);
+      // Without the gate, the step would count as a part of the build, which runs while the item waits for a dependency.
+      if (definition.builds.length > 0) stop.gated("start").needingAll(definition.builds);
+      stop.exec(this.systemctl(["stop", unit]));
       before.push(`stop ${unit}`);
     }
     before = this.install(item, written, text, new Difference(known != text, false), before)
@@ -756,9 +758,9 @@ export class SystemdProvider extends Provider {
     const state = this.stateOf(item);
     const keys: string[] = [];
     const isOutdated = file.needsRestart && (hasStarted(state) || state.isLive);
-    // Write a supplied unit only after its image is fetched, so that the host can still start the old version during a
-    // slow pull.
-    const needs = definition.text.length > 0 ? after.concat(definition.needs) : after;
+    // Write a unit only after its image is fetched or its folder is built, so that the host can still start the old version
+    // meanwhile.
+    const needs = after.concat(definition.text.length > 0 ? definition.needs : definition.builds);
     const variables = this.variableFiles.get(item.id);
     for (let i = 0; i < variables.length && !definition.isInline; i++) {
       if (!variables[i].needsWrite) continue;
@@ -961,6 +963,7 @@ export class SystemdProvider extends Provider {
  * as a pull.
  */
 function reloadOf(definition: Definition): string {
+  if (definition.builds.length > 0) return `${reload} after ${definition.builds[0]}`;
   const last = definition.needs.length > 0 ? definition.needs[definition.needs.length - 1] : "";
   const isLong = definition.text.length > 0 && last.length > 0 && !last.startsWith("write ");
   // The pins of a node's replicas differ only after their last hyphen, and are added together.
