@@ -40,7 +40,7 @@ import {
 } from "./releases";
 import { reloadableFiles, reloadSignal } from "./reload";
 import { packageType, replacedUnit, setReplaced } from "./replaced";
-import { sandboxOf } from "./sandbox";
+import { needsHome, sandboxOf } from "./sandbox";
 import { scriptResources, Scripts, stopSteps } from "./scripts";
 import { Enclosure } from "./enclosure";
 
@@ -70,7 +70,8 @@ class Process extends Plugin {
       replacedUnit(item, request.host);
       const answer = addPlacement(new Answer(item.id), item, request.host);
       const commands = unpackersOf(item);
-      if (item.operations.keys().length > 0) commands.push("flock");
+      if (sourceFolderOf(item) != "") commands.push("tar");
+      if (item.operations.keys().length > 0 || sourceFolderOf(item) != "") commands.push("flock");
       const first = program.prefix.concat(program.enclosure.isHost ? program.command : []);
       if (first.length > 0 && !first[0].includes("/")) commands.push(first[0]);
       // Do not require the commands if the item depends on a package, which may install them.
@@ -342,6 +343,7 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
   }
   const sandbox = sandboxOf(item, host);
   if (sandbox !== null) definition.set("sandbox", sandbox);
+  if (needsHome(item, program, host)) program.environment.setText("HOME", "/tmp");
   if (!program.enclosure.isHost && host.systemd != "none") {
     const hidden = new InsideVariables(item, host).describe(definition).concat(program.command);
     definition.set("inlineCommand", Json.texts(command))

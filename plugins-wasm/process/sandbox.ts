@@ -1,5 +1,7 @@
 import { Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { runAsOf } from "../_shared/run_as";
+import { releaseOf } from "../_shared/source_folder";
+import { Program } from "./program";
 
 const directory = "org.khutulun:1.0::Directory";
 
@@ -27,4 +29,11 @@ export function sandboxOf(item: Item, host: Host): Json | null {
   }
   return Json.object().set("isolates", Json.boolean(runAs != "agent")).setText("hidden", host.data)
     .set("writable", Json.texts(writable.sort())).set("readable", Json.texts(readOnly.sort()));
+}
+
+/** Whether a built program gets its private `/tmp` as `HOME`. A service's user has no home, but npm and gunicorn write there. */
+export function needsHome(item: Item, program: Program, host: Host): bool {
+  return releaseOf(item) != "" && runAsOf(item) == "service" && host.systemd == "system" &&
+    item.properties.booleanOr("sandbox", true) && !program.settings.has("PrivateTmp") &&
+    !program.environment.has("HOME");
 }
