@@ -74,7 +74,8 @@ export class SecretFiles {
   }
 
   async #provideTo(item: Item): Promise<void> {
-    const wanted = [...new Set([...secretNamesOf(item), ...sourceSecretsOf(item)])];
+    const ofProgram = secretNamesOf(item);
+    const wanted = [...new Set([...ofProgram, ...sourceSecretsOf(item)])];
     const { open, runtime } = this.#options;
     if (wanted.length === 0) return;
     const reader = secretReaderOf(item);
@@ -90,7 +91,9 @@ export class SecretFiles {
       const value = await open({ namespace: item.namespace, name });
       values.set(name, value);
       await this.#keepReplaced(item.name, { name, value, uid });
-      await this.#files.put(`${directory}/${name}`, value, { uid, owner, mode: reader.mode });
+      // A build gets copies of its secrets, so its program needs no access.
+      const access = { uid, mode: reader.mode, ...(ofProgram.includes(name) && { owner }) };
+      await this.#files.put(`${directory}/${name}`, value, access);
     }
     const { files, redactors } = this.#options;
     const ref = { namespace: item.namespace, service: item.service };
