@@ -47,7 +47,11 @@ class SourceFolder extends Plugin {
       if (isThere[i]) claim(item, builds);
       else keys.push(this.provide(item, request.host, builds));
       keys = keys.concat(admitReaders(item, builds, keys));
-      answers.push(new Answer(item.id).data(Json.object().set("steps", Json.texts(keys))));
+      answers.push(
+        new Answer(item.id).phase(isThere[i] ? "ready" : "pending").data(
+          Json.object().set("steps", Json.texts(keys)),
+        ),
+      );
     }
     return answers;
   }
@@ -71,8 +75,8 @@ class SourceFolder extends Plugin {
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      removeUnused(item, builds, request.options.at("after").textsOr(item.id, []));
-      answers.push(new Answer(item.id));
+      removeUnused(item, builds, request.options.objectOr("after").textsOr(item.id, []));
+      answers.push(new Answer(item.id).phase("absent").owned([]));
     }
     return answers;
   }

@@ -38,6 +38,19 @@ const items: Record<string, Partial<Item>> = {
       },
     },
   },
+  "source-folder": {
+    types: type("Process"),
+    artifacts: {
+      code: {
+        types: ["org.khutulun:1.1::SourceFolder"],
+        path: "/var/lib/khutulun/data/khutulun.folders/1",
+        hostPath: "/var/lib/khutulun/data/builds.default.shop/releases/release-1",
+        fileName: "app",
+        digest,
+        properties: { build: "make" },
+      },
+    },
+  },
   systemd: {
     properties: {
       description: "",
