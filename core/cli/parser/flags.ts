@@ -184,7 +184,9 @@ export const platformFlag = {
 export const imageFlags = {
   withImages: switchFlag("Send each container's image from the local podman or Docker"),
   platform: platformFlag,
-  rebuild: switchFlag("Build the images again, on newer base images if there are any"),
+  rebuild: switchFlag(
+    "Build the images and source folders again, with newer base images and dependencies",
+  ),
 } as const;
 
 export const verboseFlag = switchFlag(
