@@ -86,7 +86,7 @@ class Process extends Plugin {
     for (let i = 0; i < artifacts.length; i++) artifacts[i].checkObsolete();
     const scripts = new Scripts(request);
     const builds = provideReleases(request);
-    scripts.callScript("reconcile", true, builds);
+    scripts.callScript("reconcile", true, builds.beforeChange);
     const given: Json[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
@@ -95,8 +95,10 @@ class Process extends Plugin {
       program.check(request.host);
       if (item.want == "running" && unit === null) program.checkEntry();
       const definition = describeProgram(item, program, request.host, unit);
-      const build = builds.textsOr(item.id, []);
-      const needs = unit === null ? build : unit.textsOr("needs", []);
+      const build = builds.beforeChange.textsOr(item.id, []);
+      const needs = unit === null
+        ? builds.beforeStart.textsOr(item.id, [])
+        : unit.textsOr("needs", []);
       const image = unit === null ? [] as string[] : unit.textsOr("image", []);
       const content = scripts.addContent(item, artifacts[i].content());
       if (packageFilesOf(item).length > 0) content.setText("packages", packageFilesOf(item));

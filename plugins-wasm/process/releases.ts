@@ -11,18 +11,29 @@ import { buildResources, releaseOf, releasePrefix } from "../_shared/source_fold
 
 const plugin = "source-folder";
 
-/** Appends the steps that build or load the folders of the running items. Returns their keys by item id. */
-export function provideReleases(request: Request): Json {
+/** The keys of the steps that provide the folders of items, by item id. */
+export class ReleaseSteps {
+  /** The steps after which the program must start again. */
+  readonly beforeStart: Json = Json.object();
+  /** All steps. Nothing of an item's old version may change before they have succeeded. */
+  readonly beforeChange: Json = Json.object();
+}
+
+/** Appends the steps that build or load the folders of the running items. */
+export function provideReleases(request: Request): ReleaseSteps {
   const given: Json[] = [];
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
     if (item.want == "running" && releaseOf(item) != "") given.push(referenceTo(item));
   }
-  const steps = Json.object();
+  const steps = new ReleaseSteps();
   if (given.length == 0) return steps;
   const found = callPlugin(plugin, "reconcile", given).at("items").asList();
   for (let i = 0; i < found.length; i++) {
-    steps.set(found[i].at("id").asText(), found[i].at("data").at("steps"));
+    const id = found[i].at("id").asText();
+    const keys = found[i].at("data").at("steps").asTexts();
+    steps.beforeStart.set(id, Json.texts(keys));
+    steps.beforeChange.set(id, Json.texts(keys.concat(found[i].at("data").at("claims").asTexts())));
   }
   return steps;
 }

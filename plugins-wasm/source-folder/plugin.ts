@@ -1,7 +1,8 @@
 /**
  * The source-folder plugin provides the built folder, or release, of a process with a SourceFolder. Only the process plugin calls it.
  *
- * - `reconcile` builds the release, or loads it if the property `image_store` offers it. `data.steps` must run before the start.
+ * - `reconcile` builds the release, or loads it if the property `image_store` offers it. `data.steps` must run before the start,
+ *   and `data.claims` before the item's unit names the release.
  * - `remove` removes the releases that an item no longer uses, after the item's steps in `options.after`.
  * - `observe` returns the release for commands in `data.folder`. With `options.exportImageTo`, it describes the export instead.
  */
@@ -41,15 +42,18 @@ class SourceFolder extends Plugin {
     const isThere: bool[] = [];
     for (let i = 0; i < items.length; i++) isThere.push(readRelease(releaseOf(items[i])) !== null);
     const answers: Answer[] = [];
+    const provided: string[] = [];
     for (let i = 0; i < items.length; i++) {
       const item = items[i];
-      let keys: string[] = [];
-      if (isThere[i]) claim(item, builds);
-      else keys.push(this.provide(item, request.host, builds));
+      let keys = isThere[i] ? [] as string[] : [this.provide(item, request.host, builds)];
+      // Only the first item of a shared step owns the step's resources.
+      const isFirst = !isThere[i] && !provided.includes(keys[0]);
+      if (isFirst) provided.push(keys[0]);
+      const claims = isFirst ? [] as string[] : claim(item, builds, keys);
       keys = keys.concat(admitReaders(item, builds, keys));
       answers.push(
         new Answer(item.id).phase(isThere[i] ? "ready" : "pending").data(
-          Json.object().set("steps", Json.texts(keys)),
+          Json.object().set("steps", Json.texts(keys)).set("claims", Json.texts(claims)),
         ),
       );
     }
@@ -112,16 +116,15 @@ class SourceFolder extends Plugin {
   }
 }
 
-/** Records that an item uses a release that another item has built, so that the release outlives that item. */
-function claim(item: Item, builds: Builds): void {
+/** Records that an item uses a release that another item has built, so that the release outlives that item. Returns the keys of the new steps. */
+function claim(item: Item, builds: Builds, needs: string[]): string[] {
   const release = releaseOf(item);
-  if (item.owns(releasePrefix + release)) return;
-  new Step(`use ${release} for ${item.id}`, item.id, `use the built folder for ${item.id}`)
-    .owning(releasePrefix + release).owning(builds.resource).exec([
-      "test",
-      "-e",
-      `${release}.done`,
-    ]);
+  if (item.owns(releasePrefix + release)) return [];
+  const key = `use ${release} for ${item.id}`;
+  new Step(key, item.id, `use the built folder for ${item.id}`).needingAll(needs)
+    .owning(releasePrefix + release).owning(builds.resource)
+    .exec(["test", "-e", `${release}.done`]);
+  return [key];
 }
 
 /** Only the service's user can read the releases, unless a process runs as another account. Returns the keys of the new steps. */

@@ -63,7 +63,7 @@ export class Definition {
   readonly content: Json;
   /** Keys of the steps that must run before the start. */
   readonly needs: string[];
-  /** The keys in `needs` that provide the program's folder. Until they succeed, the unit of the old version stays unchanged. */
+  /** Keys of the steps that provide the program's folder. Until they succeed, the unit of the old version stays unchanged. */
   readonly builds: string[];
   /** The signal that makes the program reload its files. Empty if the program cannot reload. */
   readonly reloadSignal: string;

@@ -963,7 +963,9 @@ export class SystemdProvider extends Provider {
  * as a pull.
  */
 function reloadOf(definition: Definition): string {
-  if (definition.builds.length > 0) return `${reload} after ${definition.builds[0]}`;
+  // A build or a load comes first, and is also in `needs`.
+  const build = definition.builds.length > 0 ? definition.builds[0] : "";
+  if (definition.needs.includes(build)) return `${reload} after ${build}`;
   const last = definition.needs.length > 0 ? definition.needs[definition.needs.length - 1] : "";
   const isLong = definition.text.length > 0 && last.length > 0 && !last.startsWith("write ");
   // The pins of a node's replicas differ only after their last hyphen, and are added together.

@@ -7,6 +7,7 @@ import {
   releaseLast,
   type Replaced,
   replaceLast,
+  takeOverFirst,
   tearDownFirst,
 } from "./removal_order.ts";
 import type { HostPlan, Wait } from "../service/service_plan.ts";
@@ -77,6 +78,7 @@ function sortSteps(
   merged = withExtraNeeds(merged, releaseLast(merged, needsOf, released));
   merged = withExtraNeeds(merged, replaceLast(merged, needsOf, shared, replaced));
   merged = withExtraNeeds(merged, handOverLast(merged, needsOf, shared, handovers));
+  merged = withExtraNeeds(merged, takeOverFirst(merged, needsOf));
   const byKey = new Map(merged.map((step) => [step.key, step]));
   const stepOf = (key: string): Step => byKey.get(key)!;
   const { order, cycle } = topologicalOrder([...byKey.keys()], (key) => needsOf(stepOf(key)));

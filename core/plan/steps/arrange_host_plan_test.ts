@@ -244,3 +244,16 @@ Deno.test("arrangeHostPlan() records all items that request the removal of the s
   const { problems } = arrangeHostPlan({ ...parts, steps: [one, other] });
   assert.deepEqual(problems.map(({ code }) => code), ["PLAN_STEP_CONFLICT"]);
 });
+
+Deno.test("a sole removal follows the step with which another item takes over the resource", () => {
+  const folder = "directory:/srv/release";
+  const steps: Step[] = [
+    { ...step("old-0: remove folder"), sole: folder },
+    { ...step("new-0: use folder"), owns: [folder] },
+  ];
+  const plan = arrangeHostPlan({ host: "a", ref, steps, waits: [], later: [], problems: [] });
+  assert.deepEqual(plan.steps.map(({ key, needs }) => [key, needs]), [
+    ["use folder", []],
+    ["remove folder", ["use folder"]],
+  ]);
+});

@@ -118,6 +118,26 @@ export function handOverLast(
   return runAfter(steps, needsOf, starts, ({ item, key }) => serving.has(item) && !shared.has(key));
 }
 
+/**
+ * Returns extra dependencies, by step key, so that a `sole` step follows the steps with which other items take over its resource.
+ * Otherwise it would remove a resource that these items have found in place.
+ */
+export function takeOverFirst(
+  steps: readonly Step[],
+  needsOf: (step: Step) => readonly string[],
+): ReadonlyMap<string, readonly string[]> {
+  const removed = new Set(steps.map(({ sole }) => sole));
+  const takers = steps.filter(({ gate, owns }) => !gate && owns.some((each) => removed.has(each)));
+  if (takers.length === 0) return new Map();
+  const needed = withNeeds(takers, new Map(steps.map((step) => [step.key, step])), needsOf);
+  return new Map(steps.flatMap((step) => {
+    const { key, item, sole } = step;
+    if (sole === undefined || needed.has(step)) return [];
+    const first = takers.filter((each) => each.item !== item && each.owns.includes(sole));
+    return first.length > 0 ? [[key, first.map((each) => each.key)] as const] : [];
+  }));
+}
+
 /** Returns the given steps together with their transitive dependencies. */
 function withNeeds(
   steps: readonly Step[],
