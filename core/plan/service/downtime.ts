@@ -33,10 +33,11 @@ export function markDowntime(input: MarkDowntimeInput): readonly InstanceChange[
   const nodeOf = ({ vertex }: Instance) => clout.vertexes.get(vertex)?.name ?? "";
   const removed = new Set(changes.flatMap(({ change, id }) => change === "remove" ? id : []));
   const moved = new Set(changes.flatMap(({ change, id }) => change === "move" ? id : []));
-  // A network or a directory is no replica of a program.
+  // A network or a directory is no replica of a program, and a job serves nobody.
   const staying = serving.filter(({ id, vertex }) => {
     const node = clout.vertexes.get(vertex);
-    return !removed.has(id) && node !== undefined && followsOf(node) === undefined;
+    return !removed.has(id) && node !== undefined && followsOf(node) === undefined &&
+      !scheduleOf(node);
   });
   for (const [node, replicas] of Map.groupBy(staying, nodeOf)) {
     const rule = rules.get(node);

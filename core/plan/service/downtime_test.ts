@@ -19,7 +19,12 @@ function away(
     handsOver?: string;
   } = {},
 ): Record<string, string> {
-  const clout = graph({ web: {}, data: { type: "Directory" } });
+  const clout = graph({
+    web: {},
+    data: { type: "Directory" },
+    migrate: { properties: { schedule: "once" } },
+    report: { properties: { schedule: "daily" } },
+  });
   const instances = serving.split(" ").map((id) => {
     const name = id.split("-")[0];
     return { id, vertex: [...clout.vertexes.values()].find((each) => each.name === name)!.id };
@@ -85,4 +90,8 @@ Deno.test("markDowntime() does not count the replicas that the change removes", 
 
 Deno.test("markDowntime() does not count a network or a directory as a replica", () => {
   assert.deepEqual(away("data-0", "data-0 update"), {});
+});
+
+Deno.test("markDowntime() does not mark a job, which serves nobody", () => {
+  assert.deepEqual(away("migrate-0 report-0", "migrate-0 update, report-0 move"), {});
 });
