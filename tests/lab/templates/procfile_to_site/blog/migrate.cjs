@@ -1,0 +1,2 @@
+// Stands for a migration, which needs the dependencies too.
+console.log("migrated with", require("express").name);
