@@ -60,6 +60,15 @@ export const rows: readonly Benchmark[] = [
   }),
   // 600 ms are 1 % of a core.
   release("idle CPU per minute", "idle CPU per minute, without child processes", { atMost: 600 }),
+  medianOf("procfile_speed", "process, until the change is served", {
+    rounds: 7,
+    floor: "container, until the change is served",
+    target: { ratioAtMost: 1 },
+  }),
+  medianOf("procfile_speed", "process, until the deploy ends", {
+    rounds: 7,
+    floor: "container, until the deploy ends",
+  }),
   medianOf("path_cost", "CPU per minute with 50 applications", {
     rounds: 1,
     floor: "CPU per minute, with the last release",
