@@ -23,7 +23,11 @@ service_template:
     slow:
       copy: web
       properties:
-        command: [sh, -c, "until [ -e /dev/shm/finish ]; do sleep 0.2; done; cat version"]
+        command: [
+          sh,
+          -c,
+          "until [ -e /dev/shm/finish ]; do sleep 0.2; done; cat version > /dev/shm/seen",
+        ]
         schedule: by-hand
   policies:
     - health: { type: HealthCheck, targets: [web], properties: { command: [dependency] } }

@@ -11,7 +11,10 @@ relationship_types:
           add_source:
             implementation: { primary: { type: Script, file: grant.sh } }
             inputs:
-              DIR: { type: string, value: { $get_attribute: [SELF, TARGET, RELATIONSHIP, directory, 0, TARGET, path] } }
+              DIR: {
+                type: string,
+                value: { $get_attribute: [SELF, TARGET, RELATIONSHIP, directory, 0, TARGET, path] },
+              }
               PASSWORD: { type: string, value: { $secret: db-password } }
 service_template:
   node_templates:
@@ -25,7 +28,14 @@ service_template:
       type: Process
       properties:
         auto_environment: true
-        command: [mariadbd, --no-defaults, --skip-name-resolve, "--datadir={{DBDATA_DIR}}", "--socket={{DBDATA_DIR}}/sock", "--port={{PORT}}"]
+        command: [
+          mariadbd,
+          --no-defaults,
+          --skip-name-resolve,
+          "--datadir={{DBDATA_DIR}}",
+          "--socket={{DBDATA_DIR}}/sock",
+          "--port={{PORT}}",
+        ]
       interfaces:
         standard:
           operations:
@@ -69,7 +79,11 @@ service_template:
     worker:
       copy: web
       properties: { command: [python, manage.py, worker] }
-      requirements: [{ connection: { node: db, relationship: Sql } }, { connection: cache }, { dependency: migrate }]
+      requirements: [
+        { connection: { node: db, relationship: Sql } },
+        { connection: cache },
+        { dependency: migrate },
+      ]
     report:
       copy: web
       properties: { command: [python, manage.py, report], schedule: "*:0/2" }
@@ -82,10 +96,18 @@ service_template:
         reload_signal: HUP
       artifacts:
         config: { type: RenderedFile, file: nginx.conf.j2 }
-      requirements: [{ package: nginx }, { port: public }, { connection: { node: web, relationship: Connections } }]
+      requirements: [
+        { package: nginx },
+        { port: public },
+        { connection: { node: web, relationship: Connections } },
+      ]
   policies:
     - replicas: { type: Redundancy, targets: [web], properties: { min: 1, max: 2 } }
     - front: { type: Placement, targets: [proxy], properties: { hosts: [h1] } }
-    - web-health: { type: HealthCheck, targets: [web], properties: { path: /health, interval: 3 s, start: 20 s } }
+    - web-health: {
+        type: HealthCheck,
+        targets: [web],
+        properties: { path: /health, interval: 3 s, start: 20 s },
+      }
     - tcp-health: { type: HealthCheck, targets: [db, cache] }
     - nightly: { type: Backup, targets: [dbdata], properties: { to: /mnt/lab/backup } }
