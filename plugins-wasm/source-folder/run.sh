@@ -8,7 +8,7 @@
 #   run remove
 #
 # A folder in releases/ is complete if it has the marker FOLDER.done, and then never changes. The builder's files are untrusted, so
-# they are copied only after seal(), and only with programs that follow no links.
+# they are copied only after seal_result(), and only with programs that follow no links.
 set -eu
 umask 022
 top=${0%/*}
@@ -20,7 +20,7 @@ cache_kib_max=2097152
 secret_length_min=8
 
 fail() {
-  echo "Error: $*"
+  printf 'Error: %s\n' "$*"
   exit 1
 }
 
@@ -76,8 +76,20 @@ begin() {
 }
 
 seal() {
-  if is_root; then chown -hR 0:0 "$1"; fi
   chmod -R a+rX,a-w,a-s "$1"
+}
+
+# Takes a folder away from the builder. Another process of that user may still hold one of its directories open, and could replace a
+# file with a link for chmod to follow. So the builder runs chmod, and find checks each directory before it reads the entries.
+seal_result() {
+  if ! is_root; then
+    seal "$1"
+    return
+  fi
+  (cd "$releases" && setpriv "--reuid=$builder" "--regid=$group" --clear-groups chmod -R a+rX,a-w,a-s "${1##*/}")
+  chown -hR 0:0 "$1"
+  found=$(find "$1" \( ! -uid 0 -o ! -type l -perm /6222 \) -print -quit)
+  [ -z "$found" ] || fail "Another process has changed \"$found\" after the command"
 }
 
 # complete_folder FOLDER TEXT
@@ -134,7 +146,8 @@ write_private_files() (
   printf %s "$1" >directory
   printf %s "$2" >script
   {
-    export -p | grep -iE '^export (path|(https?|all|no)_proxy)='
+    # A line of these values could look like a variable.
+    (unset BUILD_COMMAND BUILD_INPUTS BUILD_INSTALL BUILD_VARIABLES && export -p) | grep -iE '^export (path|(https?|all|no)_proxy)='
     # shellcheck disable=SC2016 # The builder's shell expands the variables.
     printf '%s\n' 'umask 022' 'cd "$(cat "${0%/*}/directory")" || exit' 'export HOME="${PWD%/*/*}/cache" LANG=C.UTF-8' \
       'set -- /bin/sh -ec "$(cat "${0%/*}/script")"' "$BUILD_VARIABLES" '"$@" </dev/null' \
@@ -181,11 +194,11 @@ run_command() {
   if [ -d "$cache" ] && [ "$(du --summarize "$cache" | cut -f 1)" -gt $cache_kib_max ]; then discard "$cache"; fi
   [ -d "$cache" ] || mkdir -m 700 "$cache"
   chown "$builder:$group" "$cache"
-  chown -hR "$builder:$group" "$target"
   chmod -R u+w "$target"
+  chown -hR "$builder:$group" "$target"
   if [ "$BUILD_MANAGER" = none ]; then run_in_session; else run_in_unit "$@"; fi
   stop_command
-  seal "$target"
+  seal_result "$target"
   check_result
 }
 
@@ -237,7 +250,7 @@ build_release() {
   shift
   begin
   if [ -n "$BUILD_INSTALL" ]; then
-    echo "STEP 1: install: $BUILD_INSTALL"
+    printf 'STEP 1: install: %s\n' "$BUILD_INSTALL"
     provide_dependencies "$@"
   fi
   # A command may change any file, so it gets no hard links.
@@ -246,7 +259,7 @@ build_release() {
   tar --create --file "$work/source.tar" --directory "$source" .
   unpack "$work/source.tar" "$release"
   if [ -n "$BUILD_COMMAND" ]; then
-    echo "STEP $((${#dependencies} > 0 ? 2 : 1)): build: $BUILD_COMMAND"
+    printf 'STEP %s: build: %s\n' $((${#dependencies} > 0 ? 2 : 1)) "$BUILD_COMMAND"
     run_command "$release" "$BUILD_COMMAND" "$@"
   else
     seal "$release"

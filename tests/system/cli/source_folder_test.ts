@@ -39,7 +39,8 @@ function test(name, work) {
 test("a build never runs as root, leaves no process, and cannot keep a setuid bit", async ({ agent, exec, mustDeploy }) => {
   await mustDeploy({
     install: "id -u > installer; cp /bin/true tool; chmod 6777 tool",
-    build: "id -u > builder; grep NoNewPrivs /proc/self/status > status; sleep 987 &",
+    build:
+      "id -u > builder; grep NoNewPrivs /proc/self/status > status; sleep 987 &\nexport PATH=/opt",
   });
   deepEqual(
     (await exec("cat installer builder; cut -f 2 status; stat -c '%u %a' . tool")).split("\n"),
