@@ -131,6 +131,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     files: [
       "core/agent/features/status/inspect/find_logs.ts",
       "core/agent/engine/reconcile/item_logs.ts",
+      "core/agent/services/state/script_logs.ts",
       "core/api/server/log_lines.ts",
       "core/api/server/log_texts.ts",
       "core/api/server/read_logs.ts",
