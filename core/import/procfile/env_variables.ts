@@ -90,7 +90,7 @@ export async function secretsInEnvFiles(
   service: string,
   isUsed: (secret: string) => boolean,
 ): Promise<ReadonlyMap<string, string>> {
-  const { variables, warnings } = await readEnvFiles(files, paths);
+  const { variables, warnings } = await readEnvFiles(files, paths, { mentionsIgnoring: false });
   const found = new Map<string, string>();
   const unusedLines = new Set<string>();
   for (const [variable, secret] of secretNamesOf(service, variables)) {
@@ -103,7 +103,7 @@ export async function secretsInEnvFiles(
   fail("IMPORT_FILE", {
     what: `Cannot read the secrets in "${warning.at.file}"`,
     where: { subject: placeOf(warning.at) },
-    why: warning.what.replace(/, so it is ignored$/, ""),
+    why: warning.what,
     fix: warning.fix,
   });
 }

@@ -1,4 +1,4 @@
-import { fail, joinPath, parentOf } from "../../base/mod.ts";
+import { fail, joinPath, message, parentOf, suggest } from "../../base/mod.ts";
 import { readEnvFiles } from "../compose/mod.ts";
 import {
   Draft,
@@ -95,7 +95,7 @@ function withoutConsole(draft: Draft, all: readonly ProcessType[]): readonly Pro
     place: ["node_templates"],
     key: "console",
     what: '"console" is left out, because it is interactive',
-    fix: "Run its command with khutulun service exec",
+    fix: message("Run its command with ", suggest("service exec")),
   });
   return all.filter((each) => each !== found);
 }

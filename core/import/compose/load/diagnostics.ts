@@ -37,7 +37,8 @@ export class Diagnostics {
   #includes = 0;
   #ignoresErrors = false;
 
-  constructor(readonly allowMissing: boolean) {}
+  /** @param mentionsIgnoring Whether a warning states that its value is ignored. */
+  constructor(readonly allowMissing: boolean, readonly mentionsIgnoring = true) {}
 
   get warnings(): readonly LoadWarning[] {
     return [...this.#warnings.values()];
@@ -54,7 +55,7 @@ export class Diagnostics {
     if (!this.allowMissing) {
       stop(key === "missing-file" ? "IMPORT_FILE" : "IMPORT_COMPOSE", finding);
     }
-    const suffix = key === "ignored-value" ? ", so it is ignored" : "";
+    const suffix = key === "ignored-value" && this.mentionsIgnoring ? ", so it is ignored" : "";
     this.warn(key, { ...finding, what: finding.what + suffix });
   }
 

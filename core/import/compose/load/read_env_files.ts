@@ -24,9 +24,10 @@ const unknownReference = {
 export async function readEnvFiles(
   files: ImportFiles,
   paths: readonly string[],
+  { mentionsIgnoring = true }: { readonly mentionsIgnoring?: boolean } = {},
 ): Promise<EnvFiles> {
   const assignments: Assignments = new Map();
-  const diagnostics = new Diagnostics(true);
+  const diagnostics = new Diagnostics(true, mentionsIgnoring);
   for (const path of paths) {
     const source = new SourceText(path, await readText(files, path, { allowEmpty: true }));
     parseEnvFile(source, { lookup: () => undefined, assignments, diagnostics });
