@@ -20,8 +20,15 @@ export type FakeCommand = (
   command: Command,
 ) => FakeResult;
 
-/** The result of a simulated command. The command finishes immediately unless `lasts` is set. */
-export type FakeResult = Partial<CommandResult> & { readonly lasts?: FakeWork };
+/** The result of a simulated command. The command finishes immediately unless `lasts` or `script` is set. */
+export type FakeResult = Partial<CommandResult> & {
+  readonly lasts?: FakeWork;
+  /** Runs a command whose result is not known at its start. `signal` aborts the command. */
+  readonly script?: (
+    signal: AbortSignal | undefined,
+    onLine: (line: string) => void,
+  ) => Promise<Partial<CommandResult>>;
+};
 
 /** The duration, output and effects of a long-running command. */
 export interface FakeWork {
@@ -78,7 +85,10 @@ export class FakeProcesses implements Processes {
     signal?: AbortSignal,
     onLine?: (line: string) => void,
   ): CommandResult | Promise<CommandResult> {
-    const { lasts, ...result } = this.#result(command);
+    const { lasts, script, ...result } = this.#result(command);
+    if (script) {
+      return script(signal, (line) => onLine?.(line)).then((end) => ({ ...result, ...end }));
+    }
     if (lasts) return this.#work(command, lasts, result, signal, onLine);
     const started = this.#machine.systemd?.whenStarted(command.argv);
     return started ? started.then(() => result) : result;

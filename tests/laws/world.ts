@@ -38,6 +38,31 @@ export interface Observation {
   }[];
 }
 
+/** A record of a source folder's command, or of a witness. */
+export interface BuildEvent {
+  /**
+   * `install` and `build`: that command has started. `built`: either command has succeeded. `stop`: a witness has stopped.
+   * `incomplete`: a program has started or run without its whole folder.
+   */
+  readonly kind: "install" | "build" | "built" | "stop" | "incomplete";
+  /** The id of the source folder, the role of the witness, or the unit that could not start. */
+  readonly role: string;
+  readonly host: string;
+  readonly atMs: number;
+  /** The user of a command. */
+  readonly uid?: number;
+  readonly why?: string;
+}
+
+/** The name for shared storage in place of a host. */
+export const sharedStorage = "shared storage";
+
+/** A folder with a release or with dependencies on a host, or a release in shared storage. It may be incomplete. */
+export interface BuiltFolder {
+  readonly host: string;
+  readonly name: string;
+}
+
 /** A unit, container, network, rule, mount or file of the generated service. */
 export interface Resource {
   readonly host: string;
@@ -100,6 +125,9 @@ export interface World {
   /** Returns the `programs` of an observation, which takes less time. */
   witnesses(): Promise<readonly WitnessRecord[]>;
   resources(): Promise<readonly Resource[]>;
+  /** Returns the events since the start of the case. */
+  buildEvents(): Promise<readonly BuildEvent[]>;
+  builtFolders(): Promise<readonly BuiltFolder[]>;
   /** Requests a site through a front. Returns the answer, or an error that starts with `!`. */
   request(site: string): Promise<string>;
   /** Requests each `NAME` or `NAME/PATH` from the first host with a front. Returns `undefined` if no host has a front. */

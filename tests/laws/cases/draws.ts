@@ -31,6 +31,7 @@ const companions: Readonly<Record<string, readonly string[]>> = {
 /** The probability of the properties that make most laws apply. */
 const frequencies: Readonly<Record<string, number>> = {
   ...{ sites: 0.4, open_to: 0.3, elastic: 0.4, secret_values: 0.25, mode: 0.5 },
+  ...{ install: 0.7, build: 0.7 },
   ...{
     site_features: 0.01,
     serves_sites: 0.02,
@@ -61,7 +62,7 @@ export class Draws {
         type,
         nodeValues[type],
         id,
-        isProgram ? 0.04 : 0.12,
+        isProgram ? 0.04 : type === "SourceFolder" ? 0.3 : 0.12,
         type === "Certificate" ? ["names"] : [],
       );
     return {

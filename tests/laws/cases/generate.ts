@@ -111,7 +111,10 @@ function generateService(proposals: Proposals): Nodes {
 function generateEdit(proposals: Proposals, nodes: Nodes): Edit | undefined {
   const { random, format } = proposals.draws;
   for (let round = 0; round < editKinds.length; round++) {
-    const kind = random.pick([...editKinds, "rename", "property", "package", "network"] as const);
+    const frequent = ["rename", "property", "package", "network"] as const;
+    const kind = idsOf(nodes, "SourceFolder").length > 0 && random.chance(0.35)
+      ? "source"
+      : random.pick([...editKinds, ...frequent]);
     const propose = proposals.editor(nodes, kind);
     for (let attempt = 0; attempt < proposalsMax; attempt++) {
       const edit = { edit: kind, changes: propose() };

@@ -5,10 +5,13 @@ export type Properties = Readonly<Record<string, Json>>;
 
 export const programTypes = ["Process", "Container"] as const;
 export const workloadTypes = [...programTypes, "Pod", "Unit"] as const;
-/** Nodes that exist only while another node uses them. */
+/**
+ * Nodes that exist only while another node uses them. A `SourceFolder` is an artifact in the template, but a node here, so that
+ * processes can share it.
+ */
 export const resourceTypes = [
   ...["Port", "Directory", "Package", "Network"],
-  ...["Certificate", "Elsewhere", "Account"],
+  ...["Certificate", "Elsewhere", "Account", "SourceFolder"],
 ] as const;
 export const nodeTypes = [...workloadTypes, "Software", ...resourceTypes] as const;
 export type NodeType = typeof nodeTypes[number];
@@ -52,9 +55,9 @@ export interface Node {
   readonly policies: Readonly<Record<string, Policy>>;
   /** The number of renames so far. */
   readonly renames?: number;
-  /** The version of the program, of the package file, or of the scripts' input. Defaults to 0. */
+  /** The version of the program, of the package file, of the source code, or of the scripts' input. Defaults to 0. */
   readonly version?: number;
-  /** The version of the node's files and scripts. Defaults to 0. */
+  /** The version of the node's files and scripts, or of a source folder's lock file. Defaults to 0. */
   readonly revision?: number;
   /** The operations that have scripts, as a key of `nodeScripts`. */
   readonly scripts?: string;
@@ -66,7 +69,7 @@ export interface Node {
   readonly isBuilt?: boolean;
   /** The program listens only after a delay. */
   readonly isSlow?: boolean;
-  /** The program exits with an error at once. */
+  /** The program exits with an error at once, or the last command of the source folder fails. */
   readonly isBroken?: boolean;
 }
 
@@ -83,7 +86,7 @@ export interface Packaging {
 
 export const editKinds = [
   ...["add", "remove", "rename", "property", "file", "package"],
-  ...["port", "mount", "network", "policy", "count"],
+  ...["port", "mount", "network", "policy", "count", "source", "folder"],
 ] as const;
 export type EditKind = typeof editKinds[number];
 
@@ -98,7 +101,7 @@ export interface Edit {
   readonly changes: readonly Change[];
   /** Roll the edit back after it has succeeded. */
   readonly isRolledBack?: boolean;
-  /** The id of a program that the edit also breaks, so that the edit fails. */
+  /** The id of a program or a source folder that the edit also breaks, so that the edit fails. */
   readonly breaks?: string;
 }
 

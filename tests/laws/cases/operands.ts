@@ -24,7 +24,9 @@ function isWritten(nodes: Nodes, directory: string): boolean {
     .some((user) => !isJob(nodes[user]) && !nodes[user].links[directory].properties.read_only);
 }
 
-/** Whether a deploy fails if the node's program exits with an error. */
+/** Whether a deploy fails if the node's program, or a command of the source folder, exits with an error. */
 export function mayBreak(nodes: Nodes, id: string): boolean {
-  return isProgram(nodes[id]) && (nodes[id].properties.schedule ?? "once") === "once";
+  const { type, properties } = nodes[id];
+  if (type === "SourceFolder") return "install" in properties || "build" in properties;
+  return isProgram(nodes[id]) && (properties.schedule ?? "once") === "once";
 }

@@ -19,7 +19,8 @@ import { nodeValues, policyValues } from "./values.ts";
 /** The types of the nodes that can use each resource. */
 const userTypes: Readonly<Partial<Record<NodeType, readonly NodeType[]>>> = {
   Port: ["Process", "Container", "Pod"],
-  Package: ["Process", "Software"],
+  Package: ["Process", "Software", "SourceFolder"],
+  SourceFolder: ["Process"],
   Network: ["Container", "Pod"],
 };
 
@@ -45,7 +46,7 @@ export class Proposals {
     this.#next = Math.max(this.#next, ...Object.keys(nodes).map((id) => Number(id.slice(1)) + 1));
   }
 
-  /** Adds a node. A resource gets a user, a pod gets a container, and a container may join a network. */
+  /** Adds a node. A resource gets a user, a pod gets a container, a container may join a network, and a process may share a folder. */
   addNode(
     nodes: Nodes,
     type: NodeType,
@@ -58,7 +59,10 @@ export class Proposals {
     const added = set([id], this.draws.node(type, id));
     const next = withChanges(nodes, [added]);
     if (isOneOf(resourceTypes, type)) {
-      return user === undefined ? [] : [added, ...this.#use(next, user, id)];
+      if (user === undefined) return [];
+      const others = idsOf(nodes, "Process")
+        .filter((each) => type === "SourceFolder" && each !== user && random.chance(0.5));
+      return [added, ...[user, ...others].flatMap((each) => this.#use(next, each, id))];
     }
     if (type === "Pod") {
       const [member] = this.addNode(next, "Container");
@@ -67,6 +71,10 @@ export class Proposals {
         member,
         ...this.#link(withChanges(next, [member]), member.path[0], id, "Inside"),
       ];
+    }
+    const folder = this.#pick(idsOf(nodes, "SourceFolder"));
+    if (folder && type === "Process" && random.chance(0.6)) {
+      return [added, ...this.#use(next, id, folder)];
     }
     const network = this.#pick(idsOf(nodes, "Network"));
     const joins = network && type === "Container" && (format === "compose" || random.chance(0.7));
@@ -158,14 +166,22 @@ export class Proposals {
       network: () => this.#editResource(nodes, "Network"),
       policy: () => this.setPolicy(nodes, policy),
       count: () => this.setPolicy(nodes, "Redundancy"),
+      source: () => {
+        const folders = idsOf(nodes, "SourceFolder");
+        const part = random.pick(["version", "version", "revision", "properties"] as const);
+        return part === "properties" ? this.setProperty(nodes, folders) : increment(part, folders);
+      },
+      folder: () => this.#editResource(nodes, "SourceFolder"),
     };
-    return draws.format === "compose" && kind === "package" ? () => [] : editors[kind];
+    return draws.format === "compose" && /package|source|folder/.test(kind)
+      ? () => []
+      : editors[kind];
   }
 
   nodeType(): NodeType {
     const weights: Readonly<Record<NodeType, number>> = {
       ...{ Process: 8, Container: 6, Software: 4, Pod: 2, Unit: 1, Port: 7, Directory: 7 },
-      ...{ Package: 5, Network: 6, Certificate: 2, Elsewhere: 2, Account: 2 },
+      ...{ Package: 5, Network: 6, Certificate: 2, Elsewhere: 2, Account: 2, SourceFolder: 9 },
     };
     const types = Object.entries(weights).filter(([type]) => this.draws.has(type));
     return this.draws.random.pick(
@@ -190,7 +206,9 @@ export class Proposals {
     const id = this.#pick(idsOf(nodes, type));
     const choice = random.next();
     if (id === undefined || choice < 0.15) {
-      return random.chance(0.1) || id ? this.addNode(nodes, type) : [];
+      return random.chance(type === "SourceFolder" ? 0.5 : 0.1) || id
+        ? this.addNode(nodes, type)
+        : [];
     }
     const user = random.pick(sourcesOf(nodes, id));
     if (choice < 0.4) return [{ path: [user, "links", id] }];

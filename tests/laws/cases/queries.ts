@@ -27,6 +27,11 @@ export function outermostOf(nodes: Nodes, id: string): string {
   return enclosing === undefined ? id : outermostOf(nodes, enclosing);
 }
 
+/** Returns the id of a process's source folder. */
+export function folderOf(nodes: Nodes, id: string): string | undefined {
+  return targetsOf(nodes, id, "SourceFolder")[0];
+}
+
 export function isProgram({ type }: Node): boolean {
   return isOneOf(programTypes, type);
 }

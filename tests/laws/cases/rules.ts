@@ -16,6 +16,7 @@ import {
 import {
   carriesRequests,
   enclosingOf,
+  folderOf,
   holdsData,
   isJob,
   isProgram,
@@ -75,8 +76,11 @@ function isValidLink(nodes: Nodes, from: string, to: string, link: Link): boolea
       }
       if (Object.keys(link.properties).length > 0) return false;
       if (target.type === "Network") return hasNetwork;
+      if (source.type === "Process" && !isEnclosed && target.type === "SourceFolder") {
+        return folderOf(nodes, from) === to;
+      }
       return target.type === "Package" &&
-        (source.type === "Software" || source.type === "Process" && !isEnclosed);
+        (/^(Software|SourceFolder)$/.test(source.type) || source.type === "Process" && !isEnclosed);
     case "Inside":
       return Object.values(source.links).filter(({ type }) => type === "Inside").length === 1 &&
         (source.type === "Process" && target.type === "Container" && !isJob(target) ||
@@ -156,6 +160,8 @@ function isValidNode(nodes: Nodes, id: string): boolean {
       return !has("across_hosts") || has("subnet") && !has("elastic");
     case "Certificate":
       return has("names") !== has("for_sites");
+    case "SourceFolder":
+      return Object.keys(node.policies).length === 0;
     default:
       return true;
   }

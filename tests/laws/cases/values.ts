@@ -129,6 +129,13 @@ export const nodeValues: Readonly<Record<NodeType, Values>> = {
   },
   Elsewhere: {},
   Account: {},
+  // `project/source_folder.ts` makes a command from the value of `install` or `build`.
+  SourceFolder: {
+    install: ["one", "two"],
+    build: ["one", "two"],
+    environment: [{ LAW_BUILD: "plain" }, { LAW_BUILD: `it's "two" $HOME 5%` }],
+    secrets: [{ LAW_BUILD_FILE: "token-a" }, { LAW_BUILD_FILE: "token-b" }],
+  },
 };
 
 export const relationshipValues: Readonly<Partial<Record<RelationshipType, Values>>> = {

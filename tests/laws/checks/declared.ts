@@ -5,6 +5,7 @@ import type { Nodes } from "../cases/model.ts";
 import {
   carriesRequests,
   enclosingOf,
+  folderOf,
   isJob,
   isProgram,
   listenerOf,
@@ -17,6 +18,7 @@ import { secrets } from "../cases/values.ts";
 import { existingOf, stockRole } from "../project/companions.ts";
 import { fileTextOf, imageOf, packageVersionOf } from "../project/names.ts";
 import { marksOf, markTextOf, operationsOf, relationshipOperationsOf } from "../project/scripts.ts";
+import { releaseFiles } from "../project/source_folder.ts";
 import type { Observation, WitnessRecord } from "../world.ts";
 
 /** A difference between the hosts and the service. `kind` is free of the case's details. */
@@ -128,6 +130,7 @@ export function recordDifferences(nodes: Nodes, record: WitnessRecord): Differen
     );
   };
   const secret = (name: string): string => secrets[name];
+  const folder = folderOf(nodes, id);
   const user = String(properties.user ?? "");
   const wanted = {
     version: String(node.version ?? 0),
@@ -143,6 +146,7 @@ export function recordDifferences(nodes: Nodes, record: WitnessRecord): Differen
       ...mapOf("inline_files"),
       ...mapOf("secret_files", secret),
       ...node.artifact && { artifact: fileTextOf(id, node) },
+      ...folder && releaseFiles(nodes, folder),
       ...node.isBuilt && { built: fileTextOf(id, node) },
       ...node.type === "Container" && { image: `${imageOf(node).split(":")[1]}\n` },
       ...Object.fromEntries([

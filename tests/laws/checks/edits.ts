@@ -48,6 +48,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
     [service.declared, service.current] = [after, after];
     await service.check("history", { keepsData });
   });
+  if (isDeployed) await service.builds.check("history", after, before);
   if (!isDeployed || !edit.isRolledBack) return isDeployed;
   await underLoad(service, service.command("service", "rollback"), before, async () => {
     [service.declared, service.current] = [after, after];
@@ -55,6 +56,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
     [service.declared, service.current] = [declared, before];
     await service.check("history", { keepsData: keepsData && !isConfirmed });
   });
+  await service.builds.check("history");
   return true;
 }
 

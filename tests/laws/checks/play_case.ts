@@ -62,6 +62,7 @@ async function play(service: Service, features: Set<string>): Promise<number | u
     const hasRun = "edit" in step
       ? await playEdit(service, step)
       : await playOperation(service, step);
+    await service.builds.check("operations");
     if (!hasRun) continue;
     stepCount++;
     isEdited ||= "edit" in step;
@@ -83,6 +84,7 @@ async function deployFresh(service: Service, nodes: Nodes): Promise<boolean> {
   if (!await service.isAccepted(args, await service.session.run(args), "declared")) return false;
   [service.declared, service.current] = [nodes, nodes];
   await service.check("declared");
+  await service.builds.check("declared", nodes);
   return true;
 }
 
@@ -101,6 +103,7 @@ async function purge(service: Service): Promise<void> {
     ...adopted.filter(({ role }) => !seen.programs.some((each) => each.role === role))
       .map(({ role }) => ({ kind: "adopted", detail: `the purge has stopped ${role}` })),
   ]);
+  await service.builds.checkPurge();
 }
 
 /** Returns all versions that the case deploys if no edit is refused. */

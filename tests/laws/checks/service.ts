@@ -6,6 +6,7 @@ import { composeFiles } from "../project/compose.ts";
 import { qualifiedNameOf, serviceName } from "../project/names.ts";
 import { toscaFiles } from "../project/tosca.ts";
 import type { Files, Observation } from "../world.ts";
+import { Builds } from "./builds.ts";
 import {
   answerOf,
   type Difference,
@@ -34,6 +35,8 @@ export class Service {
   seen: Observation = { programs: [], jobs: [], marks: [] };
   /** The nodes of the last written template. */
   #written: Nodes = {};
+
+  readonly builds: Builds = new Builds(this);
 
   constructor(readonly session: Session, readonly generated: Case) {}
 

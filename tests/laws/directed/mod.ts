@@ -5,6 +5,7 @@ import type { DirectedCases } from "./notation.ts";
 import { operationCases } from "./operations.ts";
 import { podCases } from "./pods.ts";
 import { requestCases } from "./requests.ts";
+import { sourceFolderCases } from "./source_folders.ts";
 import { spreadingCases } from "./spreading.ts";
 
 export const directedCases: DirectedCases = {
@@ -14,4 +15,5 @@ export const directedCases: DirectedCases = {
   ...spreadingCases,
   ...networkCases,
   ...podCases,
+  ...sourceFolderCases,
 };

@@ -2,6 +2,8 @@
 import { must, run } from "../../lab/command.ts";
 import type { LabHost } from "../../lab/lab_host.ts";
 import type {
+  BuildEvent,
+  BuiltFolder,
   CommandOutput,
   Existing,
   Files,
@@ -102,6 +104,14 @@ export class LabWorld implements World {
 
   async resources(): Promise<readonly Resource[]> {
     return (await this.#onEach<Resource[]>(["resources"])).flat();
+  }
+
+  async buildEvents(): Promise<readonly BuildEvent[]> {
+    return (await this.#onEach<BuildEvent[]>(["events", this.#caseSince])).flat();
+  }
+
+  async builtFolders(): Promise<readonly BuiltFolder[]> {
+    return (await this.#onEach<BuiltFolder[]>(["folders"])).flat();
   }
 
   async request(site: string): Promise<string> {

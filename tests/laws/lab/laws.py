@@ -9,6 +9,8 @@
   laws witnesses                 prints the records of witnesses
   laws lost SINCE                prints the requests that witnesses have lost since a Unix time
   laws resources                 prints what the host has of the service
+  laws events SINCE              prints the starts and ends of builds, the stops of witnesses and the incomplete folders since a Unix time
+  laws folders                   prints the built folders of this host, and on the first host also those in shared storage
   laws request SITE              prints a site's answer
   laws answers ADDRESS...        prints the answers of this host's front to an anonymous and to an admitted client
   laws load STOP_FILE SITE...    requests the sites until the file exists, and prints the lost requests
@@ -35,6 +37,7 @@ LOAD_SECONDS_MAX = 900
 UNIT_FOLDERS = ["/etc/systemd/system", "/etc/containers/systemd"]
 FOLDERS = [
     "/var/lib/khutulun/data",
+    "/run/khutulun",
     "/run/khutulun/*",
     "/run/containers/networks/aardvark-dns",
     "/etc/systemd/system/*.wants",
@@ -120,6 +123,21 @@ def lost(since):
     return [each | {"why": f"{each['why']}, after {after:.1f} s"} for after, each in journal("lost", since)]
 
 
+def events(since):
+    found = [each | {"atMs": after * 1000} for after, each in journal("event", since)]
+    lines = shell('journalctl --quiet --output=short-unix --since="@$1" --grep="status=200/CHDIR" || :', since)
+    for at, unit in re.findall(r"^([\d.]+) .*?: (khutulun\S*\.shop\.\S+): ", lines, re.MULTILINE):
+        why = "systemd cannot enter the working directory"
+        found.append({"kind": "incomplete", "role": unit, "why": why, "atMs": (float(at) - float(since)) * 1000})
+    return [each | {"host": HOST} for each in found]
+
+
+def folders():
+    found = [{"host": HOST, "name": Path(path).name} for path in glob.glob("/var/lib/khutulun/data/builds.*/releases/*/")]
+    stored = glob.glob("/mnt/lab/state/namespaces/*/service/shop/images/*/changes") if HOST == HOSTS[0] else []
+    return found + [{"host": "shared storage", "name": Path(path).parent.name} for path in stored]
+
+
 def resources():
     commands = {
         "loaded": "systemctl list-units --plain --no-legend 'khutulun.*' | cut -d ' ' -f 1",
@@ -134,7 +152,7 @@ def resources():
     found += [{"kind": "file", "name": path} for path in glob.glob("/etc/systemd/system/law-own-*.d")]
     for path in [path for folder in UNIT_FOLDERS for path in Path(folder).glob("*") if path.is_file()]:
         found.append({"kind": "unit", "name": path.name, "text": path.read_text()})
-    return [each | {"host": HOST} for each in found if re.search(r"\.shop\.|srv.law|law-own.*\.d$", each["name"])]
+    return [each | {"host": HOST} for each in found if re.search(r"\.shop(\.|$)|srv.law|law-own.*\.d$", each["name"])]
 
 
 def fetch(address, host, source="", header=""):
@@ -193,7 +211,7 @@ def reset():
     """)
 
 
-commands = [write, pack, existing, overwrite, observe, witnesses, lost, resources, request, answers, load, reset]
+commands = [write, pack, existing, overwrite, observe, witnesses, lost, events, folders, resources, request, answers, load, reset]
 command = {each.__name__: each for each in commands}.get("".join(sys.argv[1:2]))
 if command is None:
     sys.exit(__doc__)

@@ -9,9 +9,10 @@ Flags: slow (listens after a delay), job (records once, and exits), reloads (nee
   write, read  a directory with a token      pem   a certificate file
   peer         a peer's endpoints            url   a variable with a peer's URL
   account      a variable with a password    login a variable with a URL, whose name and password the peer must accept
+  keep         a file of the built folder, which must be there at the start and must not change
   list         a file with peers' endpoints, which is read again at SIGHUP
 
-The record is in an anonymous file, which root can read in /proc whatever the sandbox. Jobs and lost requests go to the journal.
+The record is in an anonymous file, which root can read in /proc whatever the sandbox. Jobs, lost requests and events go to the journal.
 """
 
 import json
@@ -138,7 +139,7 @@ def listen():
 def first_record():
     variables = {name: value for name, value in os.environ.items() if name.startswith("LAW_")}
     files = {name: read(path) for name, path in variables.items() if name.endswith("_FILE")}
-    files |= {label: read(path) for label, path in values("file")}
+    files |= {label: read(path) for label, path in values("file") + values("keep")}
     files |= {label: "PEM" if "-----BEGIN" in read(path) else read(path) for label, path in values("pem")}
     plain = {name: value for name, value in variables.items() if name not in files}
     record = {"role": role, "version": version, "cwd": os.getcwd(), "uid": os.getuid(), "variables": plain, "files": files}
@@ -149,11 +150,27 @@ def tokens():
     return {label: token_in(path, kind == "write") for kind in ("write", "read") for label, path in values(kind)}
 
 
+def check_folder(record):
+    for label, path in values("keep"):
+        text = read(path)
+        if text.startswith("!") or text != record["files"][label]:
+            report("event", {"kind": "incomplete", "role": role, "why": f"{label}: {text}"})
+
+
+def stop(*_):
+    try:
+        if "job" not in words:
+            report("event", {"kind": "stop", "role": role})
+    finally:
+        os._exit(0)
+
+
 def main():
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    signal.signal(signal.SIGTERM, stop)
     signal.signal(signal.SIGHUP, lambda *_: reload())
     signal.signal(signal.SIGUSR1, lambda *_: write_tokens(True))
     record = first_record()
+    check_folder(record)
     write_tokens(False)
     if "job" in words:
         return report("job", record | {"data": tokens(), "peers": {}})
@@ -162,6 +179,7 @@ def main():
     _sockets = listen()
     memory = os.memfd_create("law-record")
     while True:
+        check_folder(record)
         text = json.dumps(record | {"data": tokens(), "peers": request_peers()})
         os.pwrite(memory, text.encode().ljust(8192), 0)
         time.sleep(REQUEST_INTERVAL_SECONDS)

@@ -8,7 +8,7 @@ export const outerName = "app";
 const stems: Readonly<Record<NodeType, string>> = {
   ...{ Process: "web", Container: "box", Software: "setup", Pod: "pod", Unit: "own", Port: "http" },
   ...{ Directory: "data", Package: "deb", Network: "net", Certificate: "tls" },
-  ...{ Elsewhere: "far", Account: "login" },
+  ...{ Elsewhere: "far", Account: "login", SourceFolder: "code" },
 };
 
 /** Returns a node's name in its template. A rename may sort before or after the old name. */

@@ -33,7 +33,7 @@ export function workflowOf(id: string): string {
 /** Returns the files of a service. The template is `service.yaml`, and a substituting template is `inner.yaml`. */
 export function toscaFiles(nodes: Nodes, packaging: Packaging): Files {
   const writer = new ToscaNodes(nodes, packaging);
-  const ids = Object.keys(nodes);
+  const ids = Object.keys(nodes).filter((id) => nodes[id].type !== "SourceFolder");
   const managed = ids.filter((id) => nodes[id].hasWorkflow);
   const workflows = (target: (id: string) => string, activity: (id: string) => Json): JsonObject =>
     managed.length === 0 ? {} : {

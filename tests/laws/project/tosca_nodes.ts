@@ -1,11 +1,12 @@
 /** Converts generated nodes to TOSCA node templates, and collects their files. */
 import type { Json, JsonObject } from "../../../core/base/mod.ts";
 import { isOneOf, type Link, type Nodes, type Packaging, watchTypes } from "../cases/model.ts";
-import { carriesRequests, isProgram, outermostOf, tcpPortsOf } from "../cases/queries.ts";
+import { carriesRequests, folderOf, isProgram, outermostOf, tcpPortsOf } from "../cases/queries.ts";
 import { shareFolder } from "../cases/values.ts";
 import { fileTextOf, imageOf, nameOf, packageNameOf, packageVersionOf } from "./names.ts";
 import { programFiles } from "./program_files.ts";
 import { operationsOf, relationshipOperationsOf, scriptOf, toscaOperations } from "./scripts.ts";
+import { sourceFiles, sourceProperties } from "./source_folder.ts";
 import {
   accountVariableOf,
   hasRenderedFile,
@@ -26,9 +27,10 @@ export class ToscaNodes {
   template(id: string): JsonObject {
     const node = this.nodes[id];
     const artifacts = this.#artifacts(id);
-    const requirements = Object.entries(node.links).map(([to, link]) =>
-      this.#requirement(id, to, link)
-    );
+    const requirements = Object.entries(node.links).filter(([to]) =>
+      to !== folderOf(this.nodes, id)
+    )
+      .map(([to, link]) => this.#requirement(id, to, link));
     const interfaces = {
       ...node.scripts &&
         { standard: { operations: toscaOperations(id, node, id, operationsOf(node)) } },
@@ -113,6 +115,19 @@ export class ToscaNodes {
         `Package: ${packageNameOf(id)}\nVersion: ${packageVersionOf(node)}\n`,
       );
     }
+    const folder = folderOf(this.nodes, id);
+    if (folder) {
+      const file = this.name(folder);
+      const properties = sourceProperties(this.nodes, folder, this.packaging);
+      artifacts.source = {
+        type: "SourceFolder",
+        file,
+        ...Object.keys(properties).length > 0 && { properties },
+      };
+      for (const [name, text] of Object.entries(sourceFiles(folder, this.nodes[folder]))) {
+        this.files[`${file}/${name}`] = text;
+      }
+    }
     if (hasRenderedFile(this.nodes, id)) {
       add("peers", "RenderedFile", `${id}.peers.j2`, this.#peersFile(id));
     }
@@ -170,7 +185,7 @@ export class ToscaNodes {
       return { $get_attribute: ["SELF", "RELATIONSHIP", name, index, ...path] };
     };
     const variable = (to: string, suffix: string): string | undefined =>
-      properties.auto_environment
+      properties.auto_environment || folderOf(nodes, id)
         ? `{{${this.name(to).toUpperCase().replaceAll(/\W/g, "_")}_${suffix}}}`
         : undefined;
     return {

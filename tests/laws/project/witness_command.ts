@@ -1,8 +1,16 @@
 /** Builds the command line that tells a witness its ports, directories, files and peers. */
 import type { Json } from "../../../core/base/mod.ts";
 import type { Nodes } from "../cases/model.ts";
-import { carriesRequests, enclosingOf, isJob, listenerOf, targetsOf } from "../cases/queries.ts";
+import {
+  carriesRequests,
+  enclosingOf,
+  folderOf,
+  isJob,
+  listenerOf,
+  targetsOf,
+} from "../cases/queries.ts";
 import { packageNameOf } from "./names.ts";
+import { releaseFiles } from "./source_folder.ts";
 
 /** How a template or a compose file refers to the values of a witness. A value may be a TOSCA function. */
 export interface References {
@@ -58,6 +66,12 @@ export function witnessCommand(nodes: Nodes, id: string, refer: References): Jso
   if (node.artifact) {
     const path = isContainer ? "/etc/law/artifact" : refer.artifact("artifact");
     add("file:artifact", node.artifact === "Archive" ? { $concat: [path, "/text"] } : path);
+  }
+  const folder = folderOf(nodes, id);
+  for (const name of Object.keys(folder ? releaseFiles(nodes, folder) : {})) {
+    // The built folder is the default working directory.
+    const isElsewhere = "working_directory" in properties;
+    add(`keep:${name}`, isElsewhere ? { $concat: [refer.artifact("source"), `/${name}`] } : name);
   }
   if (hasRenderedFile(nodes, id)) {
     add("list:peers", isContainer ? peersPath : refer.artifact("peers"));

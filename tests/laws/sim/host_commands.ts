@@ -3,6 +3,7 @@ import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
 import { fakeBridge, fakeNamesScript } from "../../support/plugins/fake_overlay.ts";
 import { readText } from "./disk.ts";
 import { fileCommands } from "./file_commands.ts";
+import type { FolderBuilder } from "./folder_builder.ts";
 import { unitCommands } from "./launch.ts";
 import type { HostPrograms } from "./programs.ts";
 import { onceCommand, runCommand } from "./script_runner.ts";
@@ -20,12 +21,14 @@ export interface CommandParts {
   readonly programs: HostPrograms;
   readonly nas: MemoryDisk;
   readonly borg: FakeCommand;
+  readonly builder: FolderBuilder;
   /** Returns whether a port of a container answers. */
   answers(container: string, port: string): boolean;
 }
 
 export function hostCommands(parts: CommandParts): Record<string, FakeCommand> {
-  const { programs, nas, borg } = parts;
+  const { programs, nas, borg, builder } = parts;
+  const shell = shellCommand(programs);
   const succeed: FakeCommand = () => ({});
   return {
     ...programs.podman.commands,
@@ -49,7 +52,8 @@ export function hostCommands(parts: CommandParts): Record<string, FakeCommand> {
     nft: nftCommand(programs),
     bridge: bridgeCommand(programs),
     podman: podmanCommand(parts),
-    sh: shellCommand(programs),
+    sh: (argv, ...rest) =>
+      (/\/builds\.[^/]+\/run$/.test(argv[1]) ? builder.command : shell)(argv, ...rest),
     env: (argv, ...rest) => argv.includes("apt-get") ? aptInstall(argv, ...rest) : {},
     journalctl: (argv) => ({
       stdout: [...programs.errors].filter(([unit]) => argv.some((word) => word.includes(unit))).map(

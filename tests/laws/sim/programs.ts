@@ -1,7 +1,12 @@
 /** The programs of one simulated host: witnesses, containers, pods and packet filter rules. */
-import type { FakeMachine, FakeProcess, ProgramBehaviour } from "../../../core/sim/mod.ts";
+import type {
+  FakeMachine,
+  FakeProcess,
+  MemoryDisk,
+  ProgramBehaviour,
+} from "../../../core/sim/mod.ts";
 import { FakePodman } from "../../support/plugins/fake_podman.ts";
-import type { WitnessRecord } from "../world.ts";
+import type { BuildEvent, WitnessRecord } from "../world.ts";
 import { setRecords, updateMembership, watchOverlayUnits } from "./container_names.ts";
 import { readText } from "./disk.ts";
 import {
@@ -31,6 +36,7 @@ export class HostPrograms {
   /** The rules of each nftables table. */
   readonly tables = new Map<string, string>();
   readonly jobs: WitnessRecord[] = [];
+  readonly buildEvents: BuildEvent[] = [];
   /** The errors of programs that could not start, by unit. */
   readonly errors = new Map<string, string>();
   readonly #started = new Set<Running>();
@@ -69,6 +75,18 @@ export class HostPrograms {
     );
   }
 
+  record(event: Omit<BuildEvent, "host" | "atMs">): void {
+    this.buildEvents.push({ ...event, host: this.host.name, atMs: this.host.nowMs() });
+  }
+
+  /** Records each running witness whose built folder is incomplete. */
+  checkFolders(): void {
+    for (const { witness } of this.all()) {
+      const why = witness?.folderFault();
+      if (why) this.record({ kind: "incomplete", role: witness!.role, why });
+    }
+  }
+
   newAddress(): string {
     return `${this.host.name}-${++this.#addresses}`;
   }
@@ -89,6 +107,11 @@ export class HostPrograms {
     const launch = launchOf(this, process);
     if (typeof launch === "string") return this.#fail(process, launch);
     if (!this.#createVolumes(process)) return this.#fail(process, "volume already exists");
+    const why = whyNoRelease(this.machine.disk, launch);
+    if (why) {
+      this.record({ kind: "incomplete", role: process.unit!, why });
+      return this.#fail(process, why);
+    }
     if (launch.argv.at(-1) === "false") return this.#fail(process, "the program is broken");
     if (process.argv[1] === "start" && process.argv[0].endsWith("/podman")) this.#adopt(process);
     if (process.argv[0].endsWith("/nft")) this.applyRules(process.argv[1]);
@@ -115,6 +138,12 @@ export class HostPrograms {
       this.machine.onExit((ended) => ended === process && this.#stopEnclosed(container));
     }
     this.#started.add({ process, launch, witness });
+    if (witness && !witness.has("job")) {
+      this.machine.onExit((ended) =>
+        ended === process && this.record({ kind: "stop", role: witness.role })
+      );
+    }
+    if (witness?.folderFault()) this.checkFolders();
     return {
       ...witness?.has("job") && { exitsAfterMs: jobMs },
       get listens(): string[] {
@@ -167,4 +196,15 @@ export class HostPrograms {
       if (launch.enclosing === container) this.machine.exit(process);
     }
   }
+}
+
+/** A program does not start if its working directory is a built folder that it cannot enter. */
+function whyNoRelease(disk: MemoryDisk, { cwd, uid }: Launch): string | undefined {
+  const [releases] = /^.*\/builds\.[^/]+\/releases(?=\/)/.exec(cwd) ?? [];
+  if (releases === undefined) return undefined;
+  if (!disk.find(cwd)) return `${cwd} is missing`;
+  const { gid, mode } = disk.stat(releases)!;
+  return uid === 0 || uid === gid || mode & 0o1
+    ? undefined
+    : `${releases} is closed to user ${uid}`;
 }

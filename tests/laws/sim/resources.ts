@@ -37,6 +37,8 @@ export function resourcesOn(
     ...of("table", tables.keys()),
     ...of("image", podman.images),
     ...of("mount", mounts),
-    ...of("file", [...folders, "/srv/law"].flatMap(pathsIn)),
-  ].filter(({ name }) => name.includes(`.${serviceName}.`) || /srv.law|law-own.*\.d$/.test(name));
+    ...of("file", [...folders, "/run/khutulun", "/srv/law"].flatMap(pathsIn)),
+  ].filter(({ name }) =>
+    `${name}.`.includes(`.${serviceName}.`) || /srv.law|law-own.*\.d$/.test(name)
+  );
 }

@@ -24,12 +24,13 @@ export const renderer: Renderer = {
   close: () => Promise.resolve(),
 };
 
-export function equip(host: SimulatedHost): void {
+/** `facts` replace those of a lab host. */
+export function equip(host: SimulatedHost, facts: Readonly<Record<string, string>> = {}): void {
   const { paths, ...options } = host.options;
   host.options = {
     ...options,
     isRelocated: false,
-    facts: { architecture: "x86_64", distribution: "debian", routes: "10.0.0.0/24" },
+    facts: { architecture: "x86_64", distribution: "debian", routes: "10.0.0.0/24", ...facts },
     paths: {
       units: paths.units,
       unitsLinked: false,

@@ -14,8 +14,12 @@ import type { SimulatedHost } from "../../support/simulation/simulated_host.ts";
 import type { TestCluster } from "../../support/simulation/test_cluster.ts";
 import { hosts as hostNames } from "../cases/queries.ts";
 import { backupFolder } from "../cases/values.ts";
+import { serviceName } from "../project/names.ts";
 import { markFolders } from "../project/scripts.ts";
+import { sharedStorage } from "../world.ts";
 import type {
+  BuildEvent,
+  BuiltFolder,
   CommandOutput,
   Existing,
   Files,
@@ -28,6 +32,7 @@ import type {
 } from "../world.ts";
 import { namesIn, readText, writeText } from "./disk.ts";
 import { archiveOf, borgCommand } from "./file_commands.ts";
+import { FolderBuilder } from "./folder_builder.ts";
 import { frontFiles, requestAddresses, requestSite } from "./front.ts";
 import { hostCommands } from "./host_commands.ts";
 import { unitFolder } from "./launch.ts";
@@ -45,7 +50,11 @@ const bootMs = 10_000;
 interface WorldHost extends NetworkHost {
   readonly name: string;
   readonly host: SimulatedHost;
+  readonly builder: FolderBuilder;
 }
+
+/** The facts in which hosts differ from a lab host, by host name. */
+export type HostFacts = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 const runtime = replayingRuntime(inlineRuntime());
 
@@ -71,7 +80,7 @@ export class SimWorld implements World {
   }
 
   /** Runs `work` on a new cluster. */
-  static async with<T>(work: (world: SimWorld) => Promise<T>): Promise<T> {
+  static async with<T>(work: (world: SimWorld) => Promise<T>, facts: HostFacts = {}): Promise<T> {
     const { profiles } = await (embedded ??= readEmbedded(new URL("../../../", import.meta.url)));
     let result: T | undefined;
     await IncludedPluginsHost.withCluster(async (cluster) => {
@@ -79,7 +88,7 @@ export class SimWorld implements World {
       const restoreCrypto = await holdDuringCrypto(cluster.clock);
       try {
         const world = new SimWorld(cluster);
-        await world.#start();
+        await world.#start(facts);
         result = await work(world);
       } finally {
         restoreCrypto();
@@ -88,7 +97,7 @@ export class SimWorld implements World {
     return result!;
   }
 
-  async #start(): Promise<void> {
+  async #start(facts: HostFacts): Promise<void> {
     const { cluster } = this;
     const borg = borgCommand(cluster.clock);
     this.#nas.makeDirectory(backupFolder, 0o755, true);
@@ -102,7 +111,8 @@ export class SimWorld implements World {
         request: ({ launch }, endpoint, login) =>
           this.#network.request(entry, endpoint, launch.namespace, login),
       });
-      const entry: WorldHost = { name, address, host, programs };
+      const builder = new FolderBuilder(programs, cluster.shared);
+      const entry: WorldHost = { name, address, host, programs, builder };
       this.#hosts.push(entry);
       Object.assign(programs.podman, { shared: cluster.shared, imageFetchMs: 1_000 });
       for (const version of [0, 1]) programs.podman.images.add(`localhost/witness:${version}`);
@@ -118,14 +128,14 @@ export class SimWorld implements World {
         ...host.surroundings,
         renderer,
         packetPath: this.packetPaths.of(entry),
-        commands: hostCommands({ programs, nas: this.#nas, borg, answers }),
+        commands: hostCommands({ programs, nas: this.#nas, borg, builder, answers }),
         probes: {
           tcp: (to, port) => probe(`${to}:${port}`),
           http: (url) => probe(new URL(url).host),
         },
       };
       Object.assign(host, { runtime });
-      equip(host);
+      equip(host, facts[name]);
       const trust = await createTrust(host, first);
       first ??= trust;
       Object.assign(host.options, { trust });
@@ -191,18 +201,35 @@ export class SimWorld implements World {
     return Promise.resolve();
   }
 
+  builderOf(name: string): FolderBuilder {
+    return this.#hostNamed(name).builder;
+  }
+
+  #hostNamed(name: string): WorldHost {
+    return this.#hosts.find((each) => each.name === name)!;
+  }
+
   async reboot(name: string, how: "reboot" | "power-cut"): Promise<void> {
+    await this.powerOff(name, how);
+    await this.sleep(bootMs);
+    await this.boot(name);
+  }
+
+  async powerOff(name: string, how: "reboot" | "power-cut"): Promise<void> {
     const { cluster } = this;
-    const { host, programs } = this.#hosts.find((each) => each.name === name)!;
+    const { host, programs, builder } = this.#hostNamed(name);
     if (how === "reboot") {
       await cluster.stopAgent(name);
       host.machine.disk.syncAll();
     } else await cluster.killAgent(name);
+    builder.powerLoss();
     host.machine.powerLoss();
     programs.tables.clear();
-    await this.sleep(bootMs);
-    showBoot(host, ++this.#boots);
-    await cluster.boot(name);
+  }
+
+  async boot(name: string): Promise<void> {
+    showBoot(this.#hostNamed(name).host, ++this.#boots);
+    await this.cluster.boot(name);
     await this.sleep(1_000);
   }
 
@@ -224,7 +251,7 @@ export class SimWorld implements World {
       programs: this.#records(),
       jobs: this.#hosts.flatMap(({ programs }) => programs.jobs),
       marks: [
-        ...marksIn("shared storage", this.#nas, markFolders.shared),
+        ...marksIn(sharedStorage, this.#nas, markFolders.shared),
         ...this.#hosts.flatMap(({ name, host }) =>
           [markFolders.local, markFolders.volatile].flatMap((folder) =>
             marksIn(name, host.machine.disk, folder)
@@ -253,6 +280,28 @@ export class SimWorld implements World {
     return Promise.resolve(
       this.#hosts.flatMap(({ name, programs }) => resourcesOn(name, programs)),
     );
+  }
+
+  buildEvents(): Promise<readonly BuildEvent[]> {
+    return Promise.resolve(this.#hosts.flatMap(({ programs }) => programs.buildEvents));
+  }
+
+  builtFolders(): Promise<readonly BuiltFolder[]> {
+    const { shared } = this.cluster;
+    const onHosts = this.#hosts.flatMap(({ name: host, host: { machine: { disk }, options } }) =>
+      namesIn(disk, options.paths.data).filter((each) => /^builds\./.test(each))
+        .flatMap((each) => namesIn(disk, `${options.paths.data}/${each}/releases`))
+        .filter((name) => !name.endsWith(".done")).map((name) => ({ host, name }))
+    );
+    const stored = namesIn(shared, "/namespaces").flatMap((namespace) => {
+      const images = `/namespaces/${namespace}/service/${serviceName}/images`;
+      return namesIn(shared, images).filter((name) =>
+        shared.find(`${images}/${name}`)?.kind === "directory" &&
+        shared.find(`${images}/${name}/changes`)
+      )
+        .map((name) => ({ host: sharedStorage, name }));
+    });
+    return Promise.resolve([...onHosts, ...stored]);
   }
 
   request(site: string): Promise<string> {

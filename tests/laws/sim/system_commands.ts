@@ -88,8 +88,15 @@ export const accountCommands: Readonly<Record<string, FakeCommand>> = {
     changeOwner(disk, argv.at(-3)!, argv.at(-1)!);
     return {};
   },
-  chmod: ([, mode, , path], { disk }) => {
-    disk.change(path, { mode: mode === "o=" ? disk.stat(path)!.mode & ~0o7 : parseInt(mode, 8) });
+  chmod: ([, mode, ...words], { disk }) => {
+    const path = words.at(-1)!;
+    const old = disk.stat(path)?.mode ?? 0;
+    const symbolic: Readonly<Record<string, number>> = {
+      "o=": old & ~0o7,
+      "o-rx": old & ~0o5,
+      "o+rx": old | 0o5,
+    };
+    disk.change(path, { mode: symbolic[mode] ?? parseInt(mode, 8) });
     return {};
   },
   stat: (argv, { disk }) => {

@@ -33,12 +33,14 @@ export class Witness {
     const { argv, env } = launch;
     [this.role, this.version, ...this.#words] = argv.slice(argv.findIndex(isWitness) + 1);
     this.#listensAtMs = host.nowMs() + (this.has("slow") ? slowStartMs : startMs);
-    const read = (path: string): string => launch.read(path) ?? `! cannot read ${path}`;
+    const read = (path: string): string => this.#read(path);
     this.#files = Object.fromEntries([
       ...Object.entries(env).filter(([name]) => /^LAW_.*_FILE$/.test(name)).map((
         [name, path],
       ) => [name, read(path)]),
-      ...this.#values("file").map(([label, path]) => [label, read(path)]),
+      ...[...this.#values("file"), ...this.#values("keep")].map((
+        [label, path],
+      ) => [label, read(path)]),
       ...this.#values("pem").map((
         [label, path],
       ) => [label, read(path).replace(/^[^]*-----BEGIN[^]*/, "PEM")]),
@@ -49,6 +51,15 @@ export class Witness {
 
   has(flag: string): boolean {
     return this.#words.includes(flag);
+  }
+
+  /** Describes the first file of the built folder that is missing, or has changed since the start. */
+  folderFault(): string | undefined {
+    const [fault] = this.#values("keep").flatMap(([label, path]) => {
+      const text = this.#read(path);
+      return text.startsWith("!") || text !== this.#files[label] ? [`${label}: ${text}`] : [];
+    });
+    return fault;
   }
 
   /** The sockets on which the witness listens in its network namespace, such as `tcp/8000`. */
@@ -127,6 +138,11 @@ export class Witness {
       data: Object.fromEntries(directories.map(([label, path]) => [label, tokenIn(path)])),
       peers: this.has("job") ? {} : this.#peers(),
     };
+  }
+
+  #read(path: string): string {
+    const { cwd, read } = this.launch;
+    return read(path.startsWith("/") ? path : `${cwd}/${path}`) ?? `! cannot read ${path}`;
   }
 
   #peers(): Record<string, string[]> {
