@@ -226,7 +226,10 @@ async function withChange(
     ...steps.map((step) => waits(step) ? { ...step, needs: [...step.needs, key] } : step),
     ...added,
     chown,
-    ...creation.length > 0 ? [] : [unmarking],
+    // Each starting program requests the step. As a shared step, it does not delay the dependents of one program, which it waits for.
+    ...creation.length > 0
+      ? []
+      : [unmarking, ...starts.map(({ item }) => ({ ...unmarking, item }))],
   ];
 }
 

@@ -38,11 +38,13 @@ interface Scene {
   /** The plugin plans nothing, because the unit is as it should be. */
   readonly isUnchanged?: boolean;
   readonly otherServicePaths?: readonly string[];
+  /** A program that starts after app-0. */
+  readonly dependent?: string;
 }
 
 /** Returns the ordered steps of an update that rewrites the unit of app-0 and restarts it. */
 async function update(
-  { programs, found, directory, texts = {}, isUnchanged, otherServicePaths = [] }: Scene,
+  { programs, found, dependent, directory, texts = {}, isUnchanged, otherServicePaths = [] }: Scene,
 ): Promise<readonly Step[]> {
   const data = item({
     id: "data-0",
@@ -84,6 +86,8 @@ async function update(
     { ...step, key: "write", needs: [], do: { write: { path: unit, mode: "0644", text } } },
     { ...step, key: "restart", needs: ["write"], gate: "start", do: { exec: { argv: ["true"] } } },
   ];
+  if (dependent) planned.push({ ...planned[1], item: dependent, key: "start", needs: [] });
+  const waits = dependent ? [{ item: dependent, gate: "start" as const, for: ["app-0"] }] : [];
   const items = [data, ...programs].map((item) => ({ item }));
   const steps = await withOwnershipSteps(
     parts,
@@ -91,7 +95,7 @@ async function update(
     { asked: items, items } as unknown as PlannedItems,
   );
   const ref = { namespace: "default", service: "shop" };
-  const plan = arrangeHostPlan({ host: "a", ref, steps, waits: [], later: [], problems: [] });
+  const plan = arrangeHostPlan({ host: "a", ref, steps, waits, later: [], problems: [] });
   assert.deepEqual(plan.problems, []);
   return plan.steps;
 }
@@ -211,4 +215,16 @@ Deno.test("a program starts only after an unreadable directory has been examined
   assert.deepEqual(steps.at(-1)!.needs, ["write", `read owner of ${path}`]);
   const denied = new FileError("EACCES", "stat", path);
   assert.equal(await verbsOf({ programs: [app], found: denied }), "write restart");
+});
+
+Deno.test("the marker is removed after the start of a program that waits for another user of the directory", async () => {
+  const programs = [app, program("web-0", "1.1::Process", asService)];
+  const keys = (await update({ programs, found: ofRoot, dependent: "web-0" })).map(({ key }) =>
+    key
+  );
+  assert.deepEqual(keys.filter((key) => ["restart", "start", `remove ${marker}`].includes(key)), [
+    "restart",
+    "start",
+    `remove ${marker}`,
+  ]);
 });
