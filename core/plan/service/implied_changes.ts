@@ -1,6 +1,7 @@
 import type { Clout } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 import { targetsAllReplicas } from "../instances/links.ts";
+import { scheduleOf } from "../schedules/schedule.ts";
 import type { HostPlan, InstanceChange, ServicePlan } from "./service_plan.ts";
 import { Targets } from "../instances/targets.ts";
 
@@ -27,7 +28,12 @@ export function withImpliedChanges(
   const steps = hosts.flatMap((each) => each.steps);
   const started = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
   const written = new Set(steps.filter((each) => "write" in each.do).map(({ item }) => item));
-  const isImplied = ({ id, change }: InstanceChange) => change === "unchanged" && started.has(id);
+  // A job gets its new version without a start.
+  const jobs = new Set(
+    instances.filter(({ vertex }) => scheduleOf(clout?.vertexes.get(vertex))).map(({ id }) => id),
+  );
+  const isImplied = ({ id, change }: InstanceChange) =>
+    change === "unchanged" && (started.has(id) || jobs.has(id) && written.has(id));
   if (!changes.some(isImplied)) return changes;
   const changing = new Map(
     changes.filter((each) => each.change !== "unchanged" || started.has(each.id))

@@ -51,3 +51,11 @@ Deno.test("withImpliedChanges() reports no change for an instance that is not re
   const [, job] = withImpliedChanges(again, [{ steps: [step("job-0", "start", start)] }], shop);
   assert.deepEqual(job.reasons, ["it is started on its host"]);
 });
+
+Deno.test("withImpliedChanges() reports a scheduled job whose files change, although the job does not start", () => {
+  const clout = graph({ clean: { properties: { schedule: "daily" } } });
+  const { instances } = plan(clout, [host("a")]);
+  const again = plan(clout, [host("a")], { before: { clout, instances } });
+  const [job] = withImpliedChanges(again, [{ steps: [step("clean-0", undefined, write)] }], clout);
+  assert.deepEqual([job.change, job.reasons], ["update", ["its files on the host change"]]);
+});
