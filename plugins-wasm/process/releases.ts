@@ -69,8 +69,7 @@ export function releaseForCommands(item: Item): string {
   const folder = observeRelease(item, Json.object()).at("data").at("folder").asText();
   if (folder == "") {
     panic(
-      `${item.id}: its folder is not built on the host yet`,
-      "Wait for the deploy, or name another node",
+      `${item.id}: its folder is not built on the host yet. Wait for the deploy, or name another instance`,
     );
   }
   return folder;

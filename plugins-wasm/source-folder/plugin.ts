@@ -12,6 +12,7 @@ import {
   Item,
   Json,
   Plugin,
+  readFile,
   Request,
   serve,
   Step,
@@ -67,7 +68,9 @@ class SourceFolder extends Plugin {
       const item = request.items[i];
       answers.push(
         directory == ""
-          ? new Answer(item.id).data(Json.object().setText("folder", usableRelease(item)))
+          ? new Answer(item.id).data(
+            Json.object().setText("folder", usableRelease(item, request.host)),
+          )
           : describeExport(item, new Builds(item, request.host), directory),
       );
     }
@@ -141,15 +144,21 @@ function hasOwnAccount(item: Item): bool {
   return item.properties.textOr("run_as", "") == "named" || item.properties.has("group");
 }
 
-/** Returns the item's release. While that release is incomplete, the item still runs an earlier release, which is returned instead. */
-function usableRelease(item: Item): string {
-  if (readRelease(releaseOf(item)) !== null) return releaseOf(item);
+/**
+ * Returns the release that the item's unit names, because an old replica keeps its release while an update waits or is held. An item
+ * without a unit gets its current release. The result is empty if the release is incomplete.
+ */
+function usableRelease(item: Item, host: Host): string {
+  // The agent's own supervisor keeps the unit's text in the data directory.
+  const unit = readFile(`${host.systemd == "none" ? host.data : host.units}/${item.name}.service`);
   const owned = buildResources(item);
-  for (let i = 0; i < owned.length; i++) {
-    const path = owned[i].substring(releasePrefix.length);
-    if (owned[i].startsWith(releasePrefix) && readRelease(path) !== null) return path;
+  let release = releaseOf(item);
+  for (let i = 0; unit !== null && i < owned.length; i++) {
+    if (owned[i].startsWith(releasePrefix) && unit.text.includes(`/${nameOf(owned[i])}`)) {
+      release = owned[i].substring(releasePrefix.length);
+    }
   }
-  return "";
+  return readRelease(release) === null ? "" : release;
 }
 
 /** The answer is empty if the host lacks the release. */

@@ -29,6 +29,8 @@ environment:
   - BUILD_VARIABLES
   - BUILD_WRITABLE
 reads:
+  - "{units}/{name}.service"
+  - "{data}/{name}.service"
   - "{data}/builds.*/releases/*.done"
 writes:
   - "{data}/builds.*/run"

@@ -111,3 +111,21 @@ test("a result that would fail later is refused with its cause", async ({ deploy
     await eventually(async () => await exec("ls").catch(() => "") === "lock");
   }
 });
+
+test("a command runs in the folder of its replica while an update is held, and needs a built folder", async ({ agent, deploy }) => {
+  equal((await deploy({ build: "false" })).code, 1);
+  const cat = (id) => agent.run(["service", "exec", "shop", id, "--", "cat", "lock"]);
+  const { stderr } = await cat("app-0");
+  match(stderr, /its folder is not built on the host yet/);
+  doesNotMatch(stderr, /Report it/);
+  const path = await agent.write(
+    "shop/service.yaml",
+    `${
+      template({})
+    }  policies: [ two: { type: Redundancy, targets: [app], properties: { min: 2, max: 2 } } ]\n`,
+  );
+  await agent.must("service", "deploy", "shop", path, "--min-uptime", "0s");
+  await agent.write("shop/app/lock", "two\n");
+  await agent.must("service", "deploy", "shop", path, "--min-uptime", "0s", "--hold");
+  deepEqual([(await cat("app-0")).stdout, (await cat("app-1")).stdout], ["two\n", "one\n"]);
+});
