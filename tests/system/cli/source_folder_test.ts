@@ -129,3 +129,23 @@ test("a command runs in the folder of its replica while an update is held, and n
   await agent.must("service", "deploy", "shop", path, "--min-uptime", "0s", "--hold");
   deepEqual([(await cat("app-0")).stdout, (await cat("app-1")).stdout], ["two\n", "one\n"]);
 });
+
+test("a job keeps the old source until the migration of the new source has succeeded", async ({ agent }) => {
+  const path = await agent.write(
+    "shop/service.yaml",
+    `${template({})}      requirements: [ dependency: migrate ]
+    migrate: { copy: app, properties: { command: [ grep, one, lock ], schedule: once }, requirements: [] }
+    clean: { copy: app, properties: { command: [ cat, lock ], schedule: by-hand } }
+`,
+  );
+  await agent.must("service", "deploy", "shop", path, "--min-uptime", "0s");
+  await agent.write("shop/app/lock", "two\n");
+  equal((await agent.run(["service", "deploy", "shop", path, "--no-rollback"])).code, 1);
+  const cat = (node) =>
+    agent.must("service", "exec", "--one-off", "shop", node, "--", "cat", "lock");
+  deepEqual([await cat("migrate"), await cat("clean"), await cat("app")], [
+    "two\n",
+    "one\n",
+    "one\n",
+  ]);
+});

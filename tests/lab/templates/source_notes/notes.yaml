@@ -50,7 +50,7 @@ service_template:
         auto_environment: true
         command: [redis-server, --port, "{{PORT}}", --protected-mode, "no", --save, ""]
       requirements: [{ package: redis }, { port: resp }]
-    uploads: { type: Directory, properties: { path: /mnt/lab/uploads, content: shared } }
+    uploads: { type: Directory, properties: { path: /mnt/lab/pictures, content: shared } }
     http: { type: Port }
     web:
       type: Process
