@@ -23,11 +23,7 @@ service_template:
     slow:
       copy: web
       properties:
-        command: [
-          sh,
-          -c,
-          "until [ -e /dev/shm/finish ]; do sleep 0.2; done; cat version > /dev/shm/seen",
-        ]
+        command: [sh, -c, "trap 'cat version; exit' USR1; while sleep 0.2; do :; done"]
         schedule: by-hand
   policies:
     - health: { type: HealthCheck, targets: [web], properties: { command: [dependency] } }

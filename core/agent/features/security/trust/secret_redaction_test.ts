@@ -17,6 +17,7 @@ const item = {
   types: ["org.khutulun:1.0::Process"],
   want: "running",
   properties,
+  artifacts: {},
 } as unknown as Item;
 
 function stateOn(host: string): ServiceState {
