@@ -11,7 +11,7 @@ import { Enclosure } from "./enclosure";
  * Runs a command with folders in front of its PATH. The unit's own PATH stays unchanged, because systemd does not search it, and
  * the unit's commands that run as root must not find the programs of a build.
  */
-const withSearchPath = 'PATH=$0$PATH; export PATH; exec "$@"';
+const withSearchPath = 'PATH=$1$PATH; export PATH; shift; exec "$@"';
 
 /** The validated configuration of a program, built from its node's properties. */
 export class Program {
@@ -62,7 +62,7 @@ export class Program {
     const directory = json.textOr("working_directory", current).replace(current, folder);
     this.enclosure = enclosure;
     this.prefix = folder != ""
-      ? ["/bin/sh", "-c", withSearchPath, searchPathOf(item, folder)]
+      ? ["/bin/sh", "-c", withSearchPath, "sh", searchPathOf(item, folder)]
       : enclosure.isHost
       ? []
       : enclosure.commandPrefix(environment, directory, enclosure.enter);
