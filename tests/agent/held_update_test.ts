@@ -130,3 +130,9 @@ Deno.test("an update that changes or renames a port cannot be held, and is stop-
   deepEqual([(await endOf(web, answer)).kind, await replicas(web)], ["settled", ["web-0 new"]]);
   await web.cluster.close();
 });
+
+Deno.test("a rolling reboot waits for an update that was held before the reboot began", async () => {
+  const web = await heldShop(2);
+  const request = { hosts: [web.cluster.hosts[0].name], by: "test", dryRun: true };
+  deepEqual((await web.run(web.handlers.reboots.begin(request))).unwell, []);
+});

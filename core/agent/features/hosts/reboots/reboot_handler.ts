@@ -37,7 +37,8 @@ export class RebootHandler {
       ...(ifNeeded && { ifNeeded }),
       ...(withData && { withData }),
       waitMs,
-      unwell: await findUnhealthy(this.context),
+      // The round waits for a held update, because a drain would give the old replicas the new version.
+      unwell: await findUnhealthy(this.context, ["held"]),
       hosts,
       state: "running",
     };

@@ -32,9 +32,10 @@ export function hostsNearTurn(round: RebootSpec): string[] {
 /** Returns the unhealthy hosts and services, such as `host beta` and `service shop`. */
 export async function findUnhealthy(
   { membership, store, summaries }: EngineContext,
+  healthyPhases: readonly string[] = [],
 ): Promise<string[]> {
   const services = (await summaries.all())
-    .filter(({ own: { phase } }) => phase !== "ready" && phase !== "stopped");
+    .filter(({ own: { phase } }) => !["ready", "stopped", ...healthyPhases].includes(phase));
   const hosts = (await store.hosts()).filter((id) => membership.liveness(id) !== "alive");
   return [
     ...hosts.map((id) => `host ${id}`),

@@ -63,6 +63,7 @@ export async function describeHeals(context: EngineContext): Promise<string | un
 
 function describeService(state: ServiceState): string {
   if (state.asked?.spec.deleting) return "it is being deleted";
+  if (state.instances.some(({ onHold }) => onHold)) return "its update is held";
   const rank = (instance: Instance) => {
     const at = phasesByCause.indexOf(phaseOf(state, instance));
     if (at >= 0) return at;
