@@ -133,6 +133,13 @@ Deno.test("an update that changes or renames a port cannot be held, and is stop-
 
 Deno.test("a rolling reboot waits for an update that was held before the reboot began", async () => {
   const web = await heldShop(2);
-  const request = { hosts: [web.cluster.hosts[0].name], by: "test", dryRun: true };
-  deepEqual((await web.run(web.handlers.reboots.begin(request))).unwell, []);
+  const { cluster } = web;
+  const { name } = cluster.hosts[0];
+  const { reboots } = cluster.agent(name).handlers;
+  await web.run(reboots.begin({ hosts: [name] }));
+  await cluster.clock.advance(30_000);
+  const [{ stage, note }] = (await web.run(reboots.get())).hosts;
+  deepEqual([stage, note], ["waiting", "waits for service shop: its update is held"]);
+  deepEqual(await replicas(web), ["web-0 old", "web-1 new"]);
+  await cluster.close();
 });

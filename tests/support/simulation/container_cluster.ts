@@ -5,19 +5,11 @@ import type { JsonObject } from "../../../core/base/mod.ts";
 import { FakePodman } from "../plugins/fake_podman.ts";
 import { IncludedPluginsHost } from "./included_plugins_host.ts";
 import type { TestCluster } from "./test_cluster.ts";
-import { type HostDependencies, uploadOf } from "./simulated_host.ts";
+import { hostControl, uploadOf } from "./simulated_host.ts";
 import { follow, helloRef as ref } from "./simulated_service.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 const imagesDirectory = "/namespaces/default/service/hello/images";
-
-/** A machine that accepts a reboot, and keeps running. */
-const hostControl: HostDependencies["hostControl"] = {
-  needsReboot: () => Promise.resolve(true),
-  run: () => Promise.resolve("done"),
-  inhibitors: () => Promise.resolve([]),
-  reboot: () => Promise.resolve(),
-};
 
 export interface WebOptions {
   readonly replicas?: number;

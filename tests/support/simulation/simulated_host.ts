@@ -82,6 +82,14 @@ export interface HostDependencies {
   readonly stateFiles?: (files: AgentPorts["stateFiles"]) => AgentPorts["stateFiles"];
 }
 
+/** A machine that accepts a reboot, and keeps running. */
+export const hostControl: HostDependencies["hostControl"] = {
+  needsReboot: () => Promise.resolve(true),
+  run: () => Promise.resolve("done"),
+  inhibitors: () => Promise.resolve([]),
+  reboot: () => Promise.resolve(),
+};
+
 function optionsOf(hostName: string, address: string): AgentOptions {
   return {
     version: "0.0.0",

@@ -6,7 +6,7 @@ import type { View } from "../../../core/mesh/mod.ts";
 import type { FakeProcess, PluginModel, Program } from "../../../core/sim/mod.ts";
 import { readTree } from "../../tosca/files.ts";
 import { TestCluster } from "./test_cluster.ts";
-import { type HostDependencies, uploadOf } from "./simulated_host.ts";
+import { hostControl, type HostDependencies, uploadOf } from "./simulated_host.ts";
 
 const profilePath = new URL("../../../profiles/org.khutulun", import.meta.url).pathname;
 
@@ -118,6 +118,7 @@ export class WebCluster {
     };
     cluster.surroundingsOf = () => ({
       commands,
+      hostControl,
       probes: {
         tcp: (address, port, _timeoutMs, signal) => probe(`${address}:${port}`, signal),
         http: (url, _timeoutMs, signal) => {
