@@ -29,24 +29,22 @@ for (const [bad, good] of [["bravo", "charlie"], ["charlie", "bravo"]]) {
 }
 
 Deno.test("a network does not extend to a host without the module vxlan", async () => {
-  await ComposeHost.inCluster(async (cli, { cluster }) => {
-    for (const { name, host } of cluster.hosts) {
-      Object.assign(host.options.facts, { routes: "10.0.0.0/24" });
-      await cluster.clock.run(
-        cluster.agent(name).announce({ api: { host: cluster.of(name).address, port: 7947 } }),
-      );
-    }
-    const { options, machine: { disk } } = cluster.of("bravo").host;
-    const folder = `/lib/modules/${options.facts.kernel}`;
-    disk.makeDirectory(folder, 0o755, true);
-    for (const name of ["modules.builtin", "modules.dep"]) {
-      disk.writeNew(`${folder}/${name}`, new Uint8Array(), 0o644);
-    }
-    const on = (host: string) =>
-      `{ image: web, deploy: { placement: { constraints: [node.hostname == ${host}] } } }`;
-    cli.files["shop/compose.yaml"] = `services: { a: ${on("alpha")}, b: ${on("bravo")} }`;
-    match((await cli.run("service plan shop shop")).stderr, /without the module "vxlan"/);
-  });
+  await ComposeHost.inCluster(
+    async (cli, { cluster }) => {
+      const { options, machine: { disk } } = cluster.of("bravo").host;
+      const folder = `/lib/modules/${options.facts.kernel}`;
+      disk.makeDirectory(folder, 0o755, true);
+      for (const name of ["modules.builtin", "modules.dep"]) {
+        disk.writeNew(`${folder}/${name}`, new Uint8Array(), 0o644);
+      }
+      const on = (host: string) =>
+        `{ image: web, deploy: { placement: { constraints: [node.hostname == ${host}] } } }`;
+      cli.files["shop/compose.yaml"] = `services: { a: ${on("alpha")}, b: ${on("bravo")} }`;
+      match((await cli.run("service plan shop shop")).stderr, /without the module "vxlan"/);
+    },
+    undefined,
+    { routes: "10.0.0.0/24" },
+  );
 });
 
 Deno.test("a misspelt requirement of a plugin causes a warning", async () => {

@@ -39,12 +39,13 @@ export class ComposeHost {
   static async inCluster(
     test: (first: ComposeHost, hosts: ContainerCluster) => Promise<void>,
     program: Program = defaultProgram,
+    facts: Record<string, string> = {},
   ): Promise<void> {
     await IncludedPluginsHost.withCluster(async (cluster) => {
       cluster.language = toscaLanguage();
       cluster.profiles = (await readEmbedded(new URL("../../../", import.meta.url))).profiles;
       const hosts = new ContainerCluster(cluster);
-      for (let count = 0; count < 3; count++) await hosts.add("x86_64");
+      for (let count = 0; count < 3; count++) await hosts.add("x86_64", facts);
       await hosts.pass(3_000);
       const restoreCrypto = await holdDuringCrypto(cluster.clock);
       try {

@@ -40,7 +40,7 @@ export class ContainerCluster {
     });
   }
 
-  async add(architecture: string): Promise<void> {
+  async add(architecture: string, facts: Record<string, string> = {}): Promise<void> {
     const { cluster } = this;
     const { createHost } = cluster;
     cluster.surroundingsOf = (name) => {
@@ -57,7 +57,7 @@ export class ContainerCluster {
     };
     cluster.createHost = (...parts) => {
       const host = createHost(...parts);
-      host.options = { ...host.options, facts: { architecture } };
+      host.options = { ...host.options, facts: { architecture, ...facts } };
       const generators = "/usr/lib/systemd/system-generators";
       host.machine.disk.makeDirectory(generators, 0o755, true);
       host.machine.disk.writeNew(`${generators}/podman-system-generator`, new Uint8Array(), 0o755);
