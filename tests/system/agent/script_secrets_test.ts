@@ -173,17 +173,19 @@ Deno.test("a new value reruns setup scripts when their instance restarts, and at
     doesNotMatch(await agent.must("why", "shop"), /earlier value/);
   }));
 
-Deno.test("the output of a script that outlives the agent is kept and redacted", () =>
+Deno.test("a script that outlives the agent does not expose the earlier value of its secret", () =>
   withShop(async (shop, agent) => {
     await Deno.writeTextFile(`${shop.log}.slow`, "");
     await agent.must(...await shop.argumentsFor("deploy"), "--no-wait");
     await eventually(async () => (await shop.takeLog()).length > 0);
+    await shop.setSecret("password", second);
     await agent.stop("SIGKILL");
     await agent.start();
     await Deno.remove(`${shop.log}.slow`);
     const logs = (): Promise<string> => agent.must("service", "logs", "shop", "db-0");
-    await eventually(async () => (await logs()).includes("create: late [redacted]"));
-    ok(!(await logs()).includes("$first"));
+    await eventually(async () => (await logs()).includes("create: "));
+    doesNotMatch(await logs(), /\$first/);
+    match(await logs(), /create: \[the output is omitted/);
   }));
 
 Deno.test("the log of a talkative script is bounded", () =>

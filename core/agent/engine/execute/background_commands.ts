@@ -29,7 +29,7 @@ import {
   storeBuildOutput,
 } from "./build_output.ts";
 import type { HostFolders } from "./host_folders.ts";
-import type { ScriptCommands } from "./script_commands.ts";
+import { reattachedScript, type ScriptCommands } from "./script_commands.ts";
 import { sliceOf } from "../../services/confinement/slices.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
@@ -222,11 +222,8 @@ export class BackgroundCommandTracker {
       for (const command of commands) {
         const { step, ref, isRemoval }: CommandNote = JSON.parse(command.note);
         const requester = { ref, isRemoval, items: new Set(itemsOf(step)), isWaiting: false };
-        const { scripts } = this.#services;
-        const script = scripts?.runOf(step);
-        // Load the values of a script's secrets for redaction. A secret may have been removed since the start.
-        const loaded = script && scripts!.environmentOf(ref, script).catch(() => {});
-        const started = loaded ? loaded.then(() => command) : Promise.resolve(command);
+        const script = this.#services.scripts?.runOf(step);
+        const started = Promise.resolve(script ? reattachedScript(script, command) : command);
         this.#follow(ref, step, started, command.ageMs).requesters
           .set(formatServiceRef(ref), requester);
       }

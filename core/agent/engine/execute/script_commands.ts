@@ -1,6 +1,6 @@
 import { fail, type Redactor, type ServiceRef, toProblem } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
-import type { CommandResult } from "../../../ports/mod.ts";
+import type { BackgroundCommand, CommandResult } from "../../../ports/mod.ts";
 import type { SecretRef } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { redactOutput } from "../../runtime/context/commands.ts";
@@ -86,6 +86,26 @@ export class ScriptCommands {
     }
     return redactOutput(result, redactor);
   }
+}
+
+/**
+ * Omits the output of a script that an earlier agent started with secrets. A secret may have been changed or removed
+ * since then, so this agent does not know which values to redact.
+ */
+export function reattachedScript(
+  { env }: ScriptRun,
+  command: BackgroundCommand,
+): BackgroundCommand {
+  if (secretsInEnvironment(env).length === 0) return command;
+  const stderr = "[the output is omitted: the script has secrets, and the agent was restarted]\n";
+  return {
+    note: command.note,
+    ageMs: command.ageMs,
+    async wait(options): Promise<CommandResult | undefined> {
+      const result = await command.wait({ ...options, onLine: () => {} });
+      return result && { ...result, stdout: "", stderr, truncated: false };
+    },
+  };
 }
 
 /** Returns the last lines of a script's standard output, followed by the last lines of its standard error. */
