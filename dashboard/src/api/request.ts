@@ -32,13 +32,14 @@ export async function request<T>(address: string, options: RequestOptions = {}):
     body: JSON.stringify(body),
   };
   let response: Response;
+  let text: string;
   try {
     response = await fetch(address, { method, ...payload, ...(signal && { signal }) });
+    text = await response.text();
   } catch (error) {
     if (signal?.aborted) throw error;
     throw new ApiError(0, [unreachable]);
   }
-  const text = await response.text();
   const json = parse(text);
   if (response.ok && json !== undefined) return json as T;
   const { problems } = (json ?? {}) as { problems?: readonly ProblemText[] };
