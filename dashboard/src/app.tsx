@@ -1,7 +1,7 @@
 import { useContext, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { setAgentClock } from "./api/agent_clock.ts";
 import { ClusterEvents } from "./api/cluster_events.ts";
-import { type Query, useQuery } from "./api/use_query.ts";
+import { type Query, statusPollMs, useQuery } from "./api/use_query.ts";
 import { StatusBanners } from "./status_banners.tsx";
 import type { ClusterOverview } from "./api/types.ts";
 import { AppContext, type AppState } from "./app_context.ts";
@@ -18,9 +18,6 @@ import { titleOf } from "./title.ts";
 import { useConnection } from "./api/use_connection.ts";
 import { useRouter } from "./use_router.ts";
 
-/** Polling interval for host load, which changes without an event. */
-const pollIntervalMs = 30_000;
-
 /** The root component. Fetches the data that all pages share. */
 export function App() {
   const events = useMemo(() => new ClusterEvents(), []);
@@ -33,7 +30,7 @@ export function App() {
 
 function Layout({ events }: { events: ClusterEvents }) {
   const { route, navigate, setParams } = useRouter();
-  const boardQuery = useQuery<ClusterOverview>("/v1/board", { pollMs: pollIntervalMs });
+  const boardQuery = useQuery<ClusterOverview>("/v1/board", { pollMs: statusPollMs });
   const board = boardQuery.value;
   const connection = useConnection(events);
   const searchInput = useRef<HTMLInputElement>(null);

@@ -5,6 +5,9 @@ import type { ClusterEvent } from "./cluster_events.ts";
 import { Refetcher } from "./refetcher.ts";
 import { whileVisible } from "./while_visible.ts";
 
+/** Polling interval for statuses. Host load and the faults of sites and of the packet path change without an event. */
+export const statusPollMs = 30_000;
+
 export interface Query<T> {
   /** The last successful response. It is kept if a later request fails. */
   readonly value?: T;

@@ -1,6 +1,6 @@
 import { useContext } from "preact/hooks";
 import { livenessText } from "../../../core/base/mod.ts";
-import { useQuery } from "../api/use_query.ts";
+import { statusPollMs, useQuery } from "../api/use_query.ts";
 import { hostActions, HostPanel } from "../change/host_panel.tsx";
 import type { EventSummaryView, HostDetail } from "../api/types.ts";
 import { AppContext } from "../app_context.ts";
@@ -15,14 +15,11 @@ import { Claims } from "./claims.tsx";
 import { HostDetails } from "./host_details.tsx";
 import { ProcessTable } from "./process_table.tsx";
 
-/** Polling interval for host load, which changes without an event. */
-const pollIntervalMs = 30_000;
-
 /** The host page: the host's processes, reservations, events and details. */
 export function HostPage({ name }: { name: string }) {
   const { route } = useContext(AppContext);
   const { value: host, error } = useQuery<HostDetail>(`/v1/host/${encodeURIComponent(name)}`, {
-    pollMs: pollIntervalMs,
+    pollMs: statusPollMs,
   });
   if (error && (error.isRejection || !host)) {
     return <ErrorPage what="host" name={name} wasThere={host !== undefined} error={error} />;

@@ -1,6 +1,6 @@
-import { useCallback, useContext, useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useCallback, useContext, useEffect, useMemo, useState } from "preact/hooks";
 import { affectsService } from "../api/cluster_events.ts";
-import { useQuery } from "../api/use_query.ts";
+import { statusPollMs, useQuery } from "../api/use_query.ts";
 import { serviceApiUrl } from "../change/operations.ts";
 import { affectedInstances } from "../change/plan_summary.ts";
 import { serviceActions, ServicePanel } from "../change/service_panel.tsx";
@@ -35,10 +35,10 @@ import { Backups, Certificates, Jobs } from "./scheduled_work.tsx";
 
 /** The service page: the dependency graph, the details of the selected instance, and the service's usage, jobs, releases, backups, certificates and events. */
 export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
-  const { value: service, error, refetch } = useQuery<ServiceDetail>(serviceApiUrl(serviceRef), {
+  const { value: service, error } = useQuery<ServiceDetail>(serviceApiUrl(serviceRef), {
     refetchOn: affectsService(serviceRef),
+    pollMs: statusPollMs,
   });
-  useProblemChanges(refetch);
   if (error && (error.isRejection || !service)) {
     return (
       <ErrorPage
@@ -50,16 +50,6 @@ export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
     );
   }
   return service ? <LoadedService service={service} /> : <div class="page" aria-busy="true" />;
-}
-
-/** Calls `onChange` when the overview's problems change. A fault of a site or of the packet path causes no event. */
-function useProblemChanges(onChange: () => void): void {
-  const ids = useContext(AppContext).board?.causes.map(({ id }) => id).join();
-  const seen = useRef(ids);
-  useEffect(() => {
-    if (seen.current !== ids) onChange();
-    seen.current = ids;
-  }, [ids]);
 }
 
 const none: ReadonlySet<string> = new Set();

@@ -1,5 +1,6 @@
 /** Tests the home page's list of sites. `tests/agent/overview_sites_test.ts` tests the verdicts. */
 import { deepEqual, equal, ok } from "node:assert/strict";
+import { eventually } from "../../support/eventually.ts";
 import { openPage, testInBrowser } from "./support/browser.ts";
 import { serveScene } from "./support/served_scene.ts";
 import { lostHost, manySites, pathFault, servedSites } from "./support/site_scenes.ts";
@@ -44,19 +45,30 @@ testInBrowser("the home page lists the sites", {
 });
 
 testInBrowser("the page of a service shows its status", {
-  async "a path fault appears and disappears without an event of the service"(browser) {
+  async "a path fault appears and disappears without an event or a change of the overview"(
+    browser,
+  ) {
     await using served = await serveScene(servedSites);
     await using open = await openPage(browser, `${served.address}/service/default/shop`);
-    const header = open.page.locator("header.head");
+    const { page } = open;
+    await page.clock.install();
+    await page.reload();
+    const header = page.locator("header.head");
     await header.locator(".mark.ready").waitFor();
-    const refetchOverview = () => served.emit({ namespace: "default", service: "wiki" });
-    served.setScene(pathFault);
-    refetchOverview();
-    const card = open.page.getByRole("region", { name: /bravo does not forward/ });
+    const card = page.getByRole("region", { name: /bravo does not forward/ });
+    const pollUntilCards = (count: number) =>
+      eventually(async () => {
+        await page.clock.fastForward(30_000);
+        return await card.count() === count;
+      });
+
+    // The overview misses a fault that begins and ends between two of its requests.
+    served.setScene({ ...pathFault, causes: servedSites.causes });
+    await pollUntilCards(1);
     await card.getByText(/sysctl --system/).waitFor();
     await header.getByText("degraded, 3 processes running").locator(".mark.failed").waitFor();
     served.setScene(servedSites);
-    refetchOverview();
-    await card.waitFor({ state: "detached" });
+    await pollUntilCards(0);
+    await header.locator(".mark.ready").waitFor();
   },
 });
