@@ -155,6 +155,9 @@ const env: CliEnvironment = {
   async library() {
     return await (await import("./core/platform/embedded/mod.ts")).readLibrary(here);
   },
+  async example(name) {
+    return await (await import("./core/platform/embedded/mod.ts")).readExample(here, name);
+  },
   async cacheProfile(name, files) {
     return await (await import("./core/wiring/editor.ts")).cacheProfile(name, files);
   },

@@ -318,6 +318,8 @@ export interface CliEnvironment {
   profiles(): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>>;
   /** The templates of the library, sorted by name: name (`front`) → path → bytes. */
   library(): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>>;
+  /** The files of a folder of `examples/`: path → bytes. `undefined` if there is no such folder. */
+  example(name: string): Promise<ReadonlyMap<string, Uint8Array> | undefined>;
   /** Writes a profile's files to a folder where the user's editor can open them, and returns the folder. */
   cacheProfile(name: string, files: ReadonlyMap<string, Uint8Array>): Promise<string | undefined>;
   /** Starts the worker thread that validates templates for the language server. */

@@ -1,6 +1,6 @@
 /** Tests the templates of `library/`, and the commands that accept `library/NAME`. */
 import assert from "node:assert/strict";
-import { readEmbedded, readLibrary } from "../../core/platform/embedded/mod.ts";
+import { readEmbedded, readExample, readLibrary } from "../../core/platform/embedded/mod.ts";
 import { ComposeHost } from "../support/cli/compose_host.ts";
 import { type FakeCliOptions, runInMemory } from "../support/cli/fake_environment.ts";
 import { fakeAgent, serveInMemory } from "../support/fake_agent.ts";
@@ -60,6 +60,16 @@ Deno.test("template copy writes all files, or none if one of them exists", async
     files: { "mine/start.sh": "" },
   });
   assert.deepEqual([second.code, second.written.size], [3, 0]);
+});
+
+Deno.test("template copy writes the playbook and the repair script for GlusterFS", async () => {
+  for (const name of ["three-hosts", "library/three-hosts"]) {
+    const { stdout, written } = await run(`template copy ${name} gluster`, {
+      example: (name) => readExample(root, name),
+    });
+    assert.deepEqual([...written.keys()], ["gluster/relink-brick.sh", "gluster/three-hosts.yaml"]);
+    assert.match(stdout, /ansible-playbook -i \S+ gluster\/three-hosts.yaml\n$/);
+  }
 });
 
 Deno.test("a mistyped library name gets a suggestion, and completion proposes the library", async () => {

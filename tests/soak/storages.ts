@@ -28,7 +28,7 @@ export const storages: Readonly<Record<string, Storage>> = {
       `${packages} ansible-core glusterfs-client glusterfs-server openssh-server python3-apt`,
     setup: [
       ...hosts.map((host) => `${host}# /mnt/lab/ssh_host`),
-      "h1# cd; ansible-playbook -i h1,h2,h3 three-hosts.yaml",
+      "h1# ansible-playbook -i h1,h2,h3 /mnt/lab/examples/three-hosts/three-hosts.yaml",
     ],
     unit: "mnt-state.mount",
     // GlusterFS survives the next fault only after it has healed.

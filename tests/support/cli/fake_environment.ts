@@ -70,6 +70,7 @@ export interface FakeCliOptions {
   readonly stdin?: string;
   readonly profiles?: CliEnvironment["profiles"];
   readonly library?: CliEnvironment["library"];
+  readonly example?: CliEnvironment["example"];
   readonly nowMs?: () => number;
 }
 
@@ -154,6 +155,7 @@ export async function runInMemory(
       },
     }),
     library: world.library ?? (() => Promise.resolve(new Map())),
+    example: world.example ?? (() => Promise.resolve(undefined)),
     download: (url) => {
       const text = world.web?.[url];
       return Promise.resolve(

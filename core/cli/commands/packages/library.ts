@@ -76,7 +76,10 @@ export async function showLibraryTemplate(
   env.stdout.write(`${lines.join("\n")}\n`);
 }
 
-/** Writes the files of a library template into a folder. Writes no file if any of them exists. */
+/** The example with the playbook and the repair script for GlusterFS, which are not a template. */
+const threeHosts = "three-hosts";
+
+/** Writes the files of a library template, or those of `three-hosts`, into a folder. */
 export async function copyLibraryTemplate(
   env: CliEnvironment,
   _flags: Record<never, never>,
@@ -84,7 +87,26 @@ export async function copyLibraryTemplate(
   folder: string,
 ): Promise<void> {
   const fullName = word.startsWith(libraryPrefix) ? word : libraryPrefix + word;
-  const { name, files } = await requireLibraryTemplate(env, fullName);
+  const pathOf = (file: string): string => shellQuote(normalPath(joinPath(folder, file)));
+  const example = fullName === libraryPrefix + threeHosts && await env.example(threeHosts);
+  const source = example
+    ? { name: threeHosts, files: example }
+    : await requireLibraryTemplate(env, fullName);
+  await writeFiles(env, source, folder);
+  const next = example
+    ? `To set up GlusterFS: ansible-playbook -i HOST1,HOST2,HOST3 ${pathOf(`${threeHosts}.yaml`)}`
+    : `To deploy the copy: khutulun ${
+      withScope(env, `service deploy NAME ${pathOf(libraryEntry)}`)
+    }`;
+  env.stdout.write(`Copied "${source.name}" to "${folder}". ${next}\n`);
+}
+
+/** Writes no file if any of them exists. */
+async function writeFiles(
+  env: CliEnvironment,
+  { name, files }: LibraryTemplate,
+  folder: string,
+): Promise<void> {
   const targets = [...files].map(([path, bytes]) => ({ path: joinPath(folder, path), bytes }));
   for (const { path } of targets) {
     if (await env.files.stat(path) === undefined) continue;
@@ -97,12 +119,6 @@ export async function copyLibraryTemplate(
   for (const { path, bytes } of targets) {
     await awaitWrite(path, env.files.create(path, bytes, { executable: isScript(bytes) }));
   }
-  const entry = shellQuote(normalPath(joinPath(folder, libraryEntry)));
-  env.stdout.write(
-    `Copied "${name}" to "${folder}". To deploy the copy: khutulun ${
-      withScope(env, `service deploy NAME ${entry}`)
-    }\n`,
-  );
 }
 
 function viewOf({ name, files }: LibraryTemplate): LibraryView {

@@ -122,7 +122,8 @@ const libraryRoutes = {
   }),
   copy: command<Record<never, never>, [string, string]>({
     brief: "Copy a library template into a folder, for editing",
-    details: "The command needs no agent, and overwrites no file.",
+    details: "The command needs no agent, and overwrites no file. The name three-hosts copies " +
+      "the Ansible playbook and the repair script for GlusterFS.",
     load: async () => (await import("./library.ts")).copyLibraryTemplate,
     parameters: {
       positional: {
@@ -131,7 +132,7 @@ const libraryRoutes = {
           parse: String,
           proposeCompletions: libraryNames,
           placeholder: "NAME",
-          brief: "Library template, as library/NAME or NAME",
+          brief: "Library template, as library/NAME or NAME, or three-hosts",
         }, { parse: String, placeholder: "FOLDER", brief: "Folder to write; created if missing" }],
       },
     },
