@@ -16,7 +16,8 @@ async function compileWith(text: string) {
 }
 
 Deno.test("the Simple Profile can be imported by name and by URL", async () => {
-  for (const each of ["profile: org.oasis-open.simple:2.0", `url: ${url}`]) {
+  const names = ["org.oasis-open.simple:2.0", "org.oasis-open.tosca.simple:2.0"];
+  for (const each of [...names.map((name) => `profile: ${name}`), `url: ${url}`]) {
     const { value, problems } = await compileWith(`tosca_definitions_version: tosca_2_0
 imports: [ { ${each} } ]
 service_template:
@@ -28,6 +29,21 @@ service_template:
     deepEqual(problems, []);
     deepEqual(value!.vertexes.get("web")!.edges.map(({ target }) => target), ["server"]);
   }
+});
+
+Deno.test("both names of the Simple Profile import the same types", async () => {
+  const { value, problems } = await compileWith(`tosca_definitions_version: tosca_2_0
+imports:
+- { profile: org.oasis-open.simple:2.0, namespace: one }
+- { profile: org.oasis-open.tosca.simple:2.0, namespace: other }
+service_template:
+  node_templates:
+    server: { type: one:Compute }
+    second: { type: other:Compute }
+    web: { type: other:WebServer, requirements: [ { host: server } ] }
+`);
+  deepEqual(problems, []);
+  deepEqual(value!.vertexes.get("second")!.types, value!.vertexes.get("server")!.types);
 });
 
 Deno.test("a derived type may redefine members that its parent has in addition to the Simple Profile", async () => {

@@ -195,7 +195,8 @@ export class Loader {
   }
 
   #locateProfile(name: string, at: YamlNode) {
-    const found = this.profiles.find((each) => each.name === name);
+    const found = this.profiles.find((each) => each.name === name) ??
+      (name === simpleProfileAlias && this.profiles.find((each) => each.name === simpleProfile));
     if (!found) {
       const names = this.profiles.map((each) => each.name).sort();
       this.report.error("TOSCA_PROFILE_UNKNOWN", at, {
@@ -292,6 +293,8 @@ let filesLoaded = 0;
  * profile of this name.
  */
 const simpleProfile = "org.oasis-open.simple:2.0";
+/** Another name of that profile, unless a profile is registered under this name. */
+const simpleProfileAlias = "org.oasis-open.tosca.simple:2.0";
 const simpleProfileUrl =
   /^https:\/\/[^/]+\/oasis-open\/tosca-community-contributions\/.+\/simple\/2\.0\/profile\.yaml$/;
 
