@@ -22,6 +22,8 @@
       client.tcp-user-timeout 5 client.keepalive-time 2 client.keepalive-interval 1
       cluster.quorum-type auto cluster.heal-timeout 5 cluster.favorite-child-policy majority
       storage.gfid2path off
+    # Uploads must leave this percentage of the disk to the state and to databases.
+    volume_options: { state: "", shared: storage.reserve 20 }
   tasks:
     - name: Check the list of hosts
       ansible.builtin.assert:
@@ -157,7 +159,7 @@
         gluster volume list | grep -qx {{ item }} || gluster --mode=script volume create {{ item }} replica 3 \
           {% for host in servers %}{{ (host ~ ':' ~ bricks ~ '/' ~ item) | quote }} {% endfor %} force
         if gluster volume info {{ item }} | grep -qx 'Status: Started'; then exit 0; fi
-        gluster volume set {{ item }} {{ options }}
+        gluster volume set {{ item }} {{ options }} {{ volume_options[item] }}
         gluster volume start {{ item }}
       loop: "{{ volumes }}"
       when: inventory_hostname == leader

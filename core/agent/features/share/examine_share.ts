@@ -5,6 +5,7 @@ import { describeStateOutage } from "../../runtime/members/state_location.ts";
 import {
   type GlusterVolume,
   isReplicated,
+  localBrickDevices,
   readVolumes,
   stateVolumeName,
 } from "../../services/state/gluster.ts";
@@ -25,6 +26,9 @@ const replicaOptions = {
   "cluster.favorite-child-policy": "majority",
   "storage.gfid2path": "off",
 };
+
+/** The percentage of a disk that other volumes should leave free. A brick counts the 5 % that ext4 keeps for root as free. */
+const reservePercent = { suggested: 20, min: 10 };
 
 export async function examineShare(context: AgentContext): Promise<DoctorFinding[]> {
   return [
@@ -48,7 +52,8 @@ async function examineGluster(context: AgentContext): Promise<DoctorFinding[]> {
   const check = "state: gluster";
   const name = stateVolumeName(context);
   if (name === undefined) return [];
-  const volume = (await readVolumes(context)).find((each) => each.name === name);
+  const volumes = await readVolumes(context);
+  const volume = volumes.find((each) => each.name === name);
   if (volume === undefined) {
     return [warning(
       check,
@@ -73,8 +78,40 @@ async function examineGluster(context: AgentContext): Promise<DoctorFinding[]> {
       `Volume "${name}" has no TLS, so any program that reaches its servers can change the state`,
       "Give each host a certificate, and set client.ssl, server.ssl and auth.ssl-allow",
     ),
+    ...(await findUnlimitedVolumes(context, volume, volumes)).map(({ name }) =>
+      warning(
+        check,
+        `Volume "${name}" can fill the disk of the state or of local data, and so stop both. ` +
+          `With a reserve, it refuses writes once ${
+            100 - reservePercent.suggested
+          } % of the disk is used`,
+        `gluster volume set ${name} storage.reserve ${reservePercent.suggested}`,
+      )
+    ),
   ].filter((each) => each !== false);
   return findings.length > 0 ? findings : [ok(check, `Volume "${name}" has the required options`)];
+}
+
+/** Returns the other volumes that lack a reserve, and share a disk of this host with the state or the agent's data. */
+async function findUnlimitedVolumes(
+  context: AgentContext,
+  state: GlusterVolume,
+  volumes: readonly GlusterVolume[],
+): Promise<GlusterVolume[]> {
+  const data = await context.files.stat(context.options.paths.data);
+  const needed = [data?.device, ...await localBrickDevices(context, state)];
+  const found: GlusterVolume[] = [];
+  for (const volume of volumes.filter((each) => each !== state && !hasReserve(each))) {
+    const devices = await localBrickDevices(context, volume);
+    if (devices.some((each) => needed.includes(each))) found.push(volume);
+  }
+  return found;
+}
+
+/** The option is a percentage, by default 1, or a size such as `50GB`. Any size counts as sufficient. */
+function hasReserve({ fields }: GlusterVolume): boolean {
+  const value = fields.get("storage.reserve") ?? "1";
+  return /B$/i.test(value) || Number.parseFloat(value) >= reservePercent.min;
 }
 
 function missingOptions(volume: GlusterVolume): string[] {

@@ -27,8 +27,7 @@ export async function readVolumes(context: Context): Promise<GlusterVolume[]> {
   if (!await context.files.stat(`/var/lib/glusterd/vols/${name}`)) return [];
   return sections(await gluster(context, "info"), "Volume Name: ")
     .filter(({ fields }) => fields.get("Status") === "Started").map(({ name, fields }) => {
-      const bricks = [...fields].filter(([key]) => /^Brick\d+$/.test(key))
-        .map(([, brick]) => machineOf(brick));
+      const bricks = bricksOf({ fields }).map(machineOf);
       // A replica set needs a majority. The volume needs all of its sets.
       const sets = Number.parseInt(fields.get("Number of Bricks") ?? "1");
       const replicas = isReplicated({ fields })
@@ -40,6 +39,19 @@ export async function readVolumes(context: Context): Promise<GlusterVolume[]> {
 
 export function isReplicated({ fields }: Pick<GlusterVolume, "fields">): boolean {
   return fields.get("Type")?.includes("Replicate") ?? false;
+}
+
+/** Returns the devices of the file systems on which this host has bricks of a volume. */
+export async function localBrickDevices(
+  { files }: Context,
+  volume: GlusterVolume,
+): Promise<number[]> {
+  const found = await Promise.all(
+    bricksOf(volume).map((brick) =>
+      files.stat(`${brick.slice(brick.indexOf(":/") + 1)}/.glusterfs`)
+    ),
+  );
+  return found.flatMap((each) => each?.device ?? []);
 }
 
 export interface PendingHeals {
@@ -73,6 +85,11 @@ export async function findPendingHeals(context: Context): Promise<PendingHeals |
     const { what, why } = toProblem(error, "read the status of GlusterFS");
     return { why: `${what}: ${why}` };
   }
+}
+
+/** Returns the bricks in the form `MACHINE:/PATH`. */
+function bricksOf({ fields }: Pick<GlusterVolume, "fields">): string[] {
+  return [...fields].filter(([key]) => /^Brick\d+$/.test(key)).map(([, brick]) => brick);
 }
 
 function machineOf(brick: string): string {
