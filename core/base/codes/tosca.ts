@@ -41,6 +41,7 @@ export const toscaCodes = {
   TOSCA_ARTIFACT: "An artifact has a checksum but no checksum algorithm",
   TOSCA_ARTIFACT_FILE: "An artifact's file is missing or damaged, or cannot be verified",
   TOSCA_IMPLEMENTATION_PATH: "An implementation matches no artifact and is treated as a file path",
+  TOSCA_PLAYBOOK: "An operation's implementation is an Ansible playbook that cannot be executed",
   TOSCA_TRIGGER: "An inherited trigger is redefined",
   TOSCA_FUNCTION_DEFINITION: "A function has no signature, or an existing signature is changed",
   TOSCA_DIRECTIVE: "A directive is invalid, or a node filter lacks the select directive",

@@ -13,6 +13,7 @@ import { checkService } from "../check/check_service.ts";
 import { valueChecks } from "../check/check_types.ts";
 import { checkArtifactFiles, type FindArtifact } from "../nodes/artifact_files.ts";
 import { Instantiation } from "../nodes/instantiation.ts";
+import { checkPlaybooks } from "../nodes/playbooks.ts";
 import { Report } from "../read/report.ts";
 import type { ServiceTemplateDefinition } from "../read/service_template.ts";
 import { resolveFunction } from "../resolve/custom_function.ts";
@@ -50,6 +51,8 @@ export interface CompileOptions extends CompileRequest {
   readonly inputs?: JsonObject;
   /** The YAML nodes of inputs that come from a file, used for problem positions. */
   readonly inputNodes?: ReadonlyMap<string, YamlNode>;
+  /** Whether it is an error that the script in a file cannot run. By default, such a script causes a warning. */
+  readonly mustRun?: (file: string) => boolean;
 }
 
 /** Statistics about a validated template. */
@@ -70,7 +73,10 @@ export async function compile(options: CompileOptions): Promise<Outcome<Clout | 
   if (!service || !toscaFile) return { value: undefined, problems: report.sorted() };
   const clout = toClout(service);
   service.model.runDeferred();
-  if (options.findArtifact) await checkArtifactFiles(service.model, options.findArtifact);
+  if (options.findArtifact) {
+    await checkArtifactFiles(service.model, options.findArtifact);
+    await checkPlaybooks(service.model, options.findArtifact, options.mustRun);
+  }
   checkUnused(toscaFile, service.model);
   const problems = new Redactor(service.model.secretValues).view(report.sorted());
   return { value: report.errorCount > 0 ? undefined : clout, problems };
@@ -149,7 +155,10 @@ export async function validate(
     }
   }
   model.runDeferred();
-  if (request.findArtifact) await checkArtifactFiles(model, request.findArtifact);
+  if (request.findArtifact) {
+    await checkArtifactFiles(model, request.findArtifact);
+    await checkPlaybooks(model, request.findArtifact);
+  }
   checkUnused(toscaFile, model);
   const value = {
     files: fileCount,

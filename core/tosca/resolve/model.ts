@@ -49,6 +49,14 @@ export interface ValueChecks {
   checkClause(clause: Clause, schema: Schema, label: string): void;
 }
 
+/** The file that implements an operation. */
+export interface GraphScript {
+  readonly file: string;
+  readonly at: YamlNode;
+  /** Names the operation in messages. */
+  readonly label: string;
+}
+
 /**
  * Resolves types and functions on first use and caches them per file. Unchanged files keep the types of earlier
  * runs.
@@ -60,6 +68,8 @@ export interface Model {
   readonly names: Names;
   /** The artifacts of all nodes in the compiled graph. */
   readonly artifacts: GraphArtifact[];
+  /** The primary files of all operations in the compiled graph. */
+  readonly scripts: GraphScript[];
   /** The names of the artifacts that values refer to, keyed by node id. */
   readonly namedArtifacts: Map<string, Set<string>>;
   /** The given values of the secret inputs. */

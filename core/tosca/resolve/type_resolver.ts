@@ -16,6 +16,7 @@ import type {
   Evaluated,
   FoundDefinition,
   GraphArtifact,
+  GraphScript,
   Model,
   Names,
   NodeType,
@@ -40,6 +41,7 @@ import {
 export class TypeResolver implements Model {
   readonly names: Names = new NameResolver();
   readonly artifacts: GraphArtifact[] = [];
+  readonly scripts: GraphScript[] = [];
   readonly namedArtifacts = new Map<string, Set<string>>();
   readonly secretValues: string[] = [];
   readonly evaluating: Evaluated[] = [];

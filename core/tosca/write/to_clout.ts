@@ -342,14 +342,15 @@ function toOperation(
   const implementation = own?.implementation ?? operation.implementation?.definition;
   const typeFile = own?.implementation ? undefined : operation.implementation?.toscaFile;
   const inputs = new Map<string, Value>();
-  const { template } = self instanceof GraphNode ? self : self.source;
-  const { toscaFile } = template;
+  const owner = self instanceof GraphNode ? self : self.source;
+  const { toscaFile } = owner.template;
+  const operationLabel = `operation "${slot.name}.${operation.name}" of ${self.label}`;
   const put = (name: string, node: YamlNode, from: ToscaFile, schema?: Property["schema"]) => {
     const written = parseExpression(node, service.model.report);
     const expression = written && withoutOmittedInputs(written, service.omittedInputs);
     const scope = service.scopeOf(self, from);
     const found = expression && evaluate(expression, scope, schema);
-    const label = `input "${name}" of operation "${slot.name}.${operation.name}" of ${self.label}`;
+    const label = `input "${name}" of ${operationLabel}`;
     const value = found && schema ? conform(found, schema, scope, label) : found;
     if (value) inputs.set(name, toValue(value));
   };
@@ -375,14 +376,29 @@ function toOperation(
     const target = mapping && self instanceof GraphNode && targetOf(mapping, self);
     return target ? [[name, target] as const] : [];
   }));
+  const converted = implementation && toImplementation(implementation, toscaFile, typeFile);
+  if (implementation?.primary && converted?.primary) {
+    const { primary } = implementation;
+    service.model.scripts.push({
+      file: artifactPath(owner, converted.primary) ?? converted.primary,
+      at: "at" in primary ? primary.at : primary.node,
+      label: operationLabel,
+    });
+  }
   return {
-    ...(implementation
-      ? { implementation: toImplementation(implementation, toscaFile, typeFile) }
-      : {}),
+    ...(converted && { implementation: converted }),
     inputs,
     ...(implementation && mapped.length > 0 && { mapped }),
     ...(implementation && sets.size > 0 && { sets }),
   };
+}
+
+/** Returns the location of a node's artifact, or `undefined` if the node has no artifact of that name. */
+function artifactPath({ template, type }: GraphNode, name: string): string | undefined {
+  const own = template.definition.artifacts?.get(name);
+  if (own) return filePath(own.value, template.toscaFile);
+  const inherited = type.artifacts.get(name);
+  return inherited && filePath(inherited.definition, inherited.toscaFile);
 }
 
 /**

@@ -20,6 +20,7 @@ import { withApplicableTargets, withQualifiedReferences, withStorage } from "../
 import type { GraphSpec, SubstitutePins } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
+import { scriptsOf } from "../../services/packages/profile_files.ts";
 import {
   mentions,
   pinsOf,
@@ -97,8 +98,11 @@ async function compileWith(
   const { namespace } = ref;
   const earlierDefaults = isDeploy ? undefined : deployed?.clout;
   const { current, digests: profiles, asRecorded } = await catalog.forDeploy(namespace);
+  // A deployed service may work without one of its scripts, and must stay changeable.
+  const mustRun = (file: string): boolean =>
+    isDeploy === true && !(deployed && hasScript(deployed.clout, file));
   const compile = async (profiles: readonly ProfileFiles[]) => {
-    const compiled = await language.compile({ ...request, profiles });
+    const compiled = await language.compile({ ...request, profiles, mustRun });
     const completed = compiled.value && !hasErrors(compiled.problems) &&
       withStorage(
         withPrivateArtifacts(flatten(compiled.value), { ...request, isDeploy }, deployed?.clout),
@@ -128,6 +132,13 @@ async function compileWith(
   // The template may use features that the earlier profiles lack.
   const comparable = (await compile(earlier)).clout ?? clout;
   return { clout, comparable, profiles, problems };
+}
+
+function hasScript({ vertexes }: Clout, file: string): boolean {
+  return vertexes.values().some((vertex) =>
+    [vertex, ...vertex.edges].flatMap(scriptsOf)
+      .some((name) => (vertex.artifacts.get(name)?.file ?? name) === file)
+  );
 }
 
 function templateWarnings({ service }: Clout): Problem[] {

@@ -33,6 +33,8 @@ export interface Language {
       readonly inputs: JsonObject;
       /** Registered templates that may substitute for nodes. */
       readonly substitutes?: readonly SubstituteFiles[];
+      /** Whether it is an error that the script in a file cannot run. */
+      readonly mustRun?: (file: string) => boolean;
     },
   ): Promise<Outcome<Clout | undefined>>;
   validate(template: TemplateFiles): Promise<Outcome<unknown>>;

@@ -33,7 +33,7 @@ export function toscaLanguage(): Language {
     return { tosca, sources: { profiles: profileSources(tosca, profiles), cache } };
   };
   return {
-    async compile({ files, entry, inputs, profiles, substitutes = [] }) {
+    async compile({ files, entry, inputs, profiles, substitutes = [], mustRun }) {
       const { tosca, sources } = await load(profiles);
       const source = { ...sources, files: tosca.memoryFiles(bytesOf(files)), entry };
       const others = tosca.otherDefinitions(bytesOf(files))
@@ -46,6 +46,7 @@ export function toscaLanguage(): Language {
       return await tosca.compile({
         ...source,
         inputs,
+        mustRun,
         substitutes: [...others, ...registered],
         findArtifact: (path) => Promise.resolve(findArtifact(all, path)),
       });

@@ -300,6 +300,14 @@ TOSCA_ARTIFACT_FILE:
     Check the path, which is relative to the file that defines the artifact, or download the file
     again. Update the checksum from `sha256sum FILE` only if you trust the changed file.
 
+TOSCA_PLAYBOOK:
+  cause: >-
+    Khutulun executes an operation's file on the instance's host, so a playbook needs a `#!` line.
+    `tosca validate` warns, and a plan refuses the playbook unless the service already has it.
+  fix: >-
+    Install Ansible on the hosts, and start the playbook with the line in the message. Each play
+    needs `hosts: all`, because Ansible skips other groups. Inputs are environment variables.
+
 TOSCA_IMPLEMENTATION_PATH:
   cause: >-
     An operation's `implementation` matches none of the node's artifacts. This is a warning:

@@ -1,0 +1,3 @@
+- hosts: all
+  tasks:
+    - ansible.builtin.copy: { dest: /srv/greeting, content: "{{ lookup('env', 'TEXT') }}\n" }

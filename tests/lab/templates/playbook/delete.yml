@@ -1,0 +1,3 @@
+- hosts: all
+  tasks:
+    - ansible.builtin.file: { path: /srv/greeting, state: absent }
