@@ -66,7 +66,7 @@ Deno.test("a playbook is recognised by its content, and only as the file that is
 Deno.test("a plan refuses a playbook, unless the deployed service has it already", async () => {
   const language = toscaLanguage();
   await ComposeHost.with(async (host) => {
-    host.files["service.yaml"] = template(`${artifact}, ${create("play")}`);
+    host.files["service.yaml"] = template(create("setup"));
     host.files.setup = playbook;
     const refused = await host.run("service plan app service.yaml");
     equal(refused.code, 3);

@@ -275,6 +275,12 @@ async function filesNamedIn(bytes: Uint8Array, file: string): Promise<Set<string
       for (const { key, value } of node.entries) {
         // The patterns of a Folder name files that must not be uploaded.
         if (isFilePlace && stringOf(key) === "exclude" && value.kind === "list") continue;
+        // The short notation of an operation is the name of its script.
+        if (stringOf(key) === "operations" && value.kind === "map") {
+          for (const each of value.entries) {
+            if (each.value.kind === "scalar") visit(each.value, true);
+          }
+        }
         visit(value, isFilePlace || fileKeys.has(stringOf(key) ?? ""));
       }
     } else if (isFilePlace && typeof node.value === "string" && isRelative(node.value)) {

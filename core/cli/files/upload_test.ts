@@ -42,6 +42,17 @@ Deno.test("template register downloads remote imports, and prints their digests"
   );
 });
 
+Deno.test("the script of an operation in short notation is uploaded, and an input's value is not", async () => {
+  const text = `${version}service_template:
+  node_templates:
+    a: { interfaces: { Standard: { operations: { create: create.sh, start: { inputs: { KEY: key } } } } } }
+`;
+  const { files } = await register("a.yaml", {
+    files: { "a.yaml": text, "create.sh": "", key: "" },
+  });
+  deepEqual(Object.keys(files), ["a.yaml", "create.sh"]);
+});
+
 Deno.test("template register downloads remote artifacts, and reports failed downloads", async () => {
   const named = `${version}repositories: { releases: { url: https://example.org/releases } }
 service_template:
