@@ -73,7 +73,7 @@ export function placeComments(
     const { kind, file, line, what, fix } = mergeGroup([note]);
     // The fix may be a command, so it is not wrapped.
     const at = note.place ?? nearest(draft, note, placeOf(origins.get(file) ?? [], line));
-    add(at, [...wrapped(`${kind}: ${what}`), ...(fix ? [String(fix)] : [])]);
+    add(at, [...wrapped(`${kind}: ${what}`), ...(fix ? String(fix).split(/[\r\n]/) : [])]);
   }
   for (const [place, text] of draft.remarks) addBeside(place, text);
   const keys = new Set([...above.keys(), ...beside.keys()]);
