@@ -9,6 +9,7 @@ import {
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, readText, secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { rootOwnedWorkdir } from "./dockerfile.ts";
+import { gitContextFix } from "./git_context.ts";
 import { useSecret } from "./granted_files.ts";
 import { usesOf } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
@@ -231,7 +232,7 @@ function argumentsOf(service: ServiceImport, build: YamlNode) {
   return all.filter(({ value }) => !isNull(value));
 }
 
-/** Converts a `build` that cannot be uploaded, with a note on how to build the image manually. */
+/** Converts a `build` that cannot be uploaded, with a note on how to get a local context or to build the image manually. */
 function manualBuild(
   service: ServiceImport,
   value: YamlNode,
@@ -261,7 +262,8 @@ function manualBuild(
   const what = given
     ? `the image would be pulled instead of built: ${reason}`
     : `the image is not built: ${reason}`;
-  const fix = `Build it on the hosts that run it: ${words.map(shellQuote).join(" ")}`;
+  const fix = gitContextFix(folder, service.name) ??
+    `Build it on the hosts that run it: ${words.map(shellQuote).join(" ")}`;
   service.addNote("lost", value, what, { place, fix });
   return place;
 }

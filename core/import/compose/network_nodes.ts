@@ -6,6 +6,18 @@ import { entriesOf, get, ignore, isTrue, itemsOf, peek, textOf } from "./tree.ts
 
 const defaultNetwork = "default";
 
+/** The ways to reach a container of another project, since a network belongs to one service. */
+export const otherProjectFix = [
+  `To reach another project's container, list that project's file under "include", and join its network instead.`,
+  `Or publish the container's port with "x-khutulun: { open_to: [cluster] }", and connect to its host's address`,
+].join("\n");
+
+const externalFixes = {
+  compose:
+    `For a reverse proxy, remove "external": the cluster's front serves the names in proxy labels or "x-sites".\n${otherProjectFix}`,
+  units: "Import the network's unit together with all containers that use the network",
+};
+
 /** Returns the compose names of a service's networks. */
 export function networksOf(service: YamlNode): readonly string[] {
   if (peek(get(service, "network_mode"))) return [];
@@ -29,7 +41,7 @@ export function makeNetworks(
     const node = draft.node(draft.freeName(preferred, `${preferred}-net`), "Network");
     networks.set(name, node);
     const definition = get(root, "networks", name);
-    if (definition) applyDefinition(draft, definition, name, node);
+    if (definition) applyDefinition(draft, definition, { name, node, isCompose });
     const hasFixedAddress = [...services.values()].some((service) =>
       ["ipv4_address", "ipv6_address", "mac_address"]
         .some((key) => peek(get(service, "networks", name, key)))
@@ -41,7 +53,11 @@ export function makeNetworks(
 }
 
 /** Converts the settings that podman's bridge network can have. The other settings are reported later. */
-function applyDefinition(draft: Draft, definition: YamlNode, name: string, node: NodeDraft): void {
+function applyDefinition(
+  draft: Draft,
+  definition: YamlNode,
+  { name, node, isCompose }: { name: string; node: NodeDraft; isCompose: boolean },
+): void {
   const place = node.at();
   const field = (...path: string[]) => get(definition, ...path);
   const addNote = (kind: NoteKind, at: YamlNode | undefined, what: string, fix?: string) => {
@@ -54,8 +70,7 @@ function applyDefinition(draft: Draft, definition: YamlNode, name: string, node:
   if (isTrue(field("external"))) {
     ignore(field("name"));
     const what = `network "${name}" is external, but would be private to this service`;
-    const fix = "Reach the containers of other services through their published ports";
-    addNote("lost", field("external"), what, fix);
+    addNote("lost", field("external"), what, externalFixes[isCompose ? "compose" : "units"]);
   } else {
     addNote("differs", field("name"), `other projects cannot join network "${name}" by its name`);
   }

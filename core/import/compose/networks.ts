@@ -2,6 +2,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, type TemplatePath } from "../draft/mod.ts";
 import { isDefault } from "./load/mod.ts";
+import { otherProjectFix } from "./network_nodes.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
 import { entriesOf, get, itemsOf, textOf } from "./tree.ts";
 
@@ -49,7 +50,9 @@ export const networkKeys: KeyImports = {
 
   external_links(service, value) {
     if (itemsOf(value).length === 0) return;
-    service.addNote("lost", value, "links to containers of other projects are not supported");
+    service.addNote("lost", value, "links to containers of other projects are not supported", {
+      fix: otherProjectFix,
+    });
   },
 };
 

@@ -7,7 +7,7 @@ service_template:
   node_templates:
     inner: { type: Network, properties: { internal: true, subnet: 10.91.0.0/24 } }
     # lost: network "proxy" is external, but would be private to this service
-    # Reach the containers of other services through their published ports
+    # Import the network's unit together with all containers that use the network
     proxy: { type: Network }
 
     # lost: the dependency on "postgresql", which was not imported

@@ -6,7 +6,9 @@ imports:
 service_template:
   node_templates:
     # lost: network "proxy" is external, but would be private to this service
-    # Reach the containers of other services through their published ports
+    # For a reverse proxy, remove "external": the cluster's front serves the names in proxy labels or "x-sites".
+    # To reach another project's container, list that project's file under "include", and join its network instead.
+    # Or publish the container's port with "x-khutulun: { open_to: [cluster] }", and connect to its host's address
     proxy: { type: Network, properties: { elastic: true, isolated: true } }
 
     app:
