@@ -53,9 +53,9 @@ export interface RenewalWindow {
   readonly retryAfterMs?: number;
 }
 
-/** A `TRUST_ACME` problem, with the server's `Retry-After` if it sent one. */
+/** A `TRUST_ACME` problem, with the server's `Retry-After` if it sent one. `isRateLimit` is set for HTTP 429. */
 export class AcmeError extends ProblemError {
-  constructor(found: Problem, readonly retryAfterMs?: number) {
+  constructor(found: Problem, readonly retryAfterMs?: number, readonly isRateLimit = false) {
     super(found);
   }
 }
@@ -283,6 +283,7 @@ export class AcmeClient {
         `The server returned HTTP ${status}${isBusy ? "" : " without a valid ACME response"}`,
       isBusy ? "Wait: the order is retried when the server allows it" : fix,
       this.#retryAfterMs(answer),
+      status === 429,
     );
   }
 
@@ -299,13 +300,14 @@ export class AcmeClient {
     why: string,
     fix = 'Check "acme", and that each host can reach the server and trusts its certificate',
     retryAfterMs?: number,
+    isRateLimit = false,
   ): never {
     const found = problem("TRUST_ACME", {
       what: `${new URL(this.#directory).host} has issued no certificate`,
       why: visibleLine(String(why)).slice(0, whyCharactersMax),
       fix,
     });
-    throw new AcmeError(found, retryAfterMs);
+    throw new AcmeError(found, retryAfterMs, isRateLimit);
   }
 }
 

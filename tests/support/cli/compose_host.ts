@@ -59,7 +59,10 @@ export class ComposeHost {
   static async with(
     test: (host: ComposeHost, faults: Faults) => Promise<void>,
     program: Program = defaultProgram,
-    surroundings: Pick<SimulatedHost["surroundings"], "commands" | "renderer" | "stateFiles"> = {},
+    surroundings: Pick<
+      SimulatedHost["surroundings"],
+      "commands" | "http" | "renderer" | "stateFiles"
+    > = {},
   ): Promise<void> {
     await IncludedPluginsHost.with(async (seeded) => {
       const host = await seeded(program);

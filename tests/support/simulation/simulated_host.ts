@@ -70,6 +70,7 @@ export interface HostDependencies {
   /** Replaces the default health probes, which check the machine's listening sockets. */
   readonly probes?: AgentPorts["probes"];
   readonly packetPath?: AgentPorts["packetPath"];
+  readonly http?: AgentPorts["http"];
   /** Additional fake commands for the machine. */
   readonly commands?: Readonly<Record<string, FakeCommand>>;
   /** Renders Jinja templates. If absent, templates are copied unchanged. */
@@ -205,7 +206,8 @@ export class SimulatedHost {
       background: new FakeBackgroundCommands(machine, faults, processes),
       probes: this.surroundings.probes ?? machineProbes(machine),
       packetPath: this.surroundings.packetPath,
-      http: { request: () => Promise.resolve({ failure: "a simulated host has no network" }) },
+      http: this.surroundings.http ??
+        { request: () => Promise.resolve({ failure: "a simulated host has no network" }) },
       transports: this.surroundings.transports?.(faults) ?? loneTransports,
       peers,
       unitWatch: new FakeUnitWatch(machine),

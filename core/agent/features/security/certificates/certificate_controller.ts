@@ -36,10 +36,12 @@ import {
   dayMs,
   expiryMs,
   findPrevious,
+  isUrgent,
   keyName,
   notBeforeMs,
   orderDueMs,
   orderLeaseMs,
+  rateLimitRetryMs,
   renewalInfoDueMs,
   renewalInfoIntervalMs,
   renewalMs,
@@ -275,10 +277,17 @@ export class CertificateController {
     const nowMs = clock.nowMs();
     const isInterrupted = this.#context.shutdown.signal.aborted;
     const retryAfterMs = Math.min(error instanceof AcmeError && error.retryAfterMs || 0, dayMs);
-    const backoffMs = isInterrupted ? 0 : retryMs(atOrderStart, attempts!.count, nowMs);
+    // A rate limit is no fault of this name, so the order does not count.
+    const isRateLimit = error instanceof AcmeError && error.isRateLimit;
+    const count = attempts!.count - Number(isRateLimit);
+    const backoffMs = isInterrupted
+      ? 0
+      : isRateLimit
+      ? rateLimitRetryMs
+      : retryMs(atOrderStart, count, nowMs);
     const pauseMs = Math.ceil(Math.max(backoffMs, retryAfterMs));
     const after = {
-      ...{ ...attempts!, next: formatRfc3339(nowMs + pauseMs), pauseMs, why },
+      ...{ ...attempts!, count, next: formatRfc3339(nowMs + pauseMs), pauseMs, why },
       ...(retryAfterMs > 0 && { notBefore: formatRfc3339(nowMs + retryAfterMs) }),
     };
     const isCurrent = await this.#change(
@@ -290,8 +299,9 @@ export class CertificateController {
           : undefined,
     );
     if (isInterrupted || !isCurrent) return;
-    await recorder.record({ ref, type: "not-certified", data: { node: site, why } });
     const previous = await findPrevious(new KeyListing(store), subject, atOrderStart, nowMs);
+    if (isRateLimit && !isUrgent(atOrderStart, previous, nowMs + pauseMs)) return;
+    await recorder.record({ ref, type: "not-certified", data: { node: site, why } });
     const name = formatServiceRef(ref);
     const outcome = previous
       ? `is not issued, and the previous certificate expires at ${formatRfc3339(previous.endMs)}`

@@ -22,6 +22,11 @@ const retriesMs = [1, 5, 20, 60, 120, 240, 480, 24 * 60].map((minutes) => minute
 /** Near the certificate's expiry the backoff is shortened to this delay, which still respects the CA's rate limit. */
 const urgentRetryMs = 30 * minuteMs;
 
+/** The least pause after a rate limit, so that hundreds of waiting names do not flood the server. */
+export const rateLimitRetryMs = 30 * minuteMs;
+/** A rate limit raises an alert this long before a certificate expires, or at a quarter of a shorter lifetime. */
+const expiryWarningMs = 7 * dayMs;
+
 /** An ACME certificate with a shorter lifetime is renewed at half of it (Let's Encrypt, integration guide). */
 const shortLifetimeMs = 10 * dayMs;
 
@@ -80,6 +85,21 @@ export function notBeforeMs({ served }: StoredCertificate, nowMs: number): numbe
 export function retryMs(stored: StoredCertificate, count: number, nowMs: number): number {
   const backoffMs = retriesMs[Math.min(count, retriesMs.length) - 1];
   return Math.min(backoffMs, Math.max(Math.abs(expiryMs(stored) - nowMs) / 10, urgentRetryMs));
+}
+
+/**
+ * Whether a rate limit that lasts until `retryAtMs` needs an alert: the certificate in use is then about to expire, or the
+ * name has then waited a day for its first certificate.
+ */
+export function isUrgent(
+  stored: StoredCertificate,
+  previous: Pick<PreviousCertificate, "endMs"> | undefined,
+  retryAtMs: number,
+): boolean {
+  if (previous) return previous.endMs - retryAtMs < expiryWarningMs;
+  const { isStandIn, issued } = stored.served!;
+  if (isStandIn) return retryAtMs - Date.parse(issued) >= dayMs;
+  return expiryMs(stored) - retryAtMs < Math.min(expiryWarningMs, lifetimeMsOf(stored) / 4);
 }
 
 /** Whether a key can be deleted: its order has expired, or its certificate expired a day ago and was not ordered since. */

@@ -6,6 +6,7 @@ import {
   dayMs,
   expiryMs,
   findPrevious,
+  isUrgent,
   keyName,
   orderDueMs,
   renewalMs,
@@ -77,6 +78,15 @@ Deno.test("retryMs() allows at most five failures in any hour, and backs off to 
     assert(times.some((time) => time >= expiryMs(known) - hourMs && time < expiryMs(known)));
     assert.equal(times.at(-1)! - times.at(-2)!, dayMs);
   }
+});
+
+Deno.test("isUrgent() is true if a rate limit lasts until shortly before the certificate in use expires", async () => {
+  const urgent = (stored: KeySpec, days: number[], previous?: { endMs: number }) =>
+    days.map((day) => isUrgent(stored, previous, startMs + day * dayMs));
+  assert.deepEqual(urgent(await issued(["a.test"], 90), [61, 84, 95]), [false, true, true]);
+  assert.deepEqual(urgent(await issued(["a.test"], 6), [3.1, 5]), [false, true]);
+  const standIn = await issued(["a.test"], 90, { isStandIn: true });
+  assert.deepEqual(urgent(standIn, [2, 14], { endMs: startMs + 20 * dayMs }), [false, true]);
 });
 
 Deno.test("orderDueMs() keeps a backoff of a day, and ignores one that a wrong clock has written", async () => {
