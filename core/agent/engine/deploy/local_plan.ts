@@ -40,7 +40,7 @@ export async function planLocalHost(
   if (request.isFresh) return plan;
   const unmet = await unmetStartNeeds(context, items.map(({ item }) => item), basePlan.steps);
   unmet.push(
-    ...await unwritableDirectories(context, items.map(({ item }) => item), basePlan.steps),
+    ...await unwritableDirectories(context, items.map(({ item }) => item), clout, basePlan.steps),
   );
   const previewed = (await context.hooks.run("previewSteps", predicted)).flat();
   const replaced = await plannedReplacements(context, request.ref, items);

@@ -1,8 +1,9 @@
 import { type Problem, problem } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { FileError } from "../../../ports/mod.ts";
-import { directoryUses, isManaged } from "../../services/users/directory_owners.ts";
+import { directoryUses } from "../../services/users/directory_owners.ts";
 import { runAsOf } from "../../services/users/run_as.ts";
 import type { EngineContext } from "../engine_context.ts";
 
@@ -10,11 +11,12 @@ import type { EngineContext } from "../engine_context.ts";
 export async function unwritableDirectories(
   { files, host }: Pick<EngineContext, "files" | "host">,
   items: readonly Item[],
+  clout: Clout,
   steps: readonly Step[],
 ): Promise<Problem[]> {
   const changing = new Set(steps.map(({ item }) => item));
   const problems: Problem[] = [];
-  for (const use of directoryUses(items)) {
+  for (const use of directoryUses(items, clout)) {
     const writer = use.writers.find((each) => runAsOf(each) === "service" && changing.has(each.id));
     if (writer === undefined) continue;
     const { user, user_id: id } = writer.properties;
@@ -35,7 +37,7 @@ export async function unwritableDirectories(
       }));
       continue;
     }
-    const isGiven = use.owners.length > 0 && !source && (found === undefined || isManaged(use));
+    const isGiven = use.owners.length > 0 && !source && (found === undefined || use.isManaged);
     const isOwner = owner
       ? [user, String(id)].includes(String(owner).split(":")[0])
       : found?.uid === id;

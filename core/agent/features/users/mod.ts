@@ -12,6 +12,7 @@ import { serviceUserOf } from "../../services/users/service_user.ts";
 import { Accounts, creationSteps } from "./accounts.ts";
 import { formerOwnerPath } from "./owner_changes.ts";
 import { changeMarkerPath, withOwnershipSteps } from "./ownership_steps.ts";
+import { withShareFolderSteps } from "./share_folder_steps.ts";
 
 export function usersFeature(kernel: Kernel) {
   const { userIds } = kernel;
@@ -55,11 +56,11 @@ function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): Rec
     },
     // The removal of a replaced instance may have removed the account in the same pass.
     grantAccess: (id, items) => ensure(items.filter((item) => item.id === id)),
-    wrapSteps: (steps, planned) => withOwnershipSteps(parts, steps, planned),
+    wrapSteps: (steps, planned) => withOwners(parts, steps, planned),
     onEmptyHost: {
       async wrapSteps(steps, planned) {
         const needed = accountNeededBy(planned.items.map(({ item }) => item));
-        const rest = await withOwnershipSteps({ ...parts, files: emptyFiles }, steps, planned);
+        const rest = await withOwners({ ...parts, files: emptyFiles }, steps, planned);
         return [...needed ? creationSteps(...needed, true) : [], ...rest];
       },
     },
@@ -76,6 +77,9 @@ function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): Rec
     removeOrphanFiles: removeRecord,
   };
 }
+
+const withOwners: typeof withOwnershipSteps = async (parts, steps, planned) =>
+  withShareFolderSteps(parts.files, await withOwnershipSteps(parts, steps, planned), planned);
 
 /** A SourceFolder is built by the service's user, even if its process runs as another user. */
 function usesServiceUser(item: Item): boolean {

@@ -14,11 +14,7 @@ import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import { FileError, type FileInfo, type Files } from "../../../ports/mod.ts";
 import type { PlannedItems } from "../../engine/hooks.ts";
 import { ownerChangeStopKey } from "../../services/items/replica_clients.ts";
-import {
-  type DirectoryUse,
-  directoryUses,
-  isManaged,
-} from "../../services/users/directory_owners.ts";
+import { type DirectoryUse, directoryUses } from "../../services/users/directory_owners.ts";
 import { type NestedPathParts, nestedPaths } from "./nested_paths.ts";
 import {
   formerOwnerPath,
@@ -60,11 +56,11 @@ export function changeMarkerPath(own: string, name: string): string {
 export async function withOwnershipSteps(
   parts: Parts,
   planned: readonly Step[],
-  { asked, items }: PlannedItems,
+  { asked, clout, items }: PlannedItems,
 ): Promise<readonly Step[]> {
   const askedIds = new Set(asked.map(({ item }) => item.id));
   let steps = planned;
-  const uses = directoryUses(items.map(({ item }) => item));
+  const uses = directoryUses(items.map(({ item }) => item), clout);
   for (const use of uses) {
     const acting = use.programs.filter(({ id, want }) => askedIds.has(id) && want === "running");
     const isChanging = acting.some(({ id }) => planned.some(({ item }) => item === id));
@@ -82,7 +78,7 @@ export async function withOwnershipSteps(
       if (found.code !== "EACCES") steps = withAccessCheck(steps, use, acting, found);
       continue;
     }
-    if (found ? found.kind !== "directory" || !isManaged(use) : !creation) continue;
+    if (found ? found.kind !== "directory" || !use.isManaged : !creation) continue;
     const change = use.owners.length > 0
       ? await takeOver(parts, use, found, planned, isInterrupted)
       : found &&
@@ -156,7 +152,7 @@ interface ChangingDirectory extends DirectoryUse {
 async function withChange(
   { files, options }: Parts,
   steps: readonly Step[],
-  { directory, isInterrupted, nested, path, programs }: ChangingDirectory,
+  { directory, isInOwnFolder, isInterrupted, nested, path, programs }: ChangingDirectory,
   actor: Item,
   { owner, label, isUnknown, mode = "", record, rootId }: OwnerChange,
 ): Promise<Step[]> {
@@ -209,7 +205,8 @@ async function withChange(
     needs: [...creation, ...installing, ...before].map((step) => step.key),
     do: {
       exec: {
-        argv: creation.length > 0
+        // Another host may have created the volume meanwhile, and an image may have given it an owner.
+        argv: creation.length > 0 && !(isInOwnFolder && rootId !== undefined)
           ? ["chown", "--no-dereference", owner, "--", path]
           : rootId !== undefined
           ? ["sh", "-ec", shiftScript, String(rootId), path, ...skipped]
