@@ -52,9 +52,10 @@ export function dataHandlers(context: DataContext, { data, moves, exports, backu
         ...bindMethods(data, "restore", "purge"),
         async dataFolder(ref: ServiceRef) {
           const graph = await context.store.graph(ref).newest().catch(skipDamaged);
+          const isConfined = await readConfinement(context.store, ref.namespace) !== undefined;
           return {
-            name: await dataFolderOf(context.store, ref),
-            ...await readConfinement(context.store, ref.namespace) && { isConfined: true },
+            name: await dataFolderOf(context.store, ref, isConfined),
+            ...isConfined && { isConfined },
             ...graph && { mounts: folderMountsOf(graph.spec.clout) },
           };
         },
