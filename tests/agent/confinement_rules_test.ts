@@ -21,6 +21,7 @@ const language = toscaLanguage();
 const grants = {
   ports: { from: 8000, to: 8099 },
   backupPlaces: ["/mnt/backup/shop"],
+  shares: ["/mnt/shared"],
   certificateNames: ["shop.example.org", "*.shop.example.org"],
 };
 
@@ -49,7 +50,7 @@ const builtInPlugins = ["directory", "podman", "process", "script", "tcp"].map((
 function check(clout: Clout, plugins: readonly Manifest[] = []): Problem[] {
   const all = [...builtInPlugins, ...plugins].map((manifest) => ({ manifest, digest: "" }));
   return confinementProblems(clout, {
-    namespace: "shop",
+    ref: { namespace: "shop", service: "crm" },
     grants,
     resolver: new PluginResolver(all),
   });
@@ -204,6 +205,17 @@ const samples: Readonly<Record<string, readonly Json[]>> = {
   pull: ["always", "never"],
   secretName: ["db", "../db"],
   service: ["default/db", "../db", "a/b/c"],
+  sharedVolumePath: [
+    "/mnt/shared/shop.crm/uploads",
+    ...["", "/shop.crm", "/shop.crm/", "/shop.crm/..", "/shop.crm/uploads/", "/shop.crm/a:b"]
+      .map((each) => `/mnt/shared${each}`),
+    ...["/shop.crm/uploads/link", "/shop.wiki/uploads", "/other.crm/uploads", "/crm/uploads"]
+      .map((each) => `/mnt/shared${each}`),
+    "/mnt/shared/other.crm/uploads/shop.crm/uploads",
+    "/mnt/shared/../shop.crm/uploads",
+    "/mnt/shared/shop.crm/uploads\n",
+    "/etc/shop.crm/uploads",
+  ],
   siteSettings: [{ "shop.example.org/api": {} }, { "example.org": {} }, { "*.example.org": {} }],
   sites: [["shop.example.org/api", "a.shop.example.org"], ["example.org/a.shop.example.org"], [
     "a b.shop.example.org",
@@ -261,7 +273,8 @@ Deno.test("every type and property of the profiles is allowed or refused as it i
     deepEqual(refusals(base), [], id);
     const isRefused = (name: string, value: Json): boolean => {
       const range: JsonObject = name === "from" || name === "to" ? { from: 8000, to: 8010 } : {};
-      const given = { ...base, ...id.endsWith("::Port") && range, [name]: value };
+      const volume = name === "path" && { shared_volume: true };
+      const given = { ...base, ...id.endsWith("::Port") && range, ...volume, [name]: value };
       return refusals(given).some((each) => each.includes(`"${name}"`));
     };
     for (const name of ["new_property", "constructor"]) ok(isRefused(name, "a"), `${id}.${name}`);

@@ -1,9 +1,13 @@
 /** An ordinary compose project in a confined namespace, with quotas, and as other roles see it. */
 import { deepEqual, doesNotMatch, equal, match, notEqual, ok } from "node:assert/strict";
+import { rootIdOf } from "../../core/agent/services/users/id_ranges.ts";
+import { writeText } from "../laws/sim/disk.ts";
 import { ComposeHost } from "../support/cli/compose_host.ts";
 
 const as = (role, namespaces?) => ({ caller: { role, name: role, from: "10.0.0.9", namespaces } });
 const deployer = as("deployer", ["team"]);
+const mountsWithShare = "20 1 8:1 / / rw - ext4 /dev/sda1 rw\n" +
+  "30 20 0:30 / /mnt/crm rw - nfs4 nas:/share rw\n";
 
 function withTeam(options, test) {
   return ComposeHost.with(async (it) => {
@@ -86,6 +90,57 @@ Deno.test("each forbidden setting gets one error at its line", () =>
     deepEqual(lines.sort((a, b) => a - b), [5, 6, 7, 8, 9, 10, 12, 13, 14], stderr);
     deepEqual(it.pids(), {});
   }));
+
+Deno.test("a shared volume needs a grant, and stays in the closed folder of its service", () =>
+  ComposeHost.with(
+    async (it) => {
+      const { disk } = it.host.machine;
+      writeText(disk, "/proc/self/mountinfo", mountsWithShare);
+      const deploy = (share, namespace = "team") => {
+        it.files["compose.yaml"] =
+          "services: { web: { image: nginx, volumes: [files:/files] } }\n" +
+          `volumes:\n  files:\n    x-khutulun: { share: ${share} }\n`;
+        return it.run(
+          `service deploy ${namespace}/crm compose.yaml`,
+          namespace === "team" ? deployer : {},
+        );
+      };
+      await it.succeed("namespace confine team");
+      const { stderr } = await deploy("/mnt/crm");
+      deepEqual(
+        stderr.match(/^.*PLAN_CONFINED/gm),
+        ["compose.yaml:4:5: files: PLAN_CONFINED"],
+        stderr,
+      );
+      match(stderr, /namespace confine\s+--share/);
+
+      match(
+        (await it.run("namespace confine team --share /state/files")).stderr,
+        /cluster's state/,
+      );
+      match((await it.run("namespace confine team --share mnt/crm")).stderr, /absolute path/);
+      match((await it.succeed("namespace confine team --share /mnt/cmr")).stderr, /not on a share/);
+      match((await deploy("/mnt/crm")).stderr, /must be at\s+\/mnt\/cmr\/team.crm\/NAME/);
+      const granted = await it.succeed("namespace confine team --share /mnt/crm/");
+      match(granted.stdout, /Shares: +\/mnt\/crm\n/);
+      equal(granted.stderr, "");
+      match((await deploy("/mnt/crm/other.crm/files")).stderr, /PLAN_CONFINED/);
+
+      // Another host has created the volume, and has lost its power before it set the owners.
+      disk.makeDirectory("/mnt/crm/team.crm/files", 0o755, true);
+      equal((await deploy("/mnt/crm")).code, 0, it.output);
+      const [folder, volume] = ["", "/files"].map((each) => disk.stat(`/mnt/crm/team.crm${each}`));
+      deepEqual([folder.uid, folder.mode], [0, 0o710]);
+      equal(volume.uid, rootIdOf(folder.gid));
+
+      // The share has the service's name, which a later deploy must not take for the service's folder.
+      for (const namespace of ["team", "open", "open"]) {
+        equal((await deploy("/mnt/crm", namespace)).code, 0, it.output);
+      }
+      deepEqual(disk.list("/mnt/crm").sort(), ["open.crm", "team.crm"]);
+      match((await it.run("namespace confine team")).stderr, /team\/crm: .*"path"/);
+    },
+  ));
 
 Deno.test("a quota refuses growth and names the holders, and its slice follows the namespace", () =>
   withTeam("--memory 1GiB --cpus 1.5 --tasks 3", async (it, deploy, file) => {

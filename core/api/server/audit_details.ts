@@ -18,6 +18,7 @@ const recordedFields: readonly string[] = [
     "cascade",
     "ports",
     "certificateNames",
+    "shares",
     "quotas",
     "port",
     "oneOff",

@@ -16,6 +16,8 @@ export interface ConfinementGrants {
   readonly backupPlaces: readonly string[];
   /** The DNS names that a Certificate may have. `*.example.org` grants all names below `example.org`. */
   readonly certificateNames: readonly string[];
+  /** The directories in which each service may have shared volumes, in a folder of its own. */
+  readonly shares?: readonly string[];
   readonly quotas?: Quotas;
 }
 

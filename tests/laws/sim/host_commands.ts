@@ -1,19 +1,14 @@
 /** All commands of a simulated host. Programs that run other programs, such as `sh`, select a model by their arguments. */
 import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
 import { fakeBridge, fakeNamesScript } from "../../support/plugins/fake_overlay.ts";
+import { ownerScript } from "../../support/plugins/fake_owners.ts";
 import { readText } from "./disk.ts";
 import { fileCommands } from "./file_commands.ts";
 import type { FolderBuilder } from "./folder_builder.ts";
 import { unitCommands } from "./launch.ts";
 import type { HostPrograms } from "./programs.ts";
 import { onceCommand, runCommand } from "./script_runner.ts";
-import {
-  accountCommands,
-  aptInstall,
-  changeOwner,
-  nftCommand,
-  packageCommands,
-} from "./system_commands.ts";
+import { accountCommands, aptInstall, nftCommand, packageCommands } from "./system_commands.ts";
 
 const reloadMs = 20;
 
@@ -126,10 +121,7 @@ function shellCommand(programs: HostPrograms): FakeCommand {
     else if (name === "load" && script.startsWith("nft")) {
       programs.applyRules(`table inet ${words[0]} {}`);
     } else if (name === "unload") programs.tables.delete(words[0]);
-    else if (script.includes("chown") && name !== "build") {
-      changeOwner(disk, name, words[0]);
-      if (/^[0-7]+$/.test(words[1] ?? "")) disk.change(words[0], { mode: parseInt(words[1], 8) });
-    } else if (!script.includes("iptables-restore")) {
+    else if (!ownerScript(argv, machine) && !script.includes("iptables-restore")) {
       podman.build = () => {
         const context = words.at(-1)!;
         const read = (file: string): string | undefined =>

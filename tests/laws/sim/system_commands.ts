@@ -1,5 +1,6 @@
 /** Models of the programs that manage packages, accounts, owners and packet filter rules. */
 import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
+import { changeOwner } from "../../support/plugins/fake_owners.ts";
 import { optionValues, readText, writeText } from "./disk.ts";
 import type { HostPrograms } from "./programs.ts";
 
@@ -121,12 +122,6 @@ export const passwdText =
 
 function nameOf(id: number, nobody: string): string {
   return id === 0 ? "root" : id === 65534 ? nobody : `khutulun-${id}`;
-}
-
-export function changeOwner(disk: MemoryDisk, owner: string, path: string): void {
-  const [uid, gid = uid] = owner.split(":").filter(Boolean)
-    .map((each) => /^no(body|group)$/.test(each) ? 65534 : Number(/\d+/.exec(each)?.[0] ?? 0));
-  disk.change(path, { uid, gid });
 }
 
 export function nftCommand(programs: HostPrograms): FakeCommand {

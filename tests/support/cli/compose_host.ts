@@ -13,6 +13,7 @@ import { parseData } from "../../../core/yaml/mod.ts";
 import { serveInMemory } from "../fake_agent.ts";
 import { ContainerLifecycle } from "../simulation/container_lifecycle.ts";
 import { fakeLoopbackRules } from "../plugins/fake_loopback_rules.ts";
+import { ownerScript } from "../plugins/fake_owners.ts";
 import { IncludedPluginsHost } from "../simulation/included_plugins_host.ts";
 import type { SimulatedHost } from "../simulation/simulated_host.ts";
 import { type CliRun, type FakeCliOptions, runInMemory } from "./fake_environment.ts";
@@ -69,12 +70,15 @@ export class ComposeHost {
       new ContainerLifecycle(host, "pull").podman.imageFetchMs = 0;
       const embedded = await readEmbedded(new URL("../../../", import.meta.url));
       const succeed = () => ({});
+      const rules = fakeLoopbackRules("iptables", host.surroundings.commands?.sh).commands;
       host.surroundings = {
         ...host.surroundings,
         ...surroundings,
         commands: {
           ...host.surroundings.commands,
-          ...fakeLoopbackRules("iptables", host.surroundings.commands?.sh).commands,
+          ...rules,
+          sh: (argv, machine, command) =>
+            ownerScript(argv, machine) ?? rules.sh(argv, machine, command),
           getent: succeed,
           groupadd: succeed,
           useradd: succeed,

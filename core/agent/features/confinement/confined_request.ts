@@ -11,11 +11,12 @@ export async function confinedRequestProblems(
   store: Store,
   draft: ValidatedDraft,
 ): Promise<Problem[]> {
-  const { clout, instances, isAsBefore, resolver, state: { ref: { namespace } } } = draft;
+  const { clout, instances, isAsBefore, resolver, state: { ref } } = draft;
+  const { namespace } = ref;
   const grants = await readConfinement(store, namespace);
   if (grants === undefined) return [];
   if (instances !== undefined) return await quotaProblems(store, grants.quotas ?? {}, draft);
-  const problems = confinementProblems(clout, { namespace, grants, resolver });
+  const problems = confinementProblems(clout, { ref, grants, resolver });
   // An older agent may have joined since. That must not prevent the failover of a service that was already checked.
   if (isAsBefore) return problems;
   const what = `Cannot deploy in the confined namespace "${namespace}"`;

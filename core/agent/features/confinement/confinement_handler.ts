@@ -28,6 +28,7 @@ import { readServiceState, serviceProgress } from "../../services/state/service_
 import { reconcileOnAllHosts } from "../security/reconcile_on_all_hosts.ts";
 import type { ConfinementView, ConfineRequest } from "./views.ts";
 import { readReservations, total } from "./reservations.ts";
+import { sharesInState, shareWarnings } from "./share_grants.ts";
 import { overlapWarnings } from "./overlapping_grants.ts";
 
 const noGrants: ConfinementGrants = { backupPlaces: [], certificateNames: [] };
@@ -87,6 +88,7 @@ export class ConfinementHandler {
       after,
       late.length > 0 ? late : [
         ...await this.#guardWarnings(),
+        ...await shareWarnings(this.kernel, grants),
         ...await overlapWarnings(this.kernel.store, namespace, grants),
       ],
     );
@@ -118,7 +120,7 @@ export class ConfinementHandler {
   }
 
   async #clusterProblems(namespace: string, grants: ConfinementGrants): Promise<Problem[]> {
-    const { catalog, store } = this.kernel;
+    const { catalog, options, store } = this.kernel;
     const what = `Cannot confine namespace "${namespace}"`;
     const reasons = [reservedNamespaces.get(namespace)];
     for (const each of await store.namespaces()) {
@@ -131,6 +133,7 @@ export class ConfinementHandler {
     const fix = "Give the team a namespace of its own";
     return [
       ...reasons.flatMap((why) => why ? [problem("AGENT_CONFINEMENT", { what, why, fix })] : []),
+      ...sharesInState(what, options.state, grants),
       ...await unenforcingHosts(store, what, grants),
     ];
   }
@@ -164,7 +167,7 @@ export class ConfinementHandler {
       const { clout, serviceGeneration } = state.graph.spec;
       const request = await store.asked(ref).at(serviceGeneration) ?? state.asked;
       const resolver = await catalog.pinned(namespace, request?.spec.plugins ?? {});
-      const found = confinementProblems(clout, { namespace, grants, resolver });
+      const found = confinementProblems(clout, { ref, grants, resolver });
       const fix = `Deploy a changed template, or delete the service "${name}"`;
       problems.push(...found.map((each) => ({ ...each, what: `${name}: ${each.what}`, fix })));
       if (found.length > 0 || !mustBeSettled || serviceProgress(state).phase === "ready") continue;

@@ -5,7 +5,7 @@ import type { ConfinementGrants, Store } from "../../../store/mod.ts";
 export async function unenforcingHosts(
   store: Store,
   what: string,
-  { quotas }: ConfinementGrants,
+  { quotas, shares = [] }: ConfinementGrants,
 ): Promise<Problem[]> {
   const specs = await Promise.all((await store.hosts()).map((host) => store.host(host).read()));
   return specs.filter((each) => each !== undefined).flatMap((spec) => {
@@ -16,6 +16,9 @@ export async function unenforcingHosts(
     }
     if (quotas && !hasCapability(spec, "quotas")) {
       return [olderAgentProblem(spec, "quotas", { what })];
+    }
+    if (shares.length > 0 && !hasCapability(spec, "share-grants")) {
+      return [olderAgentProblem(spec, "share-grants", { what })];
     }
     if (confines) return [];
     const why = `The agent of host "${name}" cannot give services their own users and sandboxes`;

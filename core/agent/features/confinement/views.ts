@@ -22,6 +22,12 @@ export const confineRequest = z.strictObject({
   certificateNames: z.array(
     z.string().max(255).regex(/^(\*\.)?[a-z0-9:][a-z0-9.:-]*$/, "is not a lower-case DNS name"),
   ).max(grantsMax).optional(),
+  shares: z.array(
+    z.string().max(1_024).regex(
+      /^(\/(?!\.\.?(\/|$))[\w.@+=~-]+)+$/,
+      "is not an absolute path without special characters, such as /mnt/shared",
+    ),
+  ).max(grantsMax).optional(),
 }).meta({ id: "ConfineRequest", description: "The grants, which replace all earlier grants" });
 export type ConfineRequest = Infer<typeof confineRequest>;
 
@@ -32,6 +38,7 @@ export const confinementView = z.strictObject({
   ports: portRange.optional(),
   backupPlaces: texts,
   certificateNames: texts,
+  shares: texts.optional(),
   quotas: quotas.optional(),
   /** The reservations that count against the quotas. */
   reserved: z.strictObject({ memoryBytes: z.number(), cpus: z.number(), tasks: z.number() })

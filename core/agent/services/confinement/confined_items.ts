@@ -9,9 +9,9 @@ import { confinementProblems, finalValueViolation } from "./violations.ts";
  * An item with a violation gets a `problem`, so the host neither starts nor changes it. The item can still be removed.
  */
 export function confineItems(items: BuiltItem[], snapshot: ServiceSnapshot): BuiltItem[] {
-  const { clout, confinement: grants, ref: { namespace }, resolver } = snapshot;
+  const { clout, confinement: grants, ref, resolver } = snapshot;
   if (grants === undefined) return items;
-  const [first] = confinementProblems(clout, { namespace, grants, resolver });
+  const [first] = confinementProblems(clout, { ref, grants, resolver });
   return items.map((built): BuiltItem => {
     const { item, waitsFor } = built;
     // A removed instance may date from before the confinement, and its node may no longer be in the graph.

@@ -3,17 +3,20 @@
  * attributes nor to a template's own definition of a built-in name. Messages quote no values, because an input may be secret.
  */
 
-import { parseSite } from "../../../base/mod.ts";
+import { parseSite, type ServiceRef } from "../../../base/mod.ts";
 import { Call, hasType, type Value, type ValueMap, type Vertex } from "../../../clout/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
 import { inheritableVariable, inheritableVariableText } from "../state/secret_values.ts";
+import { qualifiedFolderName, shareOfOwnVolume } from "../users/share_folders.ts";
 import { refusedArguments, safeCapabilities } from "./container_options.ts";
 
 export interface CheckContext {
   readonly grants: ConfinementGrants;
   /** All properties of the element. */
   readonly properties: ValueMap;
+  /** The service of a node. */
+  readonly ref?: ServiceRef;
   /** The names of a node's artifacts. */
   readonly artifacts?: readonly string[];
   /** The nodes that a policy targets. */
@@ -154,6 +157,22 @@ function backupPlace(value: Value, { grants }: CheckContext): string | undefined
     : `The destination is not one of the namespace's backup places`;
 }
 
+/** A volume is directly in a folder that root owns, so no program controls a part of its path. */
+function sharedVolumePath(
+  value: Value,
+  { grants: { shares = [] }, properties, ref }: CheckContext,
+): string | undefined {
+  if (properties.get("shared_volume") !== true || ref === undefined) {
+    return "It gives access to any directory of the host. Only a shared volume may have a path";
+  }
+  const share = typeof value === "string" ? shareOfOwnVolume(ref, value) : undefined;
+  if (share !== undefined && shares.includes(share)) return undefined;
+  const allowed = shares.map((each) => `${each}/${qualifiedFolderName(ref)}/NAME`);
+  return shares.length === 0
+    ? 'The namespace has no shares. An administrator grants one with "namespace confine --share"'
+    : `${describeGrant("shares", shares)}, so the volume must be at ${allowed.join(" or ")}`;
+}
+
 /** Any program may read the host's time zone, but a mount option could change the file's SELinux label. */
 function isTimeZone(path: string, { properties }: CheckContext): boolean {
   const [files, options] = [properties.get("files"), properties.get("mount_options") ?? new Map()];
@@ -251,6 +270,7 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   processVariables: map(processVariable),
   pull: unlessShipped(text(/^(missing|always)$/, '"missing" or "always"')),
   secretName: word,
+  sharedVolumePath,
   siteSettings: map((key, _, context) => site(key, context)),
   sites: list(site),
   true: (value) => value === true ? undefined : "The value must be true",

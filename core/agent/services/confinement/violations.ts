@@ -10,6 +10,7 @@ import {
   type Problem,
   problem,
   sameJson,
+  type ServiceRef,
   type SourcePosition,
   suggest,
   theTemplate,
@@ -47,7 +48,7 @@ import { refusedArguments } from "./container_options.ts";
 import { imageTraitOf } from "../../../plugin/mod.ts";
 
 export interface Confined {
-  readonly namespace: string;
+  readonly ref: ServiceRef;
   readonly grants: ConfinementGrants;
   readonly resolver: Pick<PluginResolver, "forNode" | "forEdge">;
 }
@@ -83,7 +84,7 @@ const privateFileType = "org.khutulun:1.0::PrivateFile";
 
 /** Returns one problem for each violation in a graph. */
 export function confinementProblems(clout: Clout, confined: Confined): Problem[] {
-  const { grants, namespace } = confined;
+  const { grants, ref: { namespace } } = confined;
   const { groups, policies, workflows = [] } = clout.service;
   const found = new Map<string, Problem>();
   const report = (
@@ -150,7 +151,7 @@ export function finalValueViolation(
 }
 
 function* nodeViolations(vertex: Vertex, confined: Confined): Iterable<Violation> {
-  const { grants, resolver } = confined;
+  const { grants, ref, resolver } = confined;
   yield* nameViolations(vertex.name);
   yield* metadataViolations(vertex);
   yield* scriptViolations(vertex);
@@ -158,7 +159,11 @@ function* nodeViolations(vertex: Vertex, confined: Confined): Iterable<Violation
   // An abstract node has no instances. The nodes that substitute for it are vertexes of the same graph.
   if (vertex.substitution && !vertex.types.some(isBuiltIn)) return;
   const rule = ruleFor("node", vertex.types);
-  yield* elementViolations("node", vertex, { grants, artifacts: [...vertex.artifacts.keys()] });
+  yield* elementViolations("node", vertex, {
+    grants,
+    ref,
+    artifacts: [...vertex.artifacts.keys()],
+  });
   if (rule.refused !== undefined) return;
   yield* pluginViolations(rule, [plugin]);
   for (const [name, capability] of vertex.capabilities) {
@@ -211,7 +216,7 @@ function* edgeViolations(
 
 function* artifactViolations(
   artifact: Artifact,
-  { grants, namespace }: Confined,
+  { grants, ref: { namespace } }: Confined,
 ): Iterable<Violation> {
   // The compiler appends PrivateFile to the types of an artifact whose source file is private.
   const { types } = artifact;

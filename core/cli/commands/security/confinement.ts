@@ -17,6 +17,7 @@ export type ConfineFlags = QueryFlags & {
   readonly tasks?: number;
   readonly backupTo?: readonly string[];
   readonly certificateName?: readonly string[];
+  readonly share?: readonly string[];
 };
 
 const refuseOlder = explainOldAgent("confine namespaces");
@@ -44,6 +45,7 @@ export async function confineNamespace(
     ports: flags.ports,
     backupPlaces: flags.backupTo,
     certificateNames: flags.certificateName?.map((name) => name.toLowerCase()),
+    shares: flags.share?.map((path) => path.replace(/(?<=.)\/+$/, "")),
   };
   const request = { path: { namespace }, body };
   const view = await withAgent(env, flags, (client) => client.call("confine", request))
@@ -131,6 +133,7 @@ function describe(env: CliEnvironment, view: ConfinementView): string {
     `  Fixed ports:       ${ports ? `${ports.from}-${ports.to}` : "none"}`,
     `  Backup places:     ${backupPlaces.join(", ") || "none"}`,
     `  Certificate names: ${certificateNames.join(", ") || "none"}`,
+    `  Shares:            ${view.shares?.join(", ") || "none"}`,
     ...quota("Memory", "memoryBytes", formatBytes),
     ...quota("CPU", "cpus", String),
     ...quota("Task", "tasks", String),

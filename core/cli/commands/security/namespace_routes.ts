@@ -46,6 +46,10 @@ export const confinementCommands = {
           ...textFlag("PLACE", "Allow backups to this folder or repository (repeatable)"),
           variadic: true,
         },
+        share: {
+          ...textFlag("DIR", "Allow shared volumes in this directory of a share (repeatable)"),
+          variadic: true,
+        },
         certificateName: {
           ...textFlag(
             "NAME",
