@@ -1,6 +1,7 @@
 /** Draws single random parts of a service: nodes, requirements, policies and properties. */
 import type { SeededRandom } from "../../../core/sim/mod.ts";
 import type { Case, Link, Node, NodeType, Policy, Properties, RelationshipType } from "./model.ts";
+import { isRefusedProperty, refusedTypes } from "./confinement.ts";
 import { carriesRequests } from "./queries.ts";
 import {
   artifactTypes,
@@ -42,16 +43,21 @@ const frequencies: Readonly<Record<string, number>> = {
 };
 
 export class Draws {
-  constructor(readonly random: SeededRandom, readonly format: Case["format"]) {}
+  constructor(
+    readonly random: SeededRandom,
+    readonly format: Case["format"],
+    readonly isConfined = false,
+  ) {}
 
   /** Whether the format has a node type or a policy type. */
   has(type: string): boolean {
+    if (this.isConfined && refusedTypes.includes(type)) return false;
     return this.format === "tosca" || type in composeProperties;
   }
 
   node(type: NodeType, id: string): Node {
     const { random } = this;
-    const isScripted = type === "Software" || type === "Process";
+    const isScripted = !this.isConfined && (type === "Software" || type === "Process");
     const isProgram = type === "Process" || type === "Container";
     const adopted: Properties = random.chance(0.6)
       ? { unit: `law-own-${id}.service` }
@@ -67,7 +73,11 @@ export class Draws {
       );
     return {
       type,
-      properties: { ...properties, ...type === "Unit" && adopted },
+      properties: {
+        ...properties,
+        ...type === "Unit" && adopted,
+        ...this.isConfined && this.#confinedProperties(type),
+      },
       links: {},
       policies: {},
       ...(type === "Software" || isScripted && random.chance(0.4)) &&
@@ -77,6 +87,9 @@ export class Draws {
         { artifact: random.pick(artifactTypes) },
       ...isProgram && random.chance(0.5) && { isSlow: true },
       ...type === "Container" && random.chance(0.15) && { isBuilt: true },
+      ...type === "Directory" &&
+        (this.isConfined || this.format === "compose" || random.chance(0.5)) &&
+        { isInOwnFolder: true },
     };
   }
 
@@ -93,7 +106,7 @@ export class Draws {
     );
     const link: Link = { type, properties };
     const lookup = isCompose ? "name" : random.pick([undefined, "file", "name", "name"] as const);
-    const mayScript = !isCompose &&
+    const mayScript = !isCompose && !this.isConfined &&
       /^(Dependency|Connections?|Trusted|TrustedConnections)$/.test(type);
     return {
       ...link,
@@ -128,7 +141,16 @@ export class Draws {
   }
 
   propertyNames(type: string, values: Values): readonly string[] {
-    return this.format === "compose" ? composeProperties[type] : Object.keys(values);
+    const names = this.format === "compose" ? composeProperties[type] : Object.keys(values);
+    return names.filter((name) => !this.isConfined || !isRefusedProperty(type, name));
+  }
+
+  /** A compose project gets its user namespaces from the conversion. */
+  #confinedProperties(type: NodeType): Properties {
+    const { random } = this;
+    if (type === "Directory" && random.chance(0.6)) return { shared_volume: true };
+    if (type !== "Container" || this.format === "compose") return {};
+    return { [random.chance(0.6) ? "user_namespace" : "service_user"]: true };
   }
 
   #properties(

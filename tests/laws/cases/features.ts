@@ -14,16 +14,18 @@ export const allFeatures: readonly string[] = [
   ...nodeTypes,
   ...relationshipTypes,
   ...Object.keys(policyValues),
-  ...["scripts", "relationship-scripts", "substitution"],
+  ...["scripts", "relationship-scripts", "substitution", "confinement", "shared-volume"],
   ...[...editKinds, "rollback", "failure"].map((kind) => `edit:${kind}`),
   ...operationKinds.map((kind) => `operation:${kind}`),
 ];
 
-export function featuresOfNodes(nodes: Nodes, { isSubstituted }: Packaging): string[] {
+export function featuresOfNodes(nodes: Nodes, { isConfined, isSubstituted }: Packaging): string[] {
   return [
     ...isSubstituted ? ["substitution"] : [],
-    ...Object.values(nodes).flatMap(({ type, scripts, links, policies }) => [
+    ...isConfined ? ["confinement"] : [],
+    ...Object.values(nodes).flatMap(({ type, scripts, links, policies, properties }) => [
       type,
+      ...properties.shared_volume ? ["shared-volume"] : [],
       ...scripts ? ["scripts"] : [],
       ...Object.values(links).flatMap((
         link,

@@ -1,6 +1,7 @@
 /** Generates a case from a seed. Each kind of change is drawn once and then retried, so that rare features stay frequent. */
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { changed, edited, isKept } from "./changes.ts";
+import { confinedPackaging, mayBeConfined } from "./confinement.ts";
 import { Draws } from "./draws.ts";
 import {
   type Case,
@@ -10,6 +11,7 @@ import {
   type Nodes,
   type Operation,
   operationKinds,
+  programTypes,
   type Step,
 } from "./model.ts";
 import { candidatesFor, mayBreak } from "./operands.ts";
@@ -23,7 +25,8 @@ const proposalsMax = 20;
 export function generateCase(seed: number): Case {
   const random = new SeededRandom(`laws ${seed}`);
   const format = random.chance(0.2) ? "compose" : "tosca";
-  const proposals = new Proposals(new Draws(random, format));
+  const isConfined = random.chance(format === "compose" ? 0.4 : 0.15);
+  const proposals = new Proposals(new Draws(random, format, isConfined));
   const first = generateService(proposals);
   const steps: Step[] = [];
   let nodes = first;
@@ -38,13 +41,14 @@ export function generateCase(seed: number): Case {
   const packaging = {
     ...random.chance(0.4) && { separator: random.pick(["-", "_", "."]) },
     ...random.chance(0.25) && { namespace: "team" },
+    ...isConfined && confinedPackaging,
     ...format === "tosca" && random.chance(0.3) && { isSubstituted: true },
   };
   return { format, packaging, nodes: first, steps };
 }
 
 function generateService(proposals: Proposals): Nodes {
-  const { random, format } = proposals.draws;
+  const { random, format, isConfined } = proposals.draws;
   // Each container of a compose project is on a network.
   let nodes: Nodes = format === "tosca" ? {} : {
     n0: { type: "Network", properties: {}, links: {}, policies: {} },
@@ -60,6 +64,7 @@ function generateService(proposals: Proposals): Nodes {
       const changes = propose();
       const next = changes.length > 0 ? changed(nodes, changes) : undefined;
       if (next === undefined || !isValid(next, format)) continue;
+      if (isConfined && !mayBeConfined(next, format)) continue;
       nodes = next;
       return proposals.accept(nodes);
     }
@@ -71,6 +76,10 @@ function generateService(proposals: Proposals): Nodes {
   ): void => {
     for (const drawn of Array.from({ length: count }, draw)) apply(() => propose(drawn));
   };
+  if (isConfined) {
+    apply(() => proposals.addNode(nodes, format === "tosca" ? random.pick(programTypes) : "Port"));
+    apply(() => proposals.addNode(nodes, "Directory"));
+  }
   // Connections may add ports, so the first nodes leave room for them.
   const size = Math.max(
     random.integer(nodesMin, nodesMax - 1),
@@ -109,7 +118,7 @@ function generateService(proposals: Proposals): Nodes {
 }
 
 function generateEdit(proposals: Proposals, nodes: Nodes): Edit | undefined {
-  const { random, format } = proposals.draws;
+  const { random, format, isConfined } = proposals.draws;
   for (let round = 0; round < editKinds.length; round++) {
     const frequent = ["rename", "property", "package", "network"] as const;
     const kind = idsOf(nodes, "SourceFolder").length > 0 && random.chance(0.35)
@@ -121,6 +130,7 @@ function generateEdit(proposals: Proposals, nodes: Nodes): Edit | undefined {
       if (edit.changes.length === 0) break;
       const next = edited(nodes, edit, format);
       if (next === undefined || Object.keys(next).length < nodesMin) continue;
+      if (isConfined && !mayBeConfined(next, format)) continue;
       proposals.accept(next);
       const victims = Object.keys(next).filter((id) => mayBreak(next, id));
       const outcome = random.next();

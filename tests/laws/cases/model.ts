@@ -67,6 +67,8 @@ export interface Node {
   readonly hasWorkflow?: boolean;
   /** The container's image is built from a Containerfile. */
   readonly isBuilt?: boolean;
+  /** If the directory is a shared volume, it is in the service's own folder, where Khutulun sets its owner. */
+  readonly isInOwnFolder?: boolean;
   /** The program listens only after a delay. */
   readonly isSlow?: boolean;
   /** The program exits with an error at once, or the last command of the source folder fails. */
@@ -82,6 +84,8 @@ export interface Packaging {
   readonly separator?: string;
   readonly namespace?: string;
   readonly isSubstituted?: boolean;
+  /** The namespace is confined, and has the grants that generated services need. */
+  readonly isConfined?: boolean;
 }
 
 export const editKinds = [

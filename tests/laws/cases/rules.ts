@@ -219,7 +219,8 @@ function isValidDirectory(nodes: Nodes, id: string): boolean {
     ),
   );
   // Each user writes to the directory.
-  const isOwnedByUsers = accounts.size === 1 && !has("owner", "shared_volume") &&
+  const isOwnedByUsers = accounts.size === 1 && !has("owner") &&
+    (!has("shared_volume") || nodes[id].isInOwnFolder) &&
     users.every(({ type, properties }) => type === "Process" || !("user" in properties));
   if (!isOwnedByUsers && !has("mode")) return false;
   if (has("source", "filesystem", "options")) {

@@ -1,5 +1,6 @@
 /** The smaller cases that shrinking tries for a case of one service. */
 import { changed, withChanges } from "./changes.ts";
+import { confinedPackaging, mayBeConfined } from "./confinement.ts";
 import type { Case, Nodes } from "./model.ts";
 import { isValid } from "./rules.ts";
 
@@ -12,12 +13,16 @@ export function* smallerCases(whole: Case): Generator<readonly [string, Case]> {
   }
   for (const path of pathsOf(nodes)) {
     const smaller = changed(nodes, [{ path }]);
-    if (isValid(smaller, format)) {
+    if (isValid(smaller, format) && (!packaging.isConfined || mayBeConfined(smaller, format))) {
       yield [`${path} of ${Object.keys(nodes).length}`, { ...whole, nodes: smaller }];
     }
   }
   for (const key of Object.keys(packaging)) {
-    yield [key, withChanges(whole, [{ path: ["packaging", key] }])];
+    // The cases of a run share a cluster, in which only one namespace is confined.
+    const keys = packaging.isConfined && key in confinedPackaging
+      ? Object.keys(confinedPackaging)
+      : [key];
+    yield [keys.join(), withChanges(whole, keys.map((each) => ({ path: ["packaging", each] })))];
   }
   for (const [at, step] of steps.entries()) {
     for (const key of ["isRolledBack", "breaks"].filter((each) => each in step)) {

@@ -248,7 +248,7 @@ export const composeProperties: Readonly<Record<string, readonly string[]>> = {
     ...["entrypoint", "files", "aliases"],
   ],
   Port: ["port", "protocol", "sites"],
-  Directory: [],
+  Directory: ["shared_volume"],
   Network: ["internal"],
   Redundancy: ["max"],
   HealthCheck: ["interval", "timeout"],

@@ -1,4 +1,5 @@
 /** Directed cases for the laws "a service runs as declared" and "history does not matter". */
+import { confinedPackaging } from "../cases/confinement.ts";
 import { compose, type DirectedCases, edit, inside, link, node, tosca } from "./notation.ts";
 
 const scratchMount = {
@@ -117,6 +118,18 @@ export const declaredCases: DirectedCases = {
     n0: node("Process", { links: { n1: "Uses" } }),
     n1: node("Directory", { properties: { mode: "1777" } }),
   }, edit("property", { "n1.properties.shared_volume": true })),
+
+  "confined-replicas-share-a-volume-on-several-hosts": {
+    ...tosca({
+      n1: node("Directory", { properties: { shared_volume: true }, isInOwnFolder: true }),
+      n0: node("Container", {
+        policies: { Redundancy: { max: 2 } },
+        properties: { user_namespace: true },
+        links: { n1: link("Uses", { properties: { inside: "/data/a1" } }) },
+      }),
+    }, { operation: "drain", node: "n0" }),
+    packaging: confinedPackaging,
+  },
 
   "replicas-create-their-shared-volume-at-once": compose({
     n0: node("Container", {

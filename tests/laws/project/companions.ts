@@ -1,4 +1,5 @@
 /** Deploys what a case needs beside its own service: secrets, a front and another service. */
+import { grantOptions } from "../cases/confinement.ts";
 import type { Case, Nodes } from "../cases/model.ts";
 import { hosts, sitesOf } from "../cases/queries.ts";
 import { secrets } from "../cases/values.ts";
@@ -60,6 +61,12 @@ export async function prepareCompanions(
       await session.succeed(["host", "label", host, `zone=${host === hosts[0] ? "a" : "b"}`]);
     }
   });
+  if (packaging.isConfined) {
+    await once(
+      "confinement",
+      () => session.succeed(["namespace", "confine", namespace!, ...grantOptions]),
+    );
+  }
   for (const name of Object.keys(secrets)) {
     if (!JSON.stringify(nodes).match(`"${name}"|Account|Elsewhere`)) continue;
     await once(

@@ -2,6 +2,7 @@
 import type { Json, JsonObject } from "../../../core/base/mod.ts";
 import type { Nodes, Packaging } from "../cases/model.ts";
 import { idsOf, sitesOf, targetsOf, tcpPortsOf } from "../cases/queries.ts";
+import { shareFolder } from "../cases/values.ts";
 import type { Files } from "../world.ts";
 import { imageOf, nameOf } from "./names.ts";
 import { programFiles } from "./program_files.ts";
@@ -32,9 +33,13 @@ export function composeFiles(nodes: Nodes, packaging: Packaging): Files {
     Object.fromEntries(ids.map((id) => [name(id), value(id)]));
   const containers = idsOf(nodes, "Container");
   const project = withoutEmpty({
-    services: byName(containers, (id) => serviceOf(nodes, id, name)),
+    services: byName(containers, (id) => serviceOf(nodes, id, packaging)),
     networks: byName(idsOf(nodes, "Network"), (id) => nodes[id].properties),
-    volumes: byName(idsOf(nodes, "Directory"), () => ({})),
+    volumes: byName(
+      idsOf(nodes, "Directory"),
+      (id): JsonObject =>
+        nodes[id].properties.shared_volume ? { "x-khutulun": { share: shareFolder } } : {},
+    ),
   });
   return Object.assign(
     { "compose.yaml": formatYaml(project) },
@@ -42,7 +47,8 @@ export function composeFiles(nodes: Nodes, packaging: Packaging): Files {
   );
 }
 
-function serviceOf(nodes: Nodes, id: string, name: (id: string) => string): JsonObject {
+function serviceOf(nodes: Nodes, id: string, packaging: Packaging): JsonObject {
+  const name = (each: string): string => nameOf(nodes, each, packaging);
   const node = nodes[id];
   const { links, properties, policies: { HealthCheck, Redundancy, Update } } = node;
   const inside = (target: string, source = id): Json =>
@@ -63,7 +69,7 @@ function serviceOf(nodes: Nodes, id: string, name: (id: string) => string): Json
   return withoutEmpty({
     ...node.isBuilt
       ? { build: { context: id, dockerfile: "Containerfile" } }
-      : { image: imageOf(node) },
+      : { image: imageOf(node, packaging) },
     command,
     ...Object.assign(
       {},

@@ -1,5 +1,6 @@
 /** The names and the contents of a generated project, which the templates and the checks share. */
 import type { Node, Nodes, NodeType, Packaging } from "../cases/model.ts";
+import { shareFolder } from "../cases/values.ts";
 
 export const serviceName = "shop";
 /** The name of the node that a substituting template implements. */
@@ -37,6 +38,15 @@ export function packageVersionOf({ version = 0 }: Node): string {
   return `1.${version}`;
 }
 
-export function imageOf({ version = 0 }: Node): string {
-  return `localhost/witness:${version % 2}`;
+/** A confined namespace gets its images from a registry. */
+export function imageOf({ version = 0 }: Node, { isConfined }: Packaging = {}): string {
+  return `${isConfined ? "docker.io/library" : "localhost"}/witness:${version % 2}`;
+}
+
+export function sharedPathOf(
+  nodes: Nodes,
+  id: string,
+  { namespace = "default" }: Packaging,
+): string {
+  return `${shareFolder}${nodes[id].isInOwnFolder ? `/${namespace}.${serviceName}` : ""}/${id}`;
 }

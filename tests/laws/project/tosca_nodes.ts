@@ -2,8 +2,14 @@
 import type { Json, JsonObject } from "../../../core/base/mod.ts";
 import { isOneOf, type Link, type Nodes, type Packaging, watchTypes } from "../cases/model.ts";
 import { carriesRequests, folderOf, isProgram, outermostOf, tcpPortsOf } from "../cases/queries.ts";
-import { shareFolder } from "../cases/values.ts";
-import { fileTextOf, imageOf, nameOf, packageNameOf, packageVersionOf } from "./names.ts";
+import {
+  fileTextOf,
+  imageOf,
+  nameOf,
+  packageNameOf,
+  packageVersionOf,
+  sharedPathOf,
+} from "./names.ts";
 import { programFiles } from "./program_files.ts";
 import { operationsOf, relationshipOperationsOf, scriptOf, toscaOperations } from "./scripts.ts";
 import { sourceFiles, sourceProperties } from "./source_folder.ts";
@@ -66,7 +72,7 @@ export class ToscaNodes {
           ...node.artifact && { "/etc/law/artifact": "artifact" },
           ...hasRenderedFile(this.nodes, id) && { [peersPath]: "peers" },
         };
-        const image = node.isBuilt ? {} : { image: imageOf(node) } as JsonObject;
+        const image = node.isBuilt ? {} : { image: imageOf(node, this.packaging) } as JsonObject;
         return { ...image, command, ...properties, ...Object.keys(files).length > 0 && { files } };
       }
       case "Package":
@@ -74,7 +80,8 @@ export class ToscaNodes {
       case "Directory":
         return {
           ...properties,
-          ...properties.shared_volume === true && { path: `${shareFolder}/${id}` },
+          ...properties.shared_volume === true &&
+            { path: sharedPathOf(this.nodes, id, this.packaging) },
         };
       case "Elsewhere":
         return { service: "stock", node: "server" };
