@@ -4,7 +4,7 @@
  */
 import { compareStrings } from "../../base/mod.ts";
 import type { Clout, Vertex } from "../../clout/mod.ts";
-import { type HeldData, mayHoldData } from "./held_data.ts";
+import { type HeldData, isSharedVolume, mayHoldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
 import type { HostFollower } from "./instantiate.ts";
 import { linkKey, targetOf } from "./links.ts";
@@ -173,7 +173,9 @@ class PerUserIndexes implements Indexes {
   constructor(vertex: Vertex, known: KnownFollowers) {
     this.#vertex = vertex;
     this.#known = known;
-    this.#there = existingInstances(vertex, known.before);
+    const old = known.before?.clout.vertexes.get(vertex.id);
+    // A volume that leaves the share starts at index 0, which is the name of its backups.
+    this.#there = old && isSharedVolume(old) ? [] : existingInstances(vertex, known.before);
     const held = [...known.held.values()].flat().map(({ directory }) => directory);
     this.#taken = new Set(
       held.filter((each) => each.vertex === vertex.id).map(({ index }) => index),
