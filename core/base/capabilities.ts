@@ -62,6 +62,7 @@ const published = {
   "script-logs": { without: "does not keep the output of scripts" },
   "script-secrets": { without: "cannot give secrets to scripts" },
   "share-grants": { without: "refuses shared volumes in confined namespaces" },
+  "shared-backups": { without: "can neither back up nor restore a shared volume" },
   "site-settings": { without: "ignores the settings and wildcard names of sites" },
   "slots": { without: "cannot keep the new replica of a start-first update" },
   "source-folders": { without: "does not build SourceFolder artifacts" },

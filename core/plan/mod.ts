@@ -12,6 +12,7 @@
  * - `runtime/`: decisions for running services, such as failover, rolling updates and workflow progress.
  */
 export { markDowntime, markInterruptions, restartingInPlace } from "./service/downtime.ts";
+export { restoreHold } from "./instances/volume_restores.ts";
 export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./policies/backups.ts";
 export { withCertificateChanges } from "./service/certificate_changes.ts";
 export {

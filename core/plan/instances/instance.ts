@@ -45,6 +45,8 @@ export interface Instance {
   readonly rests?: true;
   /** The name and time of the set-aside copy to restore into this directory. Also kept on a tombstone with `rests`. */
   readonly restores?: string;
+  /** On each instance of a shared volume: the copy that replaces the volume, until the restore is complete. */
+  readonly restoring?: string;
   /** A pending move: another host copies the instance's data and then takes over the instance. */
   readonly moves?: Move;
   /** For a stopped instance, the author and time of the stop request. */
@@ -89,7 +91,7 @@ export function nodesServedBy({ handover, id }: Instance): readonly string[] {
 export interface Stopped {
   readonly at: string;
   readonly by: string;
-  /** The id of the data export for which the instance is temporarily stopped. */
+  /** The id of the data export for which the instance is temporarily stopped, or `restoreHold`. */
   readonly hold?: string;
 }
 

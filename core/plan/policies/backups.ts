@@ -6,9 +6,14 @@ import {
   type ProblemParts,
   suggest,
 } from "../../base/mod.ts";
-import { type Clout, CloutIndex, type Policy, type Value } from "../../clout/mod.ts";
+import { type Clout, CloutIndex, type Policy, type Value, type Vertex } from "../../clout/mod.ts";
 import { parseCalendar } from "../schedules/calendar.ts";
-import { isDirectoryNode, isSharedVolume, mayHoldData } from "../instances/held_data.ts";
+import {
+  contentKind,
+  isDirectoryNode,
+  isSharedVolume,
+  needsFileSystem,
+} from "../instances/held_data.ts";
 import { whereOf } from "./placement_policies.ts";
 import { scheduleFix } from "../schedules/schedule.ts";
 import { storageOf } from "../graph/storage.ts";
@@ -68,7 +73,8 @@ export function backupProblems(clout: Clout): readonly Problem[] {
   const rules = policies.map((policy) => ruleOf(policy, index));
   return policies.flatMap((policy, at) => {
     const invalid = checkResolved(policy) ?? checkDestination(rules[at]) ??
-      checkTargets(rules[at], index) ?? checkDuplicate(rules[at], rules.slice(0, at));
+      checkTargets(rules[at], index) ?? checkSharedVolumes(rules[at], index) ??
+      checkDuplicate(rules[at], rules.slice(0, at));
     if (invalid === undefined) return [];
     const what = `Policy "${policy.name}" cannot make backups`;
     return [problem("PLAN_POLICY", { what, where: whereOf(policy), ...invalid })];
@@ -109,22 +115,24 @@ function checkDestination({ to, schedule, tool, password }: BackupRule): Validat
   }
 }
 
+function canBackUp(vertex: Vertex): boolean {
+  return needsFileSystem(vertex) && contentKind(vertex.properties.get("content")) !== "scratch";
+}
+
 function checkTargets({ templates, node }: BackupRule, index: CloutIndex): ValidationError {
   const all = [...index.clout.vertexes.values()];
-  const directories = [...new Set(all.filter(mayHoldData).map(({ name }) => name))];
+  const directories = [...new Set(all.filter(canBackUp).map(({ name }) => name))];
   const fix = directories.length > 0
     ? `Write targets: [ ${directories.join(", ")} ]`
     : "Give the service a Directory for its data";
   if (templates.length === 0) return { why: "It has no targets", fix };
   const targets = templates.flatMap((name) => index.ofTemplate(name));
-  const invalid = targets.find((each) => !mayHoldData(each));
+  const invalid = targets.find((each) => !canBackUp(each));
   if (invalid) {
     const why = isDirectoryNode(invalid) ? "is scratch or shared" : "is not a Directory";
     return {
       why: `"${invalid.name}" ${why}, so it has no local data to back up`,
-      fix: isSharedVolume(invalid)
-        ? "Set the backup only for the local volumes, and back up the share with another tool"
-        : fix,
+      fix,
     };
   }
   const ids = new Set(targets.map(({ id }) => id));
@@ -134,6 +142,35 @@ function checkTargets({ templates, node }: BackupRule, index: CloutIndex): Valid
   return {
     why: `Node "${node}" uses none of the policy's targets`,
     fix: didYouMean(node, users) ?? 'Leave out "node"',
+  };
+}
+
+function checkSharedVolumes(
+  { pauses, templates, to }: BackupRule,
+  index: CloutIndex,
+): ValidationError {
+  const volumes = templates.flatMap((name) => index.ofTemplate(name)).filter(isSharedVolume);
+  if (pauses && volumes.length > 0) {
+    return {
+      why:
+        `A pause works on one host, and the programs of any host can write to the shared volume "${
+          volumes[0].name
+        }"`,
+      fix:
+        'Remove "pause". The backup then stops the programs on all hosts, unless "stop" is false',
+    };
+  }
+  const unplaced = volumes.find(({ properties }) => typeof properties.get("path") !== "string");
+  if (unplaced) {
+    return {
+      why: `The path of "${unplaced.name}" is not known before the service runs`,
+      fix: 'Set "path" to a literal value or an input',
+    };
+  }
+  const outer = volumes.find(({ properties }) => `${to}/`.startsWith(`${properties.get("path")}/`));
+  return outer && {
+    why: `The repository "${to}" is inside the shared volume "${outer.name}"`,
+    fix: 'Set "to" to a path outside the volume',
   };
 }
 

@@ -15,6 +15,7 @@ import type {
   ServicePlanInput,
 } from "./service_plan.ts";
 import { stopsOf } from "../instances/stopped.ts";
+import { pendingRestores, stopDuringRestores } from "../instances/volume_restores.ts";
 import { isProgram } from "../graph/node_kinds.ts";
 
 /** Converts placed instances into `Instance` records, and describes how each instance changes. */
@@ -29,6 +30,7 @@ export class InstancePlanner {
   readonly #current: CurrentService;
   readonly #describe: ReturnType<typeof describeChanges>;
   readonly #stopOf: ReturnType<typeof stopsOf>;
+  readonly #volumeRestores: ReadonlyMap<string, string>;
   /** By host. */
   readonly #takenSlots = new Map<string, Set<string>>();
   readonly #bindings = new Map<string, PluginBinding | undefined>();
@@ -45,6 +47,7 @@ export class InstancePlanner {
     this.#current = current;
     this.#describe = describeChanges(input.before?.clout, input.comparable ?? clout);
     this.#stopOf = stopsOf(input.before, input.stops);
+    this.#volumeRestores = pendingRestores(clout, input);
   }
 
   add(placed: PlacedInstance): void {
@@ -87,7 +90,10 @@ export class InstancePlanner {
       this.#current.tombstones.find((each) => each.id === id && each.host === host);
     const restores = restored?.copy ?? (movedFrom || isRestarted ? undefined : known?.restores);
     const moves = this.#input.moves?.has(id) ? this.#input.moves.get(id) : before?.moves;
-    const stopped = isProgram(vertex) ? this.#stopOf(id, vertex.name) : undefined;
+    const stopped = isProgram(vertex)
+      ? stopDuringRestores(vertex, this.#stopOf(id, vertex.name), this.#volumeRestores)
+      : undefined;
+    const restoring = this.#volumeRestores.get(vertex.id);
     const isStarted = before?.want === "stopped" && stopped === undefined;
     const isOnHold = this.#input.onHold?.has(id) ?? before?.onHold;
     const revision = replaces?.revision ?? this.#input.revisions?.get(id) ??
@@ -109,6 +115,7 @@ export class InstancePlanner {
       pluginDigest: digest,
       claims,
       ...(restores !== undefined && { restores }),
+      ...(restoring !== undefined && { restoring }),
       ...(moves && !movedFrom && { moves }),
       ...(stopped && { stopped }),
       ...(isStranded && { stranded: true }),
@@ -165,7 +172,7 @@ export class InstancePlanner {
       ...(isRestarted
         ? [this.#input.restartReasons?.get(placed.id) ?? "a restart was requested"]
         : []),
-      ...(restored
+      ...(restored || this.#input.volumeRestores?.get(vertex.id)
         ? ["its data is restored"]
         : usesRestored
         ? ["it uses data that is restored"]

@@ -56,8 +56,15 @@ class RemovalPlanner {
       if (this.#current.isRemoved(before)) continue;
       const handsOver = desired !== undefined && this.#mayServe(before) &&
         { handsOver: true as const };
-      const { stranded: _, restores, moves: _moves, stopped: _stopped, onHold: _onHold, ...there } =
-        before;
+      const {
+        stranded: _,
+        restores,
+        moves: _moves,
+        stopped: _stopped,
+        onHold: _onHold,
+        restoring: _restoring,
+        ...there
+      } = before;
       // Keep `restores`, because the host may not have completed the restore yet.
       const rests = desired === undefined && this.#mayRetain(before.vertex) &&
         { rests: true as const, ...(restores !== undefined && { restores }) };

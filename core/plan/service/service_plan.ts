@@ -127,6 +127,8 @@ export interface ServicePlanInput {
   readonly held?: readonly HeldData[];
   /** The set-aside data to restore. */
   readonly restores?: readonly RestoredData[];
+  /** Restores of shared volumes to start, as values of `Instance.restoring` by vertex id. The value `undefined` ends a restore. */
+  readonly volumeRestores?: ReadonlyMap<string, string | undefined>;
   /**
    * The target hosts of moves, by instance id. The instances either have no data, or get their data through `restores`.
    */

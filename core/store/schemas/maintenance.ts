@@ -152,6 +152,8 @@ export interface BackupsSpec {
   readonly series: Readonly<Record<string, SeriesSpec>>;
   /** The backup that was last restored, by directory. */
   readonly restored?: Readonly<Record<string, { readonly backup: string; readonly at: string }>>;
+  /** By shared volume: the last restore (`Instance.restoring`) that has begun to rename its copy into place. */
+  readonly replacing?: Readonly<Record<string, string>>;
 }
 
 /** The backups of one directory by one policy. */
@@ -174,8 +176,12 @@ export interface SeriesSpec {
   readonly why?: string;
   /** A fault of the repository that the last successful backup found. */
   readonly warning?: string;
-  /** Set before a backup starts, so that the agent can clean up after a crash. */
-  readonly underway?: { readonly backup: string; readonly needsAfter?: true };
+  /** Set before a backup starts, so that the agent can clean up after a crash. Earlier releases omit `host`. */
+  readonly underway?: {
+    readonly backup: string;
+    readonly needsAfter?: true;
+    readonly host?: string;
+  };
   /** The last successful test restore. */
   readonly tried?: { readonly backup: string; readonly at: string; readonly tookMs: number };
 }

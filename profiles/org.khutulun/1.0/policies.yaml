@@ -241,7 +241,7 @@ policy_types:
   Backup:
     description: >-
       Backs up the data of Directories or machines, from the host that holds the data. Programs that use the data are
-      stopped during the backup, unless `before` or `pause` is set.
+      stopped during the backup, unless `before` or `pause` is set. One host backs up a shared volume.
     properties:
       to:
         description: >-
@@ -324,6 +324,7 @@ policy_types:
         description: >-
           Instead of stopping the programs, freezes them while the directories are copied on the host, and backs up the
           copy. The backup is like the files after a power cut. If a pause is impossible, the programs are stopped.
+          Not for shared volumes.
         type: boolean
         required: false
       check:

@@ -14,7 +14,7 @@ import {
   toProblem,
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { isPlacementFailure, type RestoredData, siteUrlsIn } from "../../../plan/mod.ts";
+import { isPlacementFailure, siteUrlsIn } from "../../../plan/mod.ts";
 import type { GenerationCause } from "../../runtime/context/events.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { Backoff } from "../../runtime/controllers/backoff.ts";
@@ -168,16 +168,6 @@ export class Deployer {
     { instances = [], ...origin }: StopOptions & RequestedBy & Viewed,
   ): Promise<DeployAnswer> {
     return this.change(ref, { action: "start" }, (state) => startChange(state, instances), origin);
-  }
-
-  /** Restores data that was set aside. */
-  restoreData(
-    ref: ServiceRef,
-    choose: (state: ServiceState) => readonly RestoredData[],
-    origin: RequestedBy = {},
-  ): Promise<DeployAnswer> {
-    const change = (state: ServiceState) => ({ restores: choose(state) });
-    return this.change(ref, { action: "restore-data" }, change, origin);
   }
 
   /**

@@ -40,6 +40,7 @@ export type PlacementChange =
     | "restartReasons"
     | "revisions"
     | "restores"
+    | "volumeRestores"
     | "sentTo"
     | "moves"
     | "unbound"

@@ -12,12 +12,14 @@ import {
 import type { StaleScriptFolders } from "./directories/stale_script_folders.ts";
 import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
 import { restoreData } from "./restore/restore_data.ts";
+import type { VolumeRestores } from "./restore/volume_restores.ts";
 
 /** The hooks that protect data directories while the engine plans and executes steps. */
 export function dataHooks(
   context: DataContext,
   staleFolders: StaleScriptFolders,
   counter: DataCounter,
+  volumeRestores: VolumeRestores,
 ): ReconcileHooks {
   const { setAsideStore: copies, options } = context;
   const disposals = new DisposalPlanner({ ...context, dataDirectory: options.paths.data });
@@ -27,7 +29,7 @@ export function dataHooks(
     protectData: (planned) => disposals.protect(planned),
     previewSteps: (snapshot) => plannedRenames(context, snapshot),
     previewLedger: (snapshot) => withInheritedMounts(snapshot, context.host),
-    forPass: (state) => passHooks(context, state, counter),
+    forPass: (state) => passHooks(context, state, counter, volumeRestores),
     beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
     async beforeRelease(ref, items) {
       await staleFolders.beforeRelease(ref, items);
@@ -45,6 +47,7 @@ async function passHooks(
   context: DataContext,
   state: ServiceState,
   counter: DataCounter,
+  volumeRestores: VolumeRestores,
 ): Promise<PassHooks> {
   const tracker = await DirectoryTracker.of(context, state);
   return {
@@ -58,11 +61,13 @@ async function passHooks(
         }
       }
       const hasRestores = state.instances.some(({ restores }) => restores !== undefined);
-      if (tracker.records.all.length === 0 && !hasRestores) return [];
-      const problems = [
-        ...await restoreData(context, await snapshot(), tracker, signal),
-        ...await relocateData(context, await snapshot(), tracker, signal),
-      ];
+      const problems = volumeRestores.problems(state);
+      if (tracker.records.all.length > 0 || hasRestores) {
+        problems.push(
+          ...await restoreData(context, await snapshot(), tracker, signal),
+          ...await relocateData(context, await snapshot(), tracker, signal),
+        );
+      }
       return problems.map(([item, problem]) => ({
         item,
         problem,

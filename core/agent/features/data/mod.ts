@@ -29,6 +29,7 @@ import { previewUnusedData, purgeUnusedData } from "./moves/unused_data.ts";
 import { dataHandlers } from "./operations.ts";
 import { dataDeployHooks } from "./deploy/deploy_hooks.ts";
 import { KeptStore } from "./directories/kept_store.ts";
+import { VolumeRestores } from "./restore/volume_restores.ts";
 
 export type DataFeature = Awaited<ReturnType<typeof dataFeature>>;
 
@@ -53,6 +54,7 @@ export async function dataFeature(
   const archives = new ArchiveImporter(context);
   const queue = new BackupQueue(context, random);
   const backups = new BackupController({ ...context, ...parts, exports, queue });
+  const volumeRestores = new VolumeRestores(context);
   const peerHandlers = {
     purgeData: async (
       names,
@@ -77,15 +79,18 @@ export async function dataFeature(
       exports,
       backups,
       queue,
+      volumeRestores,
     ].map((
       each,
     ) => each.controller()),
     hooks: {
-      ...dataHooks(context, staleFolders, counter),
+      ...dataHooks(context, staleFolders, counter, volumeRestores),
       localServices: () => incoming.servicesWithCopies(),
       stoppedInstances: (ref) => outgoing.stopped(ref),
       onService(state) {
-        for (const each of [incoming, exports, backups]) each.onServiceChanged(state);
+        for (const each of [incoming, exports, backups, volumeRestores]) {
+          each.onServiceChanged(state);
+        }
       },
     },
     deployHooks: {

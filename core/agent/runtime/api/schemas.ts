@@ -156,6 +156,7 @@ export const instanceSchema = z.strictObject(
     ejected: z.literal(true).optional(),
     rests: z.literal(true).optional(),
     restores: z.string().optional(),
+    restoring: z.string().optional(),
     moves: z.strictObject(
       {
         id: z.string(),

@@ -220,6 +220,8 @@ function causeText(cause: GenerationCause, service: string): string {
       return `Stopping ${service} for a backup or export`;
     case "start-after-export":
       return `Starting ${service} again after a backup or export`;
+    case "start-after-restore":
+      return `Starting ${service} again after the restore of a shared volume`;
     case "propose": {
       const inputs = cause.inputs.map((each) => `"${each}"`).join(", ");
       return `${cause.by} changed ${inputs}${because(cause.why)}`;

@@ -162,7 +162,8 @@ export type GenerationCause =
       | "continue-update"
       | "finish-update"
       | "stop-for-export"
-      | "start-after-export";
+      | "start-after-export"
+      | "start-after-restore";
   }
   /** An instance has proposed new inputs for its service. */
   | {

@@ -7,6 +7,10 @@ export function restoreKey({ copy, at }: Pick<AsideSpec, "copy" | "at">): string
   return `${copy} ${at}`;
 }
 
+export function copyOfKey(key: string): string {
+  return key.split(" ")[0];
+}
+
 const emptyPrefix = "empty ";
 
 const needsDiskSuffix = " on its disk";

@@ -3,6 +3,7 @@ import {
   type Instance,
   isProgram,
   nodesOnEachHost,
+  restoreHold,
   scheduleOf,
   siteUrlsIn,
   type Stopped,
@@ -115,6 +116,9 @@ function viewInstance(
 }
 
 export function whyStopped(stopped: Stopped): string {
+  if (stopped.hold === restoreHold) {
+    return "its shared volume is being restored; it restarts afterwards";
+  }
   return stopped.hold === undefined
     ? `it was stopped${formatRequester(stopped)}`
     : `its data is being exported${formatRequester(stopped)}; it restarts afterwards`;

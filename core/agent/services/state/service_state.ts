@@ -250,7 +250,8 @@ export function serviceProgress(state: ServiceState): ServiceProgress {
     );
     if (acted && done + waiting.length === total) return { phase: "held", done, total };
   } else if (
-    done === total && acted && removing.length === 0 && wanted.every(({ surge }) => !surge) &&
+    done === total && acted && removing.length === 0 &&
+    wanted.every(({ restoring, surge }) => !surge && !restoring) &&
     !hasBusyScripts(state)
   ) return { phase: "ready", done, total };
   const isDegraded = phases.includes("degraded") || phases.includes("lost");

@@ -82,7 +82,7 @@ function reasonOf({ what, why }: Fault): string {
 }
 
 function causeOf(
-  { ref, rule, directory }: Series,
+  { ref, rule, directory, isShared }: Series,
   title: string,
   fault: Fault,
 ): Parameters<typeof recordMaintenanceFailure>[2] {
@@ -90,7 +90,7 @@ function causeOf(
   const fix = messageOf(fault, "fix");
   return {
     kind: "backup",
-    of: { ref, name: rule.policy, instance: directory.id },
+    of: { ref, name: rule.policy, ...(!isShared && { instance: directory.id }) },
     title,
     why: reasonOf(fault),
     fix: message(fix ? message(fix, ". To try again") : "Try again", ": ", retry),

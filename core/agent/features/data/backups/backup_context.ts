@@ -59,6 +59,7 @@ export function commandInstanceOf(
   const { clout } = graph!.spec;
   const { node } = group[0].rule;
   const users = group.flatMap(({ directory }) => usersOfData(clout, instances, directory))
+    .filter(({ host }) => host === group[0].directory.host)
     .filter(({ id }) => node === undefined || partsOfInstanceId(id).node === node);
   return users.find(({ vertex }) => scheduleOf(clout.vertexes.get(vertex)) === undefined) ??
     users[0];

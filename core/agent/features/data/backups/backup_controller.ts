@@ -8,12 +8,20 @@ import { formatServiceRef, Mutex, type ServiceRef, toProblem } from "../../../..
 import { hasBackups } from "../../../../plan/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
-import { afterMs, type Controller, onTimeZone } from "../../../runtime/controllers/controller.ts";
+import {
+  afterMs,
+  type Controller,
+  onMembership,
+  onTimeZone,
+} from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import type { BackupResult, BackupTask } from "../../../runtime/members/maintenance_requests.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
+import { isHostDown } from "../directories/data_context.ts";
+import { takeoverOrder } from "../directories/volume_hosts.ts";
 import { clearCauses } from "./backup_alerts.ts";
 import type { BackupContext } from "./backup_context.ts";
+import { readClaims } from "./backup_queue.ts";
 import { BackupRun } from "./make_backup.ts";
 import { claimOf, isChanging, makeQueuedBackup, makeRequestedBackup } from "./queued_backup.ts";
 import { readBackup } from "./read_backup.ts";
@@ -52,6 +60,8 @@ export class BackupController {
   readonly #queue: WorkQueue<ServiceRef>;
   /** The services that may have directories to back up on this host, with the last generation that was seen. */
   readonly #services = new Map<string, { ref: ServiceRef; generation: number }>();
+  /** The services whose shared volumes another host backs up. This host may take over if that host goes down. */
+  readonly #standingBy = new Map<string, ServiceRef>();
   /** By series: the number of failed attempts, and the monotonic time of the next attempt. */
   readonly #failed = new Map<string, { readonly count: number; readonly nextMs: number }>();
   /** By service: the run of the `after` command for backups that an agent restart has interrupted. */
@@ -87,6 +97,10 @@ export class BackupController {
       queue: this.#queue,
       triggers: [
         (enqueue) => onTimeZone(this.#context.bus)(() => this.services().forEach(enqueue)),
+        (enqueue) =>
+          onMembership(this.#context.membership)(() =>
+            this.#standingBy.forEach((ref) => enqueue(ref))
+          ),
       ],
       retryDelay: { ms: busyRetryMs },
       reconcile: async (ref) => {
@@ -147,8 +161,18 @@ export class BackupController {
   async #runDue(ref: ServiceRef): Promise<number | undefined> {
     const { host, membership, store } = this.#context;
     const state = await readServiceState(store, ref, membership, "newest");
-    const here = seriesOf(state).filter(({ directory }) => directory.host === host);
-    if (here.length === 0) return void this.#recoveries.delete(formatServiceRef(ref));
+    const name = formatServiceRef(ref);
+    const all = seriesOf(state);
+    const here = all.filter(({ directory }) => directory.host === host);
+    const isStandingBy = all.some(({ directory, isShared }) =>
+      isShared && takeoverOrder(state, directory.vertex).some((each) => each.host === host)
+    );
+    if (isStandingBy) this.#standingBy.set(name, ref);
+    else this.#standingBy.delete(name);
+    if (here.length === 0) {
+      this.#recoveries.delete(name);
+      return isStandingBy ? checkIntervalMs : undefined;
+    }
     const waits = [checkIntervalMs];
     for (const group of groupsOf(state, here)) waits.push(await this.#runIfDue(state, group));
     return Math.min(...waits);
@@ -156,6 +180,7 @@ export class BackupController {
 
   async #runIfDue(state: ServiceState, group: readonly Series[]): Promise<number> {
     const { clock } = this.#context;
+    if (await this.#isMadeElsewhere(group)) return busyRetryMs;
     const since = await this.#cleanUp(state, group);
     const key = clusterKeyOf(group[0]);
     const leftMs = (dueMs(group[0].rule, since, clock.nowMs()) ?? Infinity) - clock.nowMs();
@@ -192,12 +217,33 @@ export class BackupController {
     }
     const records = group.flatMap((each) => series[keyOf(each)] ?? []);
     const underway = records.find((each) => each.underway)?.underway;
-    if (underway) {
+    if (underway && !await this.#isMadeElsewhere(group)) {
       const run = new BackupRun(this.#context, state, group);
       if (underway.needsAfter) await run.runAfter(underway.backup);
-      await queue.hold(claimOf(group), shutdown.signal, () => run.discard(underway.backup));
+      await queue.hold(claimOf(group), shutdown.signal, async () => {
+        // Another host may have completed the backup meanwhile.
+        const current = await Promise.all(group.map((each) => readRecord(store, each)));
+        if (current.some((each) => each?.underway?.backup === underway.backup)) {
+          await run.discard(underway.backup);
+        }
+      });
     }
     return [now, ...records.map(({ since }) => since)].sort()[0];
+  }
+
+  /** Whether the previous host of a shared volume is still making a backup, as after a drain. */
+  async #isMadeElsewhere(group: readonly Series[]): Promise<boolean> {
+    const { host, store } = this.#context;
+    for (const series of group.filter(({ isShared }) => isShared)) {
+      const other = (await readRecord(store, series))?.underway?.host ?? host;
+      if (other === host || isHostDown(this.#context, other)) continue;
+      const isClaimed = (await readClaims(store)).some(({ host, policy, ref }) =>
+        host === other && policy === series.rule.policy &&
+        formatServiceRef(ref) === formatServiceRef(series.ref)
+      );
+      if (isClaimed) return true;
+    }
+    return false;
   }
 
   /**
@@ -209,7 +255,7 @@ export class BackupController {
       const here = seriesOf(state).filter(({ directory }) => directory.host === this.#context.host);
       for (const group of groupsOf(state, here)) {
         const { underway } = await readRecord(this.#context.store, group[0]) ?? {};
-        if (!underway?.needsAfter) continue;
+        if (!underway?.needsAfter || await this.#isMadeElsewhere(group)) continue;
         await new BackupRun(this.#context, state, group).runAfter(underway.backup);
       }
     };

@@ -10,7 +10,7 @@ import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../directories/data_context.ts";
 import { RestoreCancellations } from "../directories/restore_cancellations.ts";
-import { restoreChangeOf } from "../moves/restored_data.ts";
+import { restoreChange } from "../restore/restore_change.ts";
 import type { BackupController } from "./backup_controller.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
 import { selectSeries } from "./select_series.ts";
@@ -60,11 +60,17 @@ export class BackupHandler {
     const all = firstPerDirectory(await this.#selectSeries(ref, options));
     const { deployer } = this.#context;
     const change = (keyOf: (directory: string) => string, dryRun: boolean) =>
-      deployer.change(ref, { action: "restore-data", from: all[0].rule.policy }, (state) => ({
-        restores: all.map(({ directory: { id }, host }) =>
-          restoreChangeOf(state, { item: id, host }, keyOf(id))
-        ),
-      }), { dryRun, by: options.by });
+      deployer.change(
+        ref,
+        { action: "restore-data", from: all[0].rule.policy },
+        (state) =>
+          restoreChange(
+            this.#context,
+            state,
+            all.map(({ directory: { id }, host }) => ({ item: id, host, key: keyOf(id) })),
+          ),
+        { dryRun, by: options.by },
+      );
     // A dry run checks the placement before any backup is read.
     const planned = await change(() => emptyKey("trial"), true);
     if (hasErrors(planned.problems)) return { results: [], change: planned };
@@ -93,7 +99,8 @@ export class BackupHandler {
     const at = formatRfc3339(clock.nowMs());
     const entries = results.map(({ directory, backup }) => [directory, { backup, at }]);
     await changeDocument(store.maintenance.backups(ref), (before) => ({
-      series: before?.series ?? {},
+      series: {},
+      ...before,
       restored: { ...before?.restored, ...Object.fromEntries(entries) },
     }));
   }

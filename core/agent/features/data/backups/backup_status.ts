@@ -13,6 +13,7 @@ import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent
 import { gauge, type MetricFamily } from "../../../runtime/context/metric_family.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
+import { findVolume } from "../directories/volume_hosts.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
 import { dueMs, keyOf, seriesOf } from "./series.ts";
 import type { BackupView } from "./views.ts";
@@ -53,9 +54,12 @@ export async function viewBackups(
 }
 
 /** Returns the backup age of each directory that the services have on this host. */
-async function backupAges({ clock, host, store }: AgentContext, refs: readonly ServiceRef[]) {
+async function backupAges(
+  { clock, host, membership, store }: AgentContext,
+  refs: readonly ServiceRef[],
+) {
   const ages = [];
-  for (const state of await readServiceStates(store, refs)) {
+  for (const state of await readServiceStates(store, refs, membership)) {
     const records = (await store.maintenance.backups(state.ref).newest())?.spec.series ?? {};
     for (const series of seriesOf(state)) {
       const { ref, rule: { policy, schedule }, directory } = series;
@@ -105,7 +109,9 @@ export async function backupNotes(
     ...waitsFor ? [`The backup by "${policy}" on host "${host}" waits for ${waitsFor}`] : [],
     ...warning ? [warning] : [],
   ]));
-  const lost = views.find(({ host, last }) => last && state.away.has(host));
+  const lost = views.find(({ directory, host, last }) =>
+    last && state.away.has(host) && !findVolume(state, directory)
+  );
   const fix = lost &&
     message(
       `Start host "${lost.host}". If it does not return: `,

@@ -28,7 +28,9 @@ import {
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import { copySourceId, findCopySource } from "../directories/moved_data.ts";
+import { realPathOf } from "../directories/local_directories.ts";
 import { oldDataNotices } from "../directories/old_data.ts";
+import { requireVolumePath } from "../directories/shared_volumes.ts";
 import { recordFailure, recordWarning } from "./backup_alerts.ts";
 import {
   type BackupContext,
@@ -60,7 +62,7 @@ const commandMsMax = 6 * 60 * 60 * 1_000;
 const startMsMax = 5 * 60_000;
 const startPollMs = 250;
 
-/** One backup of a group of local directories: all directories are saved, or none. The caller holds the queue claim. */
+/** One backup of a group of directories: all directories are saved, or none. The caller holds the queue claim. */
 export class BackupRun {
   readonly #context: BackupContext;
   readonly #state: ServiceState;
@@ -126,7 +128,7 @@ export class BackupRun {
     const { repository } = prepared;
     const damage = await repository.findDamage?.();
     const backup = await this.#newName(prepared);
-    const underway = { backup, ...(after !== undefined && { needsAfter: true as const }) };
+    const underway = { backup, host, ...(after !== undefined && { needsAfter: true as const }) };
     await changeSeries(this.#context, this.#group, (before) => ({ ...before, underway }));
     const saved = await this.#saveDirectories(repository, backup, paths, by).catch(
       async (error) => {
@@ -218,7 +220,7 @@ export class BackupRun {
       await changeSeries(
         this.#context,
         this.#group,
-        (before) => ({ ...before, underway: { backup } }),
+        (before) => ({ ...before, underway: { backup, host: this.#context.host } }),
       );
     }
   }
@@ -301,12 +303,20 @@ export class BackupRun {
       const { ref, directory: { id }, rule: { to } } = each;
       const refuse = (why: string, fix: Message): never =>
         fail("AGENT_BACKUP_FAILED", { what: `Cannot back up ${id}`, why, fix });
-      const { path } = await findCopySource(this.#context, copySourceId(ref, id)) ??
-        refuse(
-          "The directory has no local data: no instance has used it yet, or it is on a network share",
-          "If no instance has used the directory yet, start the service. Back up a network share on the file server instead",
-        );
-      if (`${to}/`.startsWith(`${path}/`)) {
+      const { path } = each.isShared
+        ? { path: await requireVolumePath(this.#context, this.#state, each.directory) }
+        : await findCopySource(this.#context, copySourceId(ref, id)) ??
+          refuse(
+            "The directory has no local data: no instance has used it yet, or it is on a network share",
+            "If no instance has used the directory yet, start the service. To back up a directory on a share, make it a shared volume",
+          );
+      if (each.directory.restoring !== undefined) {
+        refuse("A restore of the shared volume is in progress", "Try again after the restore");
+      }
+      if (
+        to.startsWith("/") &&
+        `${await realPathOf(files, to)}/`.startsWith(`${await realPathOf(files, path)}/`)
+      ) {
         refuse(
           `The repository "${to}" is inside the directory`,
           'Set "to" to a path outside the directory',
@@ -314,7 +324,8 @@ export class BackupRun {
       }
       const old = notices.find((notice) => notice.host === host && notice.of?.instance === id);
       if (old) refuse(old.title, old.fix!);
-      const hadFiles = marks.some((mark) => mark.directory.id === id && mark.hadFiles);
+      const hadFiles = !each.isShared &&
+        marks.some((mark) => mark.directory.id === id && mark.hadFiles);
       // Backups of an empty directory would displace the good backups under the retention rules.
       if (hadFiles && (await files.list(path).catch(() => [])).length === 0) {
         refuse(

@@ -90,7 +90,7 @@ async function waitUntilReady(
 export function isChanging({ graph, observed, instances }: ServiceState, host: string): boolean {
   return (observed.get(host)?.acted ?? 0) < graph!.generation ||
     instances.some((each) =>
-      each.host === host && (each.moves ?? each.stopped?.hold) !== undefined
+      each.host === host && (each.moves ?? each.stopped?.hold ?? each.restoring) !== undefined
     );
 }
 

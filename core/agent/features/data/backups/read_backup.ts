@@ -23,6 +23,7 @@ import type { BackupResult } from "../../../runtime/members/maintenance_requests
 import { loadRedactor } from "../../../services/state/redaction.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { pathOf, serviceOf } from "../directories/copy_of.ts";
+import { requireVolumePath } from "../directories/shared_volumes.ts";
 import {
   type BackupContext,
   commandInstanceOf,
@@ -83,7 +84,9 @@ async function readClaimed(
   const all = exists ? await repository.list(storedName(context.cluster.name, series)) : [];
   const stored = await selectBackup(context, series, all, wanted);
   const { backup } = stored;
-  const path = pathOf(serviceOf(state), id, options.paths.data);
+  const path = series.isShared
+    ? await requireVolumePath(context, state, series.directory)
+    : pathOf(serviceOf(state), id, options.paths.data);
   await (isTrial ? checkFreeSpace(context, path, signal) : checkNoMount(context, path));
   const to = withoutLogin(rule.to);
   const place = { path, from: `${to}, backup ${backup}`, isTrial };

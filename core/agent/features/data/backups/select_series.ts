@@ -1,6 +1,7 @@
 import { didYouMean, fail, formatServiceRef, message, suggest } from "../../../../base/mod.ts";
 import { partsOfInstanceId, readBackups } from "../../../../plan/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
+import { findDirectory } from "../directories/volume_hosts.ts";
 import { type Series, seriesOf } from "./series.ts";
 import type { BackupOptions } from "./views.ts";
 
@@ -25,7 +26,8 @@ export function selectSeries(
   const named = rules.filter((rule) => (policy ?? rule.policy) === rule.policy);
   if (named.length === 0) refuseUnknown("policy", policy!, rules.map((rule) => rule.policy));
   const ofPolicy = seriesOf(state).filter(({ rule }) => (policy ?? rule.policy) === rule.policy);
-  const chosen = ofPolicy.filter(({ directory: { id } }) => (directory ?? id) === id);
+  const wanted = directory && (findDirectory(state, directory)?.id ?? directory);
+  const chosen = ofPolicy.filter(({ directory: { id } }) => (wanted ?? id) === id);
   if (chosen.length > 0) return chosen;
 
   const ids = ofPolicy.map((each) => each.directory.id);

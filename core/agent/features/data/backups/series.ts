@@ -7,10 +7,12 @@ import {
   parseCalendar,
   partsOfInstanceId,
   readBackups,
+  scheduleOf,
 } from "../../../../plan/mod.ts";
 import { changeDocument, type SeriesSpec, type Store } from "../../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { BackupTask } from "../../../runtime/members/maintenance_requests.ts";
+import { isOnShare, takeoverOrder, volumeId } from "../directories/volume_hosts.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 
@@ -18,16 +20,38 @@ import { requireService, type ServiceState } from "../../../services/state/servi
 export interface Series {
   readonly ref: ServiceRef;
   readonly rule: BackupRule;
+  /** For a shared volume: the instance on the host that makes the backups, with the volume's `volumeId`. */
   readonly directory: Instance;
+  readonly isShared?: true;
 }
 
 /** Returns all series of a service, in the order of its policies. */
-export function seriesOf({ ref, graph, instances }: ServiceState): Series[] {
+export function seriesOf(state: ServiceState): Series[] {
+  const { ref, graph, instances } = state;
   return (graph ? readBackups(graph.spec.clout) : []).flatMap((rule) =>
     instances.filter(({ id, want }) =>
       want !== "absent" && rule.templates.includes(partsOfInstanceId(id).node)
-    ).map((directory) => ({ ref, rule, directory }))
+    ).flatMap((directory): Series[] => {
+      if (!isOnShare(state, directory)) return [{ ref, rule, directory }];
+      if (directory !== backupInstance(state, rule, directory)) return [];
+      return [{ ref, rule, directory: { ...directory, id: volumeId(directory) }, isShared: true }];
+    })
   );
+}
+
+/** Returns the instance of a shared volume whose host makes the backups. A live host that can run the policy's commands is preferred. */
+function backupInstance(state: ServiceState, rule: BackupRule, volume: Instance): Instance {
+  const { away, graph, instances } = state;
+  const { clout } = graph!.spec;
+  const all = takeoverOrder(state, volume.vertex);
+  if ((rule.before ?? rule.after) === undefined) return all[0];
+  const users = usersOfData(clout, instances, volume).filter(({ host, id, stopped, vertex }) =>
+    !away.has(host) && (stopped === undefined || stopped.hold !== undefined) &&
+    (rule.node === undefined
+      ? scheduleOf(clout.vertexes.get(vertex)) === undefined
+      : partsOfInstanceId(id).node === rule.node)
+  );
+  return all.find(({ host }) => users.some((user) => user.host === host)) ?? all[0];
 }
 
 /** Reads the service, and returns the series of a task. Fails if the service no longer has all of them. */

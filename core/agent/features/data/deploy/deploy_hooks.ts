@@ -5,6 +5,7 @@ import { heldData } from "../../../services/data/held_data.ts";
 import { recordRelocation } from "../../../services/data/relocation_guard.ts";
 import { earlierDataWarnings } from "../../../services/data/set_aside.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
+import { unsupportedBackups } from "../backups/backup_support.ts";
 import { changedSources } from "./changed_sources.ts";
 import { dataFacts } from "./data_facts.ts";
 import { sharedPathWarnings } from "./data_owners.ts";
@@ -18,7 +19,12 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
     async validate(draft) {
       const { clout, instances, isRequested, state } = draft;
       if (instances === undefined) {
-        return isRequested ? volumesInState(clout, context.options.state) : [];
+        return isRequested
+          ? [
+            ...volumesInState(clout, context.options.state),
+            ...await unsupportedBackups(context, clout),
+          ]
+          : [];
       }
       return [
         ...state.graph === undefined

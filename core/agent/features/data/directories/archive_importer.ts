@@ -13,6 +13,8 @@ import { requireService } from "../../../services/state/service_state.ts";
 import type { CreatedCopy } from "./set_aside_store.ts";
 import { pathOf, serviceOf } from "./copy_of.ts";
 import type { DataContext } from "./data_context.ts";
+import { requireVolumePath } from "./shared_volumes.ts";
+import { findVolume } from "./volume_hosts.ts";
 
 /**
  * Imports a folder or tar file on this host as a set-aside directory, which the normal restore then puts in place. An
@@ -56,7 +58,10 @@ export class ArchiveImporter {
       );
     }
     const state = await requireService(store, ref, membership);
-    const path = pathOf(serviceOf(state), directory, options.paths.data);
+    const volume = findVolume(state, directory);
+    const path = volume
+      ? await requireVolumePath(this.#context, state, volume)
+      : pathOf(serviceOf(state), directory, options.paths.data);
     if ((await copying.mountsAt(path)).isMount) {
       refuse(
         `A file system is mounted at "${path}": it cannot be replaced`,

@@ -4,7 +4,12 @@
  * `DirectoryTracker` keeps an instance from starting without its data, `DataDisks` detects unmounted disks,
  * `DisposalPlanner` turns deletions into renames, and `SetAsideStore` manages the renamed directories.
  */
-import { type Problem, type ServiceRef, shellLine } from "../../../../base/mod.ts";
+import {
+  absoluteParentOf,
+  type Problem,
+  type ServiceRef,
+  shellLine,
+} from "../../../../base/mod.ts";
 import { type Instance, isMountedByService, isSharedVolume } from "../../../../plan/mod.ts";
 import type { DataDirectorySpec, HeldDirectorySpec } from "../../../../store/mod.ts";
 import type { PathOf } from "../../../engine/hooks.ts";
@@ -25,6 +30,7 @@ import {
 } from "./lost_data.ts";
 import { DirectoryRecords, withRecord } from "./directory_records.ts";
 import { notOnShare } from "./shared_volumes.ts";
+import { isOnShare } from "./volume_hosts.ts";
 
 /**
  * Tracks the data directories of one service on this host, during one reconcile pass.
@@ -301,6 +307,10 @@ export class DirectoryTracker {
       const path = pathOf(directory.id);
       const found = path === undefined ? undefined : await this.#unmountedProblem(directory, path);
       if (found) return found;
+      // NFS caches names for a minute, so a program could start on the directory that another host's restore has set aside.
+      if (path !== undefined && isOnShare(this.#state, directory)) {
+        await this.#parts.files.list(absoluteParentOf(path)).catch(() => {});
+      }
       const record = this.records.of(directory.id);
       const why = record?.isLost ? await this.#whyLost(record) : undefined;
       if (why !== undefined) return this.#missingData(directory.id, why);

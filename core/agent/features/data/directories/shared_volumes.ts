@@ -1,6 +1,17 @@
-/** Keeps the users of a shared volume from starting without their files. */
-import { type Problem, problem } from "../../../../base/mod.ts";
+/** Keeps programs, backups and restores from using a shared volume without its files. */
+import {
+  absoluteParentOf,
+  fail,
+  normalPath,
+  type Problem,
+  problem,
+  ProblemError,
+} from "../../../../base/mod.ts";
+import type { Instance } from "../../../../plan/mod.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import { pathOf, serviceOf } from "./copy_of.ts";
 import type { DataContext } from "./data_context.ts";
+import { findVolume, volumeId } from "./volume_hosts.ts";
 
 /** Returns a problem if the path is on a local disk, where each host would have different files. */
 export async function notOnShare(
@@ -15,4 +26,43 @@ export async function notOnShare(
     why: `"${path}" is on a local file system`,
     fix: "Correct the path, or add the share to /etc/fstab on every host",
   });
+}
+
+/** The path has no final slash, because the names of set-aside copies extend it. */
+export function volumePath(
+  { options }: DataContext,
+  state: ServiceState,
+  { id }: Instance,
+): string {
+  return normalPath(pathOf(serviceOf(state), findVolume(state, id)!.id, options.paths.data));
+}
+
+/** Returns the path of a shared volume. Fails unless this host has the volume's own files at that path. */
+export async function requireVolumePath(
+  context: DataContext,
+  state: ServiceState,
+  volume: Instance,
+): Promise<string> {
+  const { disks, files, options } = context;
+  const id = volumeId(volume);
+  const path = volumePath(context, state, volume);
+  const refuse = (why: string, fix: string): never =>
+    fail("AGENT_DATA_MISSING", {
+      what: `Cannot use the shared volume ${id} on host "${options.hostName}"`,
+      where: { host: options.hostName, subject: id },
+      why,
+      fix,
+    });
+  const missing = await disks.missingAfterMount(path);
+  if (missing) refuse(`"${missing.at}" is not mounted`, "Mount the share, then try again");
+  // A program can create a link on the share, and the agent would follow that link as root.
+  for (let at = path; at !== "/"; at = absoluteParentOf(at)) {
+    if ((await files.stat(at))?.kind !== "symlink") continue;
+    if (at === path || (await disks.of(absoluteParentOf(at)))?.isShared) {
+      refuse(`"${at}" is a symbolic link`, "Replace the link with the directory");
+    }
+  }
+  const local = await notOnShare(context, id, path);
+  if (local) throw new ProblemError(local);
+  return path;
 }

@@ -8,7 +8,7 @@ import {
   suggest,
 } from "../../../../base/mod.ts";
 import { type CopyRequest, CopySource, receiveResponse } from "../../../../copy/mod.ts";
-import type { Instance } from "../../../../plan/mod.ts";
+import { type Instance, restoreHold } from "../../../../plan/mod.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { RequestedBy } from "../../../runtime/context/progress.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
@@ -19,8 +19,10 @@ import {
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import { type DataContext, livePeer } from "../directories/data_context.ts";
+import { type DataContext, isHostDown, livePeer } from "../directories/data_context.ts";
 import { copySourceId, findCopySource } from "../directories/moved_data.ts";
+import { readClaims } from "../backups/backup_queue.ts";
+import { activeUsers, isOnShare } from "../directories/volume_hosts.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { ExportOptions } from "./requests.ts";
 
@@ -29,12 +31,16 @@ const pollIntervalMs = 250;
 /** Instances that were stopped for an export restart if no data is read for this long. */
 const idleTimeoutMs = 15_000;
 const watchIntervalMs = 5_000;
+/** Marks the hold of a backup of a shared volume. One host reads for all hosts, so the hold lasts as long as the backup's queue claim. */
+const sharedPrefix = "shared-";
 
 /** The instances that are stopped while their data is read. */
 interface Hold {
   readonly id: string;
   readonly ref: ServiceRef;
   readonly instances: readonly Instance[];
+  /** The shared volumes among the directories. */
+  readonly volumes: readonly Instance[];
 }
 
 /**
@@ -102,7 +108,7 @@ export class DataExports {
     }
   }
 
-  /** Runs `read` while the instances that use the local directories are stopped. Fails if an instance ran meanwhile. */
+  /** Runs `read` while the instances that use the directories are stopped. Fails if an instance ran meanwhile. */
   async whileStopped(
     state: ServiceState,
     directories: readonly Instance[],
@@ -180,7 +186,12 @@ export class DataExports {
     );
     const prefix = copySourceId(watched.ref, "").replace(/[^.]*$/, "");
     const isRead = [...this.#reads].some(({ id }) => id.startsWith(prefix));
-    if (isStopping || isRead) watched.activeMs = clock.monotonicMs();
+    const isReadElsewhere = hold.startsWith(sharedPrefix) &&
+      (await readClaims(store)).some((claim) =>
+        claim.stops && !isHostDown(this.#context, claim.host) &&
+        formatServiceRef(claim.ref) === formatServiceRef(watched.ref)
+      );
+    if (isStopping || isRead || isReadElsewhere) watched.activeMs = clock.monotonicMs();
     if (clock.monotonicMs() - watched.activeMs < idleTimeoutMs) return false;
     await this.#start(watched.ref, hold);
     return true;
@@ -193,45 +204,59 @@ export class DataExports {
   ): Promise<Hold | undefined> {
     const { ref } = state;
     const { deployer, random } = this.#context;
-    const id = random.bytes(idBytes).toHex();
+    const volumes = directories.filter((each) => isOnShare(state, each));
+    const id = (volumes.length > 0 ? sharedPrefix : "") + random.bytes(idBytes).toHex();
     const stopped = { ...askedNow(this.#context, by), hold: id };
     const { plan } = await deployer.change(ref, { action: "stop-for-export" }, (current) => {
       const users = directories
         .flatMap((each) => usersOfData(current.graph!.spec.clout, current.instances, each))
         // An instance that a user has stopped stays stopped. An instance in another export's hold moves to this hold.
         .filter((each) => each.want === "running" || each.stopped?.hold !== undefined);
+      if (users.some(({ stopped }) => stopped?.hold === restoreHold)) {
+        refuseIncomplete(directories[0], "A restore of a shared volume is in progress");
+      }
       return users.length === 0
         ? undefined
         : { stops: new Map(users.map((each) => [each.id, stopped])) };
     }, { by });
     const instances = plan?.service.instances.filter((each) => each.stopped?.hold === id) ?? [];
-    return instances.length === 0 ? undefined : { id, ref, instances };
+    return instances.length + volumes.length === 0 ? undefined : { id, ref, instances, volumes };
   }
 
-  async #waitUntilStopped({ id, ref, instances }: Hold, signal: AbortSignal): Promise<void> {
-    const { clock, membership, store } = this.#context;
+  async #waitUntilStopped(
+    { id, ref, instances, volumes }: Hold,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { clock, host, membership, store } = this.#context;
     for (;;) {
       signal.throwIfAborted();
       const state = await readServiceState(store, ref, membership);
       const held = state.instances.filter((each) => each.stopped?.hold === id);
-      if (held.length < instances.length) {
-        const why = whyStarted(instances);
+      const active = state.graph ? volumes.flatMap((each) => activeUsers(state, each)) : [];
+      const started = held.length < instances.length
+        ? instances
+        : active.filter(({ want }) => want === "running");
+      if (started.length > 0) {
+        const why = whyStarted(started);
         fail("AGENT_DATA_EXPORT", { what: "Cannot export the data", why, fix: "Try again" });
       }
       const generation = state.graph!.generation;
-      const isDone = held.every((each) =>
-        phaseOf(state, each) === "stopped" &&
-        (state.observed.get(each.host)?.acted ?? 0) >= generation
-      );
+      // `activeUsers` covers the other hosts of a shared volume, and skips those that are down.
+      const awaited = held.filter((each) => volumes.length === 0 || each.host === host);
+      const isDone = active.length === 0 &&
+        awaited.every((each) =>
+          phaseOf(state, each) === "stopped" &&
+          (state.observed.get(each.host)?.acted ?? 0) >= generation
+        );
       if (isDone) return;
-      const lost = held.find((each) => state.away.has(each.host));
+      const lost = awaited.find((each) => state.away.has(each.host));
       if (lost) refuseDown(lost);
       await clock.sleep(pollIntervalMs, signal);
     }
   }
 
   /** Fails if an instance has run during the read, because the archive may then contain partial writes. */
-  async #checkStopped({ ref, instances }: Hold, directory: Instance): Promise<void> {
+  async #checkStopped({ ref, instances, volumes }: Hold, directory: Instance): Promise<void> {
     const { membership, store } = this.#context;
     const current = await requireService(store, ref, membership, "newest");
     const hasRun = instances.filter(({ id, revision, epoch }) =>
@@ -239,6 +264,10 @@ export class DataExports {
         each.id === id && each.want === "stopped" && each.revision === revision &&
         each.epoch === epoch
       )
+    );
+    hasRun.push(
+      ...volumes.flatMap((each) => usersOfData(current.graph!.spec.clout, current.instances, each))
+        .filter(({ id, want }) => want === "running" && !hasRun.some((each) => each.id === id)),
     );
     if (hasRun.length > 0) refuseIncomplete(directory, whyStarted(hasRun));
   }
@@ -258,7 +287,7 @@ function holdsIn({ instances }: ServiceState, host: string): string[] {
   const holds = instances.flatMap((each) =>
     each.host === host && each.want === "stopped" ? each.stopped?.hold ?? [] : []
   );
-  return [...new Set(holds)];
+  return [...new Set(holds)].filter((hold) => hold !== restoreHold);
 }
 
 function findDirectory(state: ServiceState, wanted: string): Instance {

@@ -34,11 +34,12 @@ import {
   refuseDown,
   refuseNoDirectory,
   refuseUnused,
-  restoreChangeOf,
   warnOfOtherCopies,
 } from "./restored_data.ts";
 import { listKept } from "../../../services/data/kept_data.ts";
 import { keptToPurge, notPurged, removeUnneededSecrets } from "./kept_purge.ts";
+import { findDirectory, findVolume } from "../directories/volume_hosts.ts";
+import { restoreChange } from "../restore/restore_change.ts";
 
 type DataPeer = Pick<PeerHandlers, "purgeData" | "takeBackup">;
 
@@ -80,20 +81,24 @@ export class DataHandler {
       });
     }
     const { membership, store } = this.#context;
-    const { instances } = await readServiceState(store, ref, membership);
-    const hasInstance = ({ item }: SetAsideDirectory) =>
-      instances.some(({ id, want }) => id === item && want !== "absent");
+    const state = await readServiceState(store, ref, membership);
+    const hasInstance = ({ item }: SetAsideDirectory) => findDirectory(state, item) !== undefined;
     const all = (await listSetAside(store, ref)).filter(({ purging }) => !purging);
     // For a whole service, only data whose directory still exists is restored.
     const usable = directory === undefined && copy === undefined && all.some(hasInstance)
       ? all.filter(hasInstance)
       : all;
-    const chosen = chooseCopies(ref, usable, { directory, copy });
+    const chosen = chooseCopies(ref, usable, {
+      directory: directory && (findDirectory(state, directory)?.id ?? directory),
+      copy,
+    });
     refuseUnused(ref, chosen.filter((each) => !hasInstance(each)));
-    for (const each of chosen) this.#checkReachable(each);
-    const answer = await this.#context.deployer.restoreData(
+    for (const each of chosen) if (!findVolume(state, each.item)) this.#checkReachable(each);
+    const wanted = chosen.map((each) => ({ ...each, key: restoreKey(each) }));
+    const answer = await this.#context.deployer.change(
       ref,
-      (state) => chosen.map((each) => restoreChangeOf(state, each, restoreKey(each))),
+      { action: "restore-data" },
+      (state) => restoreChange(this.#context, state, wanted),
       { by },
     );
     if (copy !== undefined || !answer.changed) return answer;
@@ -143,15 +148,13 @@ export class DataHandler {
     const reporting = await hostsReportingMissing(store, ref, directory);
     const chosen = to === undefined ? undefined : await findHost(store, to);
     const at = formatRfc3339(clock.nowMs());
-    return await this.#context.deployer.restoreData(ref, (state) => {
-      const instance = state.instances.find(({ id, want }) =>
-        id === directory && want !== "absent"
-      );
+    return await this.#context.deployer.change(ref, { action: "restore-data" }, (state) => {
+      const instance = findDirectory(state, directory);
       if (instance === undefined) refuseUnused(ref, [{ item: directory }]);
       const host = chosen ?? instance!.host;
       if (isHostDown(this.#context, host)) refuseDown(host, directory);
       const key = emptyKey(at, { needsDisk: !reporting.includes(host) });
-      return [restoreChangeOf(state, { item: directory, host }, key)];
+      return restoreChange(this.#context, state, [{ item: directory, host, key }]);
     }, { by });
   }
 
@@ -173,20 +176,23 @@ export class DataHandler {
     }
     const { membership, store } = this.#context;
     const state = await requireService(store, ref, membership);
-    const instance = state.instances.find(({ id, want }) => id === directory && want !== "absent");
+    const instance = findDirectory(state, directory);
     if (instance === undefined || !isDirectory(state, instance)) {
       refuseNoDirectory(state, directory);
     }
     const host = to === undefined ? instance!.host : await findHost(store, to);
     const peer = await this.#peerOf(host) ?? refuseDown(host, directory);
     const restore = (key: string, dryRun: boolean) =>
-      this.#context.deployer.change(ref, { action: "restore-data", from: from!.path }, (state) => ({
-        restores: [restoreChangeOf(state, { item: directory, host }, key)],
-      }), { dryRun, by });
+      this.#context.deployer.change(
+        ref,
+        { action: "restore-data", from: from!.path },
+        (state) => restoreChange(this.#context, state, [{ item: directory, host, key }]),
+        { dryRun, by },
+      );
     // A dry run checks the placement before the backup is unpacked.
     const dryRunResult = await restore(emptyKey("trial"), true);
     if (hasErrors(dryRunResult.problems)) return dryRunResult;
-    const request = { id: from!.id, ref, directory, from: from!.path };
+    const request = { id: from!.id, ref, directory: instance!.id, from: from!.path };
     const imported = await peer.takeBackup(request).catch((error) => {
       if (!(error instanceof ProblemError && error.problem.code === "API_NOT_FOUND")) throw error;
       refuseOlderAgent({ name: host }, "backup-restore", {

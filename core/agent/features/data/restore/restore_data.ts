@@ -16,7 +16,13 @@ import {
   toProblem,
 } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
-import { type HostPlan, type Instance, isProgram, type Step } from "../../../../plan/mod.ts";
+import {
+  type HostPlan,
+  type Instance,
+  isProgram,
+  isSharedVolume,
+  type Step,
+} from "../../../../plan/mod.ts";
 import type { Files } from "../../../../ports/mod.ts";
 import type { AsideSpec } from "../../../../store/mod.ts";
 import { executePlan } from "../../../engine/execute/execute_plan.ts";
@@ -295,14 +301,22 @@ export class Restore {
   }
 }
 
-/** Returns the instances that use a directory. If `instance` is itself a program, its files belong to it alone. */
+/**
+ * Returns the instances that use a directory, which are on all hosts for a shared volume. If `instance` is itself a program, its files
+ * belong to it alone.
+ */
 export function usersOfData(
   clout: Clout,
   instances: readonly Instance[],
   instance: Instance,
 ): readonly Instance[] {
-  if (isProgram(clout.vertexes.get(instance.vertex))) return [instance];
-  const links = wire(clout, instances).incoming.get(instanceKey(instance)) ?? [];
+  const node = clout.vertexes.get(instance.vertex);
+  if (isProgram(node)) return [instance];
+  const { incoming } = wire(clout, instances);
+  const directories = node && isSharedVolume(node)
+    ? instances.filter(({ vertex }) => vertex === instance.vertex)
+    : [instance];
+  const links = directories.flatMap((each) => incoming.get(instanceKey(each)) ?? []);
   return links.map(({ source }) => source).filter((each) =>
     each.want !== "absent" && isProgram(clout.vertexes.get(each.vertex))
   );
@@ -317,7 +331,9 @@ async function deviceOf(files: Files, path: string): Promise<number | undefined>
   return (await files.stat("/"))?.device;
 }
 
-function sourceOf(copy: AsideSpec | undefined): EventValues["restored"] {
+export function sourceOf(
+  copy: Pick<AsideSpec, "at" | "from"> | undefined,
+): EventValues["restored"] {
   if (copy === undefined) return { source: "nothing" };
   return copy.from === undefined
     ? { source: "set-aside", at: copy.at }

@@ -16,6 +16,7 @@ export const continuingActions: ReadonlySet<string> = new Set<Action>([
   "finish-move",
   "cancel-move",
   "start-after-export",
+  "start-after-restore",
 ]);
 
 export function changeTitles(ref: ServiceRef, data: JsonObject, isNew: boolean): ChangeTitles {
@@ -46,6 +47,7 @@ export function changeTitles(ref: ServiceRef, data: JsonObject, isNew: boolean):
       );
     }
     case "restore-data":
+    case "start-after-restore":
       return both(`Data of ${service} was restored`);
     case "roll-back": {
       const to = numberIn(data, "to");

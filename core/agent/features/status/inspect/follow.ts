@@ -225,7 +225,9 @@ function finalProgress(
     ? rollingBackProblem(state.ref, rolledBack)
     : remoteFailure(state, generation, context.host, quietMs);
   if (failed) return { at, kind: "failed", message: failed.what, problem: failed, done, total };
-  if (!haveActed(state, generation)) return undefined;
+  if (!haveActed(state, generation) || state.instances.some(({ restoring }) => restoring)) {
+    return undefined;
+  }
   if (phase === "ready") return settled("Everything is ready");
   if (phase === "held") return { ...settled(describeHold(state)!), phase };
   const waiting = blockedInstances(state);
