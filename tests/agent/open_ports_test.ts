@@ -144,3 +144,53 @@ Deno.test("a port is open to the hosts of clients in other services", async () =
   assert.deepEqual([firewall.callers, cluster.running("client")], ["", ["bravo"]]);
   await cluster.close();
 });
+
+for (const isHostLocal of [false, true]) {
+  const server = isHostLocal ? "a host-local server" : "a server";
+  Deno.test(`a container waits until ${server} of another service admits its own host, but a process does not`, async () => {
+    const { cluster, firewall } = await threeHosts();
+    const { clock } = cluster;
+    const deploy = async (service, graph) => {
+      const upload = uploadOf({ "service.yaml": JSON.stringify(graph), "serve.sh": "" });
+      const request = { ref: { namespace: "default", service }, template: { upload } };
+      const { problems } = await clock.run(
+        cluster.agent("alpha").handlers.services.deploy(request),
+      );
+      assert.deepEqual(problems, []);
+      await clock.advance(10_000);
+    };
+    const properties = isHostLocal ? { each_host: true, host_local: true } : { hosts: ["bravo"] };
+    const policies = [{ ...place("web", "bravo"), properties }];
+    const graph = JSON.parse(helloGraph({ port, isAlone: true, policies }));
+    graph.vertexes.find(({ id }) => id === "web").capabilities = {
+      connectable: { types: [type("Connectable")], isExternal: true },
+    };
+    await deploy("hello", graph);
+
+    const node = (name, types, properties) => (
+      { index: 0, count: 1, id: name, name, types: types.map(type), properties }
+    );
+    const edge = { name: "connection", index: 0, target: "stock", capability: "connectable" };
+    const client = (name, types) => ({
+      ...node(name, types, { command: ["client"], environment: {} }),
+      edges: [{ ...edge, types: [type("Connection"), type("Dependency")] }],
+    });
+    firewall.isStuck = true;
+    await deploy("shop", {
+      format: 1,
+      policies: [place("bare", "bravo"), place("boxed", "bravo")],
+      vertexes: [
+        node("stock", ["Elsewhere"], { service: "hello", node: "web" }),
+        client("bare", ["Process"]),
+        client("boxed", ["Process", "Container"]),
+      ],
+    });
+    assert.deepEqual(cluster.running("client"), ["bravo"]);
+    const { lines } = await clock.run(cluster.agent("alpha").handlers.why("shop", "default"));
+    assert.match(lines.at(-1), /^boxed-0 waits for "hello\/http-\d": host "bravo" has not opened/);
+    firewall.isStuck = false;
+    await clock.advance(70_000);
+    assert.deepEqual(cluster.running("client"), ["bravo", "bravo"]);
+    await cluster.close();
+  });
+}

@@ -1,5 +1,5 @@
 import type { JsonObject, Problem, ServiceRef } from "../../../base/mod.ts";
-import type { Clout, Edge, Value } from "../../../clout/mod.ts";
+import type { Clout, Value } from "../../../clout/mod.ts";
 import type {
   ExternalReplicas,
   FlapDamper,
@@ -13,6 +13,7 @@ import type { ConfinementGrants } from "../../../store/mod.ts";
 import type { PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.ts";
 import type { DrainingFronts } from "../sites/fronts.ts";
 import type { Evaluate } from "../state/evaluation.ts";
+import type { OpenedPorts } from "../state/external_ports.ts";
 import type { Callers, ExternalCaller, FrontHosts } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { TrustedNeeds } from "../state/trusted_ends.ts";
@@ -91,7 +92,7 @@ export interface ServiceSnapshot {
   /** Set if the service has a front: the cluster's sites, or the reason why they cannot be read. */
   readonly front?: { readonly found?: ClusterSites; readonly problem?: Problem };
   /** See `ExternalNodes.openedBy`. */
-  readonly openedBy?: ReadonlyMap<Edge, readonly string[]>;
+  readonly openedBy?: OpenedPorts;
   /** Programs of other services that connect to nodes of this one. */
   readonly callers?: readonly ExternalCaller[];
   /** The service's observed state. Only rendered files and views need it. */
@@ -140,8 +141,8 @@ export interface RemoteServices extends Pick<ExternalNodes, "problems"> {
 /** The nodes of other services that a graph refers to, by placeholder vertex. */
 export interface ExternalNodes {
   readonly copies: ReadonlyMap<string, ExternalReplicas>;
-  /** The remote ports that each relationship opens to its source's host, as `SERVICE/INSTANCE`. */
-  readonly openedBy: ReadonlyMap<Edge, readonly string[]>;
+  /** The remote ports that each relationship opens to its source's host. */
+  readonly openedBy: OpenedPorts;
   /** One problem for each node that does not exist or does not accept connections from other services. */
   readonly problems: readonly Problem[];
 }

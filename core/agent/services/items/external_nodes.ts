@@ -26,8 +26,10 @@ import {
   isOpenToServices,
   offeredAccounts,
   resolveName,
+  targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import { isDamaged, type Store } from "../../../store/mod.ts";
+import type { OpenedPort } from "../state/external_ports.ts";
 import { portOpenedBy, targetedReplicas } from "../state/open_ports.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
 import { wire } from "../state/wiring.ts";
@@ -79,7 +81,7 @@ export async function findExternalNodes(
 ): Promise<ExternalNodes & RemoteServices> {
   const services: RemoteService[] = [];
   const unreadable = new Set<string>();
-  const openedBy = new Map<Edge, readonly string[]>();
+  const openedBy = new Map<Edge, readonly OpenedPort[]>();
   const problems: Problem[] = [];
   const wanted = Map.groupBy(externalUsesIn(clout), ({ service }) => service);
   for (const [service, nodes] of wanted) {
@@ -107,7 +109,7 @@ export async function findExternalNodes(
       if (!isAllowed || unserved || whyNotConnectable(server, node)) continue;
       usable.set(vertex, node);
       for (const [edge, ports] of portsOpened(state, node, edgesTo(clout, vertex))) {
-        openedBy.set(edge, ports.map((port) => `${service}/${port}`));
+        openedBy.set(edge, ports.map((port) => ({ ...port, name: `${service}/${port.name}` })));
       }
     }
     if (usable.size === 0) continue;
@@ -153,14 +155,16 @@ function portsOpened(
   { graph, instances }: ServiceState,
   node: string,
   edges: readonly Edge[],
-): readonly [Edge, readonly string[]][] {
+): readonly [Edge, readonly OpenedPort[]][] {
   const { clout } = graph!.spec;
   const service = { clout, instances, wiring: wire(clout, instances) };
-  return edges.map((edge) => [
-    edge,
-    targetedReplicas(service, node, edge)
-      .flatMap((target) => portOpenedBy(service, { edge, target })?.id ?? []),
-  ]);
+  return edges.map((edge) => {
+    const isHostLocal = hostLocalNodes(clout).has(node) && !targetsAllReplicas(edge);
+    const hosts = isHostLocal ? [...new Set(instances.map(({ host }) => host))] : [undefined];
+    const ports = hosts.flatMap((host) => targetedReplicas(service, node, edge, host))
+      .flatMap((target) => portOpenedBy(service, { edge, target }) ?? []);
+    return [edge, ports.map(({ id, host }) => ({ name: id, host, isHostLocal }))];
+  });
 }
 
 export function cannotConnect(

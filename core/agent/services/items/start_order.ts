@@ -1,6 +1,7 @@
 import type { Clout } from "../../../clout/mod.ts";
 import { followsOf, type Instance, outermost } from "../../../plan/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
+import { awaitedPorts } from "../state/external_ports.ts";
 import { portOpenedBy } from "../state/open_ports.ts";
 import { isNeededByPod } from "../state/pods.ts";
 import { awaitedLinks, isOrdering, type Link } from "../state/wiring.ts";
@@ -49,8 +50,9 @@ function requiredOpenPort(values: ItemValues, link: Link): string[] {
 function requiredExternalPorts(values: ItemValues, instance: Instance): string[] {
   const { openedBy } = values.snapshot;
   if (!openedBy?.size || instance.want !== "running") return [];
-  const edges = values.parts(instance).vertex?.edges.filter((edge) => isOrdering({ edge })) ?? [];
-  return edges.flatMap((edge) => openedBy.get(edge) ?? []);
+  const { vertex } = values.parts(instance);
+  return vertex?.edges.filter((edge) => isOrdering({ edge }))
+    .flatMap((edge) => awaitedPorts(openedBy.get(edge), vertex, instance.host)) ?? [];
 }
 
 /** Returns the links that determine an instance's start and stop order. */

@@ -136,7 +136,15 @@ export function isChanging(state: ServiceState, host: string, isPlanned = false)
 
 /** Returns the reason why a port is not yet open to a host, or `undefined` if the port is open. */
 export function whyClosed(state: ServiceState, port: Instance, caller: string): string | undefined {
-  if (port.host === caller) return undefined;
+  return port.host === caller ? undefined : whyNotAdmitted(state, port, caller);
+}
+
+/** Like `whyClosed`, but also checks the port's own host, whose containers pass the firewall only as its callers. */
+export function whyNotAdmitted(
+  state: ServiceState,
+  port: Instance,
+  caller: string,
+): string | undefined {
   const seen = observedHere(state, port);
   if (knownCallers(seen?.attributes.callers).includes(caller)) return undefined;
   const number = port.claims.find(({ name }) => name === "port")?.key;
