@@ -14,6 +14,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from contextlib import suppress
 from pathlib import Path
 from urllib.parse import quote, unquote
 
@@ -22,6 +23,8 @@ from common import Failure, log, run, run_main, utc, write
 PARTS = ["roles.sql", "databases", "database.dump"]
 FETCHED_SECONDS_MAX = 7 * 86400
 NAME_BYTES_MAX = 63
+# From this version on, pg_restore sets transaction_timeout, which earlier servers reject.
+TRANSACTION_TIMEOUT_VERSION = 17
 IDENTIFIER = r'(?:(?:"[^"]*")+|\w+)'
 
 
@@ -31,6 +34,39 @@ def uri(database: str) -> str:
 
 def sql(script: str, database: str = "template1") -> list[str]:
     return run("psql", "-XqAt0", "--set=ON_ERROR_STOP=1", uri(database), stdin=script).split("\0")[:-1]
+
+
+def server_version() -> int:
+    return int(sql("SHOW server_version_num")[0]) // 10000
+
+
+def programs_from(version: int) -> list[Path]:
+    """Returns the folders with the programs of this major version and of later ones, oldest first.
+
+    Debian's /usr/bin/pg_dump may run any installed version. Other distributions have one version, in /usr/bin.
+    """
+    found = {float(each.parts[4]): each.parent for each in Path("/usr/lib/postgresql").glob("*/bin/pg_restore")}
+    return [found[each] for each in sorted(found) if each >= version] or [Path("/usr/bin")]
+
+
+def reader_of(file: Path, version: int) -> Path:
+    """Returns the pg_restore of a version, or the next one that reads the file, which a newer pg_dump may have written."""
+    *readers, newest = (each / "pg_restore" for each in programs_from(version))
+    for reader in readers:
+        with suppress(Failure):
+            run(reader, "--list", file)
+            return reader
+    return newest
+
+
+def restore_into(database: str, file: Path, reader: Path) -> None:
+    reader_version = int(re.findall(r"\d+", run(reader, "--version"))[0])
+    if server_version() < TRANSACTION_TIMEOUT_VERSION <= reader_version:
+        script = """"$0" --file=- "$1" | sed '1,30{/^SET transaction_timeout = 0;$/d}' | "${@:2}" > /dev/null"""
+        psql = [str(reader.with_name("psql")), "-X", "--set=ON_ERROR_STOP=1", "--single-transaction", "--file=-"]
+        run("bash", "-o", "pipefail", "-c", script, reader, file, *psql, uri(database))
+    else:
+        run(reader, uri(database), "--single-transaction", file)
 
 
 def identifier(name: str) -> str:
@@ -75,12 +111,12 @@ def write_dump(folder: Path, main: str) -> None:
     new, fetched = folder / "new", folder / "fetched"
     shutil.rmtree(new, ignore_errors=True)
     (new / "databases").mkdir(parents=True)
-    names = databases()
+    names, programs = databases(), programs_from(server_version())[0]
     for name in {main, *names} - {f"{each}_{copy}" for each in names for copy in ["replaced", "restored"]}:
         if name == main or name != "postgres" or not is_empty(name):
             file = "database.dump" if name == main else f"databases/{quote(name, safe='')}.dump"
-            run("pg_dump", "--format=custom", "--compress=0", uri(name), f"--file={new / file}")
-    run("pg_dumpall", "--roles-only", "--quote-all-identifiers", f"--file={new / 'roles.sql'}")
+            run(programs / "pg_dump", "--format=custom", "--compress=0", uri(name), f"--file={new / file}")
+    run(programs / "pg_dumpall", "--roles-only", "--quote-all-identifiers", f"--file={new / 'roles.sql'}")
     if fetched.exists() and (is_fetched(folder) or time.time() - fetched.stat().st_mtime > FETCHED_SECONDS_MAX):
         shutil.rmtree(fetched)
     if is_fetched(folder):
@@ -105,16 +141,14 @@ def create_roles(folder: Path) -> None:
     )
 
 
-def definition(file: Path, name: str) -> tuple[str, list[str]]:
+def definition(file: Path, name: str, reader: Path) -> tuple[str, list[str]]:
     """Returns the options of CREATE DATABASE, and the statements that give the database its owner, settings and rights."""
     entries = [
         line
-        for line in run("pg_restore", "--create", "--list", file).splitlines()
+        for line in run(reader, "--create", "--list", file).splitlines()
         if re.match(r"[\d; ]+([A-Z ]+ - )?DATABASE ", line)
     ]
-    found = statements(
-        run("pg_restore", "--create", "--use-list=/dev/stdin", "--file=-", file, stdin="\n".join(entries))
-    )
+    found = statements(run(reader, "--create", "--use-list=/dev/stdin", "--file=-", file, stdin="\n".join(entries)))
     create, *others = [each for each in found if not each.startswith(("SET ", "SELECT "))]
     subject = rf"\bDATABASE {IDENTIFIER}"
     return re.split(subject, create, maxsplit=1)[1], [
@@ -135,12 +169,13 @@ def replace(name: str, file: Path) -> str:
     live, restored, replaced, dropped = (
         identifier(name + suffix) for suffix in ["", "_restored", "_replaced", "_dropped"]
     )
-    options, properties = definition(file, name)
+    reader = reader_of(file, server_version())
+    options, properties = definition(file, name, reader)
     sql(f"DROP DATABASE IF EXISTS {restored} WITH (FORCE); CREATE DATABASE {restored} {options}")
     try:
         # The superuser ignores this limit.
         sql(f"ALTER DATABASE {restored} CONNECTION LIMIT 0")
-        run("pg_restore", uri(f"{name}_restored"), "--single-transaction", file)
+        restore_into(f"{name}_restored", file, reader)
         sql("ANALYZE", f"{name}_restored")
         names = databases()
         is_kept = name in names and not is_empty(name)
@@ -197,7 +232,7 @@ def load(folder: Path, main: str, chosen: list[str]) -> None:
 
 
 def trial(folder: Path) -> None:
-    """Loads a dump into an empty server. This runs as root, but a dump can run commands, so the rest does not."""
+    """Loads a dump into an empty server of its version. Drops root first, because a dump can run commands."""
     user = pwd.getpwnam("postgres")
     with tempfile.TemporaryDirectory(dir="/var/tmp") as home:
         shutil.copytree(folder, f"{home}/dump", symlinks=True, ignore=shutil.ignore_patterns("fetched", "new"))
@@ -206,12 +241,14 @@ def trial(folder: Path) -> None:
         os.setgroups([])
         os.setgid(user.pw_gid)
         os.setuid(user.pw_uid)
-        versions = sorted((str(each.parent) for each in Path("/usr/lib/postgresql").glob("*/bin/initdb")), reverse=True)
-        os.environ.update(HOME=home, PGHOST=home, PGDATA=f"{home}/data", PATH=":".join([*versions, "/usr/bin", "/bin"]))
+        os.environ.update(HOME=home, PGHOST=home, PGDATA=f"{home}/data")
+        files = files_in(Path("dump"), "khutulun_trial")
+        header = run(programs_from(0)[-1] / "pg_restore", "--list", files["khutulun_trial"])
+        version = int(re.findall(r"Dumped from database version: (\d+)", header)[0])
+        os.environ["PATH"] = ":".join([*map(str, programs_from(version)), "/usr/bin", "/bin"])
         run("initdb", "--no-sync", "--locale=C.UTF-8")
         run("pg_ctl", "start", "--log=log", f"--options=-F -h '' -k {home}")
         try:
-            files = files_in(Path("dump"), "khutulun_trial")
             create_roles(Path("dump"))
             for name, file in files.items():
                 replace(name, file)
