@@ -12,6 +12,10 @@ data_types:
     description: The name of a database or a role.
     derived_from: string
     validation: { $matches: [$value, "^[a-z][a-z0-9_]{0,47}$"] }
+  ArchivePlace:
+    description: A directory, s3:https://HOST/BUCKET/PREFIX, or nothing.
+    derived_from: string
+    validation: { $matches: [$value, '^(|(s3:https://[\w.:-]+)?(/[\w.@+=-]+)+/?)$'] }
 
 dsl_definitions:
   # These three are 1 if the input is set, and otherwise 0.
@@ -84,11 +88,21 @@ service_template:
       type: map
       entry_schema: string
       default: {}
+    # The validation of archive can read only the inputs above it.
+    archive_options:
+      description: Other repository options of pgBackRest, such as s3_region or storage_ca_file.
+      type: map
+      key_schema: SqlName
+      entry_schema: { type: string, validation: { $matches: [$value, '^[^\n]+$'] } }
+      default: {}
     archive:
       description: The place for physical backups and WAL. Either a directory that all hosts share, or s3:https://HOST/BUCKET/PREFIX.
-      type: string
+      type: ArchivePlace
       default: ""
-      validation: { $matches: [$value, '^(|(s3:https://[\w.:-]+)?(/[\w.@+=-]+)+/?)$'] }
+      validation:
+        $or: # a bucket name without a dot, which pgBackRest before 2.58 requires
+          - $not: [{ $matches: [$value, '^s3:https://[^/]+/[^/]*\.'] }]
+          - $has_any_key: [{ $get_input: archive_options }, [s3_bucket, storage_verify_tls]]
     archive_group:
       description: The group that may write to the archive's directory.
       type: string
@@ -100,12 +114,6 @@ service_template:
       entry_schema: string
       default: {}
       metadata: { khutulun.secret: false }
-    archive_options:
-      description: Other repository options of pgBackRest, such as s3_region or storage_ca_file.
-      type: map
-      key_schema: SqlName
-      entry_schema: { type: string, validation: { $matches: [$value, '^[^\n]+$'] } }
-      default: {}
     archive_days:
       description: The number of days that a restore can go back.
       type: integer

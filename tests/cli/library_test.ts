@@ -148,3 +148,23 @@ Deno.test("a missing secret is reported with the template's command, even if a s
     );
   });
 });
+
+Deno.test("library/postgres refuses a bucket name with a dot, unless an option of pgBackRest is set for it", async () => {
+  const compile = (bucket, options = "{}") =>
+    run(
+      `tosca compile library/postgres -i archive=s3:https://s3.example.org/${bucket} -i archive_options=${options}`,
+    );
+  for (const bucket of ["my.bucket", "my.bucket/postgres"]) {
+    assert.match((await compile(bucket)).stderr, /TOSCA_VALIDATION.*bucket name without a dot/s);
+  }
+  for (
+    const [bucket, options] of [
+      ["bucket/postgres.17"],
+      ["my.bucket", '{"storage_verify_tls":"n"}'],
+      ["my.bucket", '{"s3_bucket":"my.bucket"}'],
+    ]
+  ) {
+    const { stdout } = await compile(bucket, options);
+    assert.ok(stdout.includes(`archive: s3:https://s3.example.org/${bucket}\n`), bucket);
+  }
+});
