@@ -31,7 +31,10 @@ def mark() -> str:
 
 def mark_if_due() -> None:
     [(next_transaction,)] = sql("SELECT txid_snapshot_xmax(txid_current_snapshot())")
-    at, _, transaction = marks[-1] if marks else (0, "", 0)
+    at, segment, transaction = marks[-1] if marks else (0, "", 0)
+    # Each mark uses a whole segment, so further marks would exhaust the space for waiting WAL.
+    if segment and not is_sent(segment):
+        return
     if time.time() - at > (BUSY_SECONDS if next_transaction != transaction + 1 else IDLE_SECONDS):
         mark()
 

@@ -61,13 +61,13 @@ def write(path: Path, text: str) -> bool:
     return True
 
 
-def run(*command: str | Path, stdin: str = "", timeout: float | None = None) -> str:
+def run(*command: str | Path, stdin: str = "", timeout: float | None = None, allowed_code: int = 0) -> str:
     name = Path(command[0]).name
     try:
         result = subprocess.run(command, input=stdin, text=True, capture_output=True, timeout=timeout, check=False)
     except subprocess.TimeoutExpired:
         raise Failure(f"{name} did not finish within {timeout} seconds") from None
-    if result.returncode:
+    if result.returncode not in [0, allowed_code]:
         raise Failure(f"{name} failed: {' '.join((result.stderr or result.stdout).split())[:600]}")
     return result.stdout
 

@@ -8,6 +8,7 @@ from typing import Any
 
 import archive
 import archiver
+import catch_up
 import epochs
 import private_server
 import restoring
@@ -101,6 +102,9 @@ class Actions:
 
     def do_flush(self) -> None:
         archiver.flush()
+
+    def do_removed_segments(self, epoch: str, first: str) -> Json:
+        return catch_up.removed_segments(epoch, first)
 
     def do_choose(self, to: str) -> Json:
         return restoring.choose(to)

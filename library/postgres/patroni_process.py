@@ -13,6 +13,7 @@ from functools import lru_cache
 from pathlib import Path
 
 import archive
+import catch_up
 import epochs
 import yaml
 from common import Failure, Json, config, read_json, write
@@ -77,6 +78,8 @@ class Patroni:
         server["bin_dir"] = str(programs(self.version))
         server["pg_ident"].append(f"own {pwd.getpwuid(os.getuid()).pw_name} postgres")
         defaults = {**server["parameters"], "max_slot_wal_keep_size": f"{shutil.disk_usage(ROOT).total // 10 >> 20}MB"}
+        if archive.is_enabled():
+            defaults["restore_command"] = catch_up.restore_command()
         # Local parameters would override those that settings.py has tested and stored in etcd.
         managed = managed_parameters()
         server["parameters"] = {name: value for name, value in defaults.items() if name not in (managed or {})}

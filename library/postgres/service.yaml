@@ -251,6 +251,7 @@ service_template:
         program: { type: File, file: supervisor.py }
         archive: { type: File, file: archive.py }
         archiver: { type: File, file: archiver.py }
+        catch_up: { type: File, file: catch_up.py }
         epochs: { type: File, file: epochs.py }
         local: { type: File, file: local.py }
         member_actions: { type: File, file: member_actions.py }

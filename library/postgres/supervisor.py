@@ -12,6 +12,7 @@ from pathlib import Path
 
 import archive
 import archiver
+import catch_up
 import epochs
 import member_api
 import private_server
@@ -157,12 +158,12 @@ def main() -> None:
     # A restarted member must catch up before it is ready again (see member.py).
     Path("/tmp/replicated").unlink(missing_ok=True)
     is_switching = epochs.of_data() != epochs.current()["id"]
-    for unfinished in [ROOT / "trial", *([] if is_switching else [epochs.RESTORED])]:
+    for unfinished in [ROOT / "trial", catch_up.FETCHED, *([] if is_switching else [epochs.RESTORED])]:
         shutil.rmtree(unfinished, ignore_errors=True)
     signal.signal(signal.SIGHUP, lambda *_: setattr(server, "needs_reload", True))
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
     member_api.serve(server)
-    for chore in [(5, epochs.exchange), (5, maintain_primary), (5, verify_archive)]:
+    for chore in [(5, epochs.exchange), (5, maintain_primary), (5, verify_archive), (1, catch_up.fetch)]:
         threading.Thread(target=repeat, args=chore, daemon=True).start()
     try:
         repeat(2, supervise)

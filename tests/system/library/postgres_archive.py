@@ -1,49 +1,19 @@
 """Runs the archiver and the restore of library/postgres against real PostgreSQL and pgBackRest, and prints the results.
 
 The primary commits one row, then 80,000 rows, then one more. The push of the middle segment is interrupted.
-Run this as an ordinary user with a private /tmp.
 """
 
 import json
 import os
 import re
 import time
-from pathlib import Path
 
-ROOT = Path("/tmp/khutulun.db.data-0")
-ARCHIVE = Path("/tmp/archive")
-inputs = {"archive": str(ARCHIVE), "archive_group": "", "archive_secrets": {}, "archive_options": {}, "archive_days": 1}
-ROOT.mkdir()
-ARCHIVE.mkdir()
-Path("/tmp/config.json").write_text(json.dumps({"instance": "db-0", "ports": {"sql": 5432}, "inputs": inputs}))
-os.environ.update(
-    DATA_DIR=str(ROOT),
-    CONFIG_FILE="/tmp/config.json",
-    PATRONICTL_CONFIG_FILE="/tmp/patroni.json",
-    PGBACKREST_CONFIG="/tmp/pgbackrest.conf",
-)
+from postgres_primary import ARCHIVE, ROOT, start_primary
+
 archive, archiver, common, local, private_server, restoring = map(
     __import__, ["archive", "archiver", "common", "local", "private_server", "restoring"]
 )
 archiver.log = lambda _message: None
-
-
-def start_primary():
-    programs = local.programs("")
-    common.run(programs / "initdb", "--no-sync", "--username=postgres", "--locale=C.UTF-8", local.DATA)
-    archive.write_config()
-    settings = {
-        "archive_mode": "on",
-        "archive_command": f"pgbackrest --stanza={archive.stanzas()[-1]} archive-push %p",
-        "fsync": "off",
-        "listen_addresses": "",
-        "port": 5432,
-        "unix_socket_directories": "/tmp",
-        "wal_keep_size": "1GB",
-    }
-    (local.DATA / "postgresql.auto.conf").write_text("".join(f"{key} = '{it}'\n" for key, it in settings.items()))
-    archive.pgbackrest("stanza-create", f"--stanza={archive.stanzas()[-1]}", "--no-online")
-    common.run(programs / "pg_ctl", "start", "--log=/tmp/primary.log", "-D", local.DATA)
 
 
 def commit(rows):
@@ -74,7 +44,7 @@ def refuse_backup(**_options):
     raise common.Failure("The disk is full")
 
 
-start_primary()
+start_primary("1GB")
 local.sql("CREATE TABLE public.orders (id int)")
 archive.back_up()
 common.wait_until(lambda: time.time() > archive.own_backups()[0]["timestamp"]["stop"] + 1, 10, "The clock stands")
