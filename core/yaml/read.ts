@@ -257,7 +257,8 @@ class Reader {
     const [start, end] = node.range;
     const text = String(node.value ?? "");
     if (this.rawTags) return new YamlScalar(text, this.source, start, end);
-    if (node.tag !== undefined && node.tag !== strTag) {
+    const isTaggedMerge = node.tag === mergeTag && isMergeKey(node);
+    if (node.tag !== undefined && node.tag !== strTag && !isTaggedMerge) {
       return new YamlScalar(this.#tagged(node.tag, text, start, end), this.source, start, end);
     }
     const value = node.type === "PLAIN" && node.tag === undefined ? readPlain(text) : text;
@@ -356,6 +357,7 @@ class Reader {
 
 const tagPrefix = "tag:yaml.org,2002:";
 const strTag = `${tagPrefix}str`;
+const mergeTag = `${tagPrefix}merge`;
 
 class LimitExceeded extends Error {}
 
@@ -369,7 +371,7 @@ function limitProblem(source: SourceText, why: string): Problem {
 }
 
 function isMergeKey(key: unknown): boolean {
-  return isScalar(key) && key.type === "PLAIN" && key.value === "<<";
+  return isScalar(key) && key.value === "<<" && (key.type === "PLAIN" || key.tag === mergeTag);
 }
 
 /** Returns a string that identifies a scalar key, for duplicate detection. The keys `1` and `"1"` are distinct. */

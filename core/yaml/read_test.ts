@@ -70,6 +70,15 @@ Deno.test("parseYaml() gives a map's own keys precedence over merged keys", () =
   });
 });
 
+Deno.test("parseYaml() accepts a merge key with its explicit tag", () => {
+  deepEqual(parseData("x: &x {a: 1}\ny: {!!merge <<: *x}\nz: {!!merge '<<': *x}\n"), {
+    x: { a: 1 },
+    y: { a: 1 },
+    z: { a: 1 },
+  });
+  deepEqual(codes("!!merge a: {}\n"), ["YAML_TAG@1:9"]);
+});
+
 Deno.test("parseYaml() reports an alias without an anchor, an unsupported tag and an invalid merge", () => {
   deepEqual(codes("a: *nothing\n"), ["YAML_ALIAS@1:4"]);
   deepEqual(codes("a: &a [*a]\n"), ["YAML_ALIAS@1:8"]);

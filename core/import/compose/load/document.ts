@@ -23,6 +23,8 @@ export interface ComposeDocument {
 
 export const sections = ["services", "volumes", "networks", "secrets", "configs", "models"];
 
+const mergeTag = "tag:yaml.org,2002:merge";
+
 export function readDocuments(
   text: string,
   file: string,
@@ -76,7 +78,7 @@ class DocumentReader {
     for (const entry of map.entries) {
       const [at, name] = [entry.key, nameOf(entry)];
       const isPlain = this.tags.get(at) === "?";
-      const isMergeKey = isPlain && name === "<<";
+      const isMergeKey = name === "<<" && (isPlain || this.tags.get(at) === mergeTag);
       const value = this.read(entry.value, isMergeKey ? path : path && [...path, name]);
       if (!value) continue;
       if (isMergeKey) {
