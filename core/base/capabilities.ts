@@ -32,12 +32,14 @@ interface Row {
 
 /** The capabilities that each agent lists in its host document. */
 const published = {
+  "argument-secrets": { without: "cannot insert secrets into commands" },
   "builds": { without: "supports neither build secrets nor links that leave a build context" },
   "confinement": { without: "ignores confinements", legacy: (host) => host.confines !== undefined },
   "data-retention": {
     without: "would delete the directories of the instances that move",
     legacy: (host) => host.brings !== undefined,
   },
+  "dotted-secrets": { without: "accepts only letters, digits and underscores in such a name" },
   "eject": {
     without: "may delete the service instead of ejecting it",
     legacy: (host) => host.ejects,

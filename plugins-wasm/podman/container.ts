@@ -11,6 +11,7 @@ import { addPod, podOf } from "./pod_members";
 import { addContainerPrivileges, hasServiceUser } from "./privileges";
 import { published, publishedPorts } from "./published_ports";
 import { Reload } from "./reload";
+import { SecretHook } from "./secret_hook";
 import { Variables } from "./variables";
 import { isSharedVolume } from "../_shared/shared_volume";
 import { addUserNamespace } from "./user_namespace";
@@ -56,6 +57,7 @@ export class Container {
   /** Names of the artifacts that are mounted in the container or used as environment files. */
   readonly artifacts: string[] = [];
   readonly reload: Reload;
+  readonly secretHook: SecretHook;
   readonly variables: Variables = new Variables();
   /**
    * The directory of the mesh socket, or empty if there is none. The unit creates it, because at boot the agent starts
@@ -74,7 +76,9 @@ export class Container {
     private readonly hasUserLine: bool = false,
   ) {
     this.name = podmanName(item.name);
-    this.command = item.properties.textsOr("command", []);
+    const secretHook = new SecretHook(item);
+    this.secretHook = secretHook;
+    this.command = secretHook.withPlaceholders(item.properties.textsOr("command", []));
     this.reload = new Reload(item, host);
     this.socketDirectory = item.properties.textOr("mesh_directory", "");
     this.addEnvironment();
@@ -267,7 +271,8 @@ export class Container {
     for (let i = 0; i < names.length; i++) {
       this.options.add("Label", "--label", `${names[i]}=${labels.at(names[i]).asText()}`);
     }
-    const entrypoint = properties.textsOr("entrypoint", []);
+    this.secretHook.addOptions(this.options, this.host);
+    const entrypoint = this.secretHook.withPlaceholders(properties.textsOr("entrypoint", []));
     if (entrypoint.length == 1) this.options.add("", "--entrypoint", entrypoint[0]);
     else if (properties.has("entrypoint")) {
       const words = entrypoint.length > 0 ? Json.texts(entrypoint).toString() : "";

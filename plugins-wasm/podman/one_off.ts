@@ -199,6 +199,8 @@ function scriptOf(container: Container, inherited: Json, run: string[], volumes:
     lines.push(`${shellLine(volumes)} < /dev/null`);
     lines.push('set -- $(cut -d = -f 2- "${0%.sh}.volumes")');
   }
+  const hook = container.secretHook.installCommand();
+  if (hook.length > 0) lines.push(shellLine(hook));
   const names = inherited.keys();
   for (let i = 0; i < names.length; i++) {
     lines.push(shellLine(["export", `${names[i]}=${inherited.at(names[i]).asText()}`]));

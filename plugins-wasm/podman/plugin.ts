@@ -13,6 +13,7 @@ import {
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
+import { quoteAll } from "../_shared/unit_syntax";
 import { Container } from "./container";
 import { cleanupCommand, describeAddress, unitExecPrefix, userExecPrefix } from "./enter";
 import { ContainerFile, isPodInUnit, readContainerFiles } from "./container_file";
@@ -187,6 +188,8 @@ class Podman extends Plugin {
           desired.image.unitName,
           request.host,
         );
+        const hook = desired.container.secretHook.installCommand();
+        if (hook.length > 0) lines.push(`ExecStartPre=${quoteAll(hook)}`);
         unit.set("lateLines", Json.texts(migrations[i].lines(files[i]).concat(lines)));
       } else if (pods.has(item.id)) {
         unit.setText("text", pods.get(item.id))

@@ -13,21 +13,29 @@ export class Enclosure {
   readonly leave: string[];
   /** Whether the enclosing instance is a container with access to the agent's mesh socket. */
   readonly hasMesh: bool;
+  readonly isContainer: bool;
 
   constructor(item: Item) {
     let name = "";
     let enter: string[] = [];
     let leave: string[] = [];
     let hasMesh = false;
+    let isContainer = false;
     for (let i = 0; i < item.relations.length; i++) {
       const relation = item.relations[i];
       if (relation.side != "source" || !relation.isOf(inside)) continue;
       name = relation.other.at("id").asText();
       enter = relation.other.at("attributes").textsOr("enter", []);
       leave = relation.other.at("attributes").textsOr("leave", []);
-      hasMesh = relation.other.at("types").asTexts().includes(container) &&
-        relation.other.at("properties").booleanOr("mesh", false);
+      isContainer = relation.other.at("types").asTexts().includes(container);
+      hasMesh = isContainer && relation.other.at("properties").booleanOr("mesh", false);
     }
+    // The journal records the arguments of the process that sends an event.
+    if (isContainer && item.properties.has("secret_arguments") && enter.includes("exec")) {
+      const at = enter.indexOf("exec") + 1;
+      enter = enter.slice(0, at).concat(["--events-backend=none"]).concat(enter.slice(at));
+    }
+    this.isContainer = isContainer;
     this.name = name;
     this.enter = enter;
     this.leave = leave;

@@ -42,6 +42,7 @@ import { reloadableFiles, reloadSignal } from "./reload";
 import { packageType, replacedUnit, setReplaced } from "./replaced";
 import { needsHome, sandboxOf } from "./sandbox";
 import { scriptResources, Scripts, stopSteps } from "./scripts";
+import { withSecretArguments } from "./secret_command";
 import { Enclosure } from "./enclosure";
 
 /** The relationship to a port that the program listens on. */
@@ -332,7 +333,7 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
       .set("stopMs", Json.number((program.stopMs + managerMs) as f64));
   }
   const command = retrying(
-    program.prefix.concat(program.command),
+    withSecretArguments(item, program.prefix, program.command),
     retriesOf(item),
     retryMsOf(item),
   );
@@ -347,7 +348,8 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
   if (sandbox !== null) definition.set("sandbox", sandbox);
   if (needsHome(item, program, host)) program.environment.setText("HOME", "/tmp");
   if (!program.enclosure.isHost && host.systemd != "none") {
-    const hidden = new InsideVariables(item, host).describe(definition).concat(program.command);
+    const prefix = new InsideVariables(item, host).describe(definition);
+    const hidden = withSecretArguments(item, prefix, program.command);
     definition.set("inlineCommand", Json.texts(command))
       .set("command", Json.texts(retrying(hidden, retriesOf(item), retryMsOf(item))));
   }

@@ -2,6 +2,7 @@ import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
 import { runAsOf } from "../_shared/run_as";
 import { releaseOf, searchPathOf } from "../_shared/source_folder";
+import { SecretArguments } from "../_shared/secret_arguments";
 import { isShellVariable } from "../_shared/variables";
 import { checkJob, isJob } from "./job";
 import { settingsProblem } from "./settings";
@@ -130,6 +131,11 @@ export class Program {
         `it runs inside ${this.enclosure.name}, so set "${names[i]}" on that node instead`,
       );
     }
+    if (!this.enclosure.isContainer && this.item.properties.has("secret_arguments")) {
+      this.reject(
+        `it runs inside ${this.enclosure.name}, which would log a secret in a command. Set "secrets" on that node instead`,
+      );
+    }
     // Fencing would kill only the command that entered the instance, and not the processes that it started inside.
     if (this.item.properties.booleanOr("exclusive", false)) {
       this.reject(`it runs inside ${this.enclosure.name}, so make that node exclusive instead`);
@@ -139,6 +145,9 @@ export class Program {
   private checkCommand(): void {
     if (this.command.length == 0 || this.command[0].length == 0) {
       this.reject("command must begin with a program");
+    }
+    if (new SecretArguments(this.item, [this.command[0]]).names.length > 0) {
+      this.reject("command must begin with a program, found a secret");
     }
     // systemd treats these characters as special prefixes of a command, even if they are quoted.
     if ("-@:+!|".includes(this.command[0].charAt(0))) {

@@ -4,6 +4,7 @@ export const planCodes = {
   PLAN_DATA_EMPTY: "A change would leave an instance without the data that it has written",
   PLAN_SECRET_REPLACED:
     "A deploy would replace a secret that was set by hand, or that another service reads",
+  PLAN_SECRET_IN_ARGUMENTS: "Users of the host can see a secret in the arguments of a program",
   PLAN_SECRET_KEPT: "A rollback or a purge leaves a secret unchanged",
   PLAN_PATH_SHARED: "Two services write to one path on a host",
   PLAN_DATA_KEPT: "A deploy would not return to the data that a deleted service or node has left",

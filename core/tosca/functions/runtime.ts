@@ -58,7 +58,7 @@ class Evaluator {
     const own = builtIn ? undefined : nativeFunction(call.name);
     if (!builtIn && !own) {
       const hint = /(^|:)secret$/.test(call.name)
-        ? ": it must be the whole input of an operation, and its argument must be known at the deploy"
+        ? ": it must be the whole input of an operation, or part of the command, entrypoint or health check of a process or container, and its argument must be known at the deploy"
         : "";
       throw new EvaluationError(`the function "$${call.name}" cannot be run here${hint}`);
     }

@@ -131,7 +131,7 @@ function explainReference(
   if (secrets.has(name)) {
     return {
       why: `${name} is the variable of a secret, which only the running program can read`,
-      fix: "Read the variable in the program, or in a shell command",
+      fix: "Read the variable in the program, or write { $secret: NAME } in the command",
     };
   }
   if (pending.has(name)) {

@@ -9,8 +9,9 @@ functions:
 
   secret:
     description: >-
-      The value of a secret in the service's namespace (khutulun secret set), for a script. The call must be the whole
-      input of an operation, as in `PASSWORD: { $secret: db-password }`. Only the script's environment gets the value.
+      The value of a secret in the service's namespace (khutulun secret set). The call must be the whole input of an
+      operation, as in `PASSWORD: { $secret: db-password }`, or an argument in the `command` or `entrypoint` of a Process,
+      a Container or their HealthCheck. `$concat` and `$join` can make it part of such an argument. The host inserts the value.
     signatures:
     - { arguments: [ string ], result: string }
 

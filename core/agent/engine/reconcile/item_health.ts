@@ -120,9 +120,9 @@ export class ItemHealth {
   #newestCheck(item: string): CheckRunner | undefined {
     const [check, built] = [this.checkOf(item), this.itemOf(this.ownerOfCheck(item))];
     if (check === undefined || built === undefined) return undefined;
-    const { containerChecks, pauses, planner, probes, redactors } = this.context;
+    const { containerChecks, files, pauses, planner, probes, redactors } = this.context;
     const { ref, resolver } = this.subject.snapshot;
-    const ports = { containerChecks, probes, enter: enterInstances(planner, resolver) };
+    const ports = { containerChecks, files, probes, enter: enterInstances(planner, resolver) };
     return (signal) =>
       pauses.check(
         ref,

@@ -16,8 +16,12 @@ import { stayingData } from "../../services/data/kept_data.ts";
 import { isTeardown } from "../../../plan/mod.ts";
 import { scriptSecretsOf } from "../../services/state/script_secrets.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import { olderScriptHosts } from "./script_secret_checks.ts";
 import { replacedSecretFacts } from "./secret_facts.ts";
+import {
+  argumentSecretWarnings,
+  invalidArgumentSecrets,
+  olderSecretHosts,
+} from "./secret_use_checks.ts";
 import { siteSecretProblems } from "./site_secrets/secret_checks.ts";
 
 /** The hooks that check, store and remove the secrets of a service. */
@@ -28,7 +32,7 @@ export function secretDeployHooks(
   return {
     async validate(draft) {
       const { clout, instances, isRequested, secrets, state } = draft;
-      if (instances === undefined) return [];
+      if (instances === undefined) return invalidArgumentSecrets(clout);
       const missing = await missingSecrets(
         state.ref,
         clout,
@@ -37,7 +41,8 @@ export function secretDeployHooks(
       );
       if (missing.length > 0 || !isRequested) return missing;
       return [
-        ...await olderScriptHosts(store, draft),
+        ...await olderSecretHosts(store, draft),
+        ...argumentSecretWarnings(clout),
         ...await siteSecretProblems(draft, (ref) => trust.openSecret(ref), clock.nowMs()),
       ];
     },

@@ -7,8 +7,12 @@ import { parseSite, type ServiceRef } from "../../../base/mod.ts";
 import { Call, hasType, type Value, type ValueMap, type Vertex } from "../../../clout/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
-import { inheritableVariable, inheritableVariableText } from "../state/secret_values.ts";
 import { qualifiedFolderName, shareOfOwnVolume } from "../users/share_folders.ts";
+import {
+  dottedVariable,
+  inheritableVariable,
+  inheritableVariableText,
+} from "../state/secret_values.ts";
 import { refusedArguments, safeCapabilities } from "./container_options.ts";
 
 export interface CheckContext {
@@ -240,7 +244,8 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
     mountPoint(inside, context) ?? word(name, context)
   ),
   containerSecretValues: map((name, value, context) =>
-    inheritableVariable.test(name) || hasUserNamespace(context) && /^[A-Za-z_]\w*$/.test(name)
+    inheritableVariable.test(name) || dottedVariable.test(name) ||
+      hasUserNamespace(context) && /^[A-Za-z_]\w*$/.test(name)
       ? word(value, context)
       : `Podman, which runs as root, would inherit the variable "${name}". Use "secrets", or ${inheritableVariableText}`
   ),

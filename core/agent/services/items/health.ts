@@ -1,9 +1,21 @@
 import { assert, type Json, type Redactor, sameJson, toProblem } from "../../../base/mod.ts";
 import { type Clout, type Policy, type Value, valueMapToJson } from "../../../clout/mod.ts";
 import { durationMs, partsOfInstanceId } from "../../../plan/mod.ts";
-import type { Item } from "../../../plugin/mod.ts";
-import type { Command, Probes } from "../../../ports/mod.ts";
+import { hasTrait, type Item } from "../../../plugin/mod.ts";
+import { type Command, type Files, ifMissing, type Probes } from "../../../ports/mod.ts";
 import { describeFailure } from "../../runtime/context/commands.ts";
+import {
+  healthCheckType,
+  insertingCommand,
+  markedNames,
+  replaceMarks,
+  secretArgumentsOf,
+  startValueFile,
+  takesSecretArguments,
+  withoutEvents,
+  withSecretMarks,
+} from "../state/argument_secrets.ts";
+import { argumentTextOf } from "../state/secret_values.ts";
 import type { BuiltItem } from "./built_item.ts";
 import type { ContainerChecks } from "./container_checks.ts";
 
@@ -22,8 +34,10 @@ export interface HealthCheck {
 /** The target of a check, in order of precedence: a command, a URL, an HTTP path on the port, or a TCP connection. */
 interface Target {
   readonly command?: readonly string[];
-  /** The prefix of `command` that runs it inside the instance. */
+  /** The prefix that runs `command` inside the instance. */
   readonly enter?: readonly string[];
+  /** The directory of the secret files, if `command` has marks for secrets. */
+  readonly secrets?: string;
   readonly url?: string;
   readonly path?: string;
   /** A port number, or the name of a reserved Port node. Defaults to the instance's first port. */
@@ -32,6 +46,7 @@ interface Target {
 
 export interface CheckPorts {
   readonly probes: Probes;
+  readonly files: Pick<Files, "readBytes">;
   readonly containerChecks: Pick<ContainerChecks, "run" | "runCommand">;
   /** Removes secret values from a command's output. */
   readonly redactor?: Redactor;
@@ -43,7 +58,6 @@ export interface CheckPorts {
   ): Promise<Omit<Command, "timeoutMs">>;
 }
 
-const healthCheckType = "org.khutulun:1.0::HealthCheck";
 const intervalDefaultMs = 10_000;
 const timeoutDefaultMs = 2_000;
 const startDefaultMs = 60_000;
@@ -99,28 +113,31 @@ export async function runCheck(
 ): Promise<CheckResult> {
   const found = targetOf(check, built);
   if (typeof found === "string") return { ok: false, detail: found };
-  const { command, enter } = found;
+  const { command, enter, secrets } = found;
   const { timeoutMs } = check;
   if (command !== undefined) {
+    const shown = [...enter ?? [], ...command].map((word) =>
+      replaceMarks(word, (name) => `[secret ${name}]`)
+    );
     try {
       const { pid } = built.item.attributes;
       const result = enter
         ? await ports.containerChecks.run(
           { enter, pid },
-          command.slice(enter.length),
+          secrets ? await withValues(command, secrets, ports.files) : command,
           timeoutMs,
           signal,
         )
         : await ports.containerChecks.runCommand(
           `${built.item.name} ${pid}`,
-          { ...await ports.enter(built, command, timeoutMs), timeoutMs },
+          { ...await enteredCommand(found, built, ports.enter, timeoutMs), timeoutMs },
           signal,
         );
       return result.exit === 0
-        ? { ok: true, detail: `"${command.join(" ")}" exited with code 0` }
-        : { ok: false, detail: describeFailure(command, result, timeoutMs, ports.redactor) };
+        ? { ok: true, detail: `"${shown.join(" ")}" exited with code 0` }
+        : { ok: false, detail: describeFailure(shown, result, timeoutMs, ports.redactor) };
     } catch (error) {
-      const { what, why } = toProblem(error, `run "${command.join(" ")}"`);
+      const { what, why } = toProblem(error, `run "${shown.join(" ")}"`);
       return { ok: false, detail: why === undefined ? what : `${what}: ${why}` };
     }
   }
@@ -143,8 +160,17 @@ export async function commandOf(
   const found = targetOf(check, built);
   if (typeof found === "string") return undefined;
   if (found.command !== undefined) {
-    if (found.enter) return found.command;
-    const { argv, env = {}, cwd = "/" } = await enter(built, found.command, check.timeoutMs);
+    if (found.enter) {
+      return found.secrets
+        ? insertingCommand(found.secrets, found.enter, found.command)
+        : [...found.enter, ...found.command];
+    }
+    const { argv, env = {}, cwd = "/" } = await enteredCommand(
+      found,
+      built,
+      enter,
+      check.timeoutMs,
+    );
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     return ["env", `--chdir=${cwd}`, ...variables, ...argv];
   }
@@ -153,6 +179,41 @@ export async function commandOf(
   const place = addressOf(found.port, built.item);
   // Bash opens a TCP connection for this path (bash(1), "Redirection").
   return place && ["bash", "-c", ': < "/dev/tcp/$0/$1"', place.address, String(place.port)];
+}
+
+/** Inserts the values that the secrets had when the instance started. */
+async function withValues(
+  command: readonly string[],
+  directory: string,
+  files: CheckPorts["files"],
+): Promise<string[]> {
+  const values = new Map<string, string>();
+  for (const name of markedNames(command)) {
+    const started = await files.readBytes(`${directory}/${startValueFile(name)}`)
+      .catch(ifMissing(undefined));
+    values.set(
+      name,
+      argumentTextOf(name, started ?? await files.readBytes(`${directory}/${name}`)),
+    );
+  }
+  return command.map((word) => replaceMarks(word, (name) => values.get(name)!));
+}
+
+/** Asks the instance's plugin for the command. The plugin never receives the value of a secret. */
+async function enteredCommand(
+  { command = [], secrets }: Target,
+  built: BuiltItem,
+  enter: CheckPorts["enter"],
+  timeoutMs: number,
+): ReturnType<CheckPorts["enter"]> {
+  if (secrets === undefined) return await enter(built, command, timeoutMs);
+  // A sandbox has the command in a transient unit, so the shell must run inside the sandbox. A container may have no shell.
+  if (!hasTrait(built.item, "mountsFiles") && built.item.attributes.enter === undefined) {
+    return await enter(built, insertingCommand(secrets, [], command), timeoutMs);
+  }
+  const entered = await enter(built, ["true"], timeoutMs);
+  const prefix = withoutEvents(entered.argv.slice(0, -1));
+  return { ...entered, argv: insertingCommand(secrets, prefix, command) };
 }
 
 /** Returns the URL to request, or `undefined` for a TCP check. */
@@ -173,7 +234,9 @@ function targetOf(
 ): Target | string {
   if (confinement?.violation !== undefined) return confinement.violation;
   assert(evaluate !== undefined, "only instances have health checks");
-  const { json, waits, problems } = evaluate(properties);
+  const { json, waits, problems } = evaluate(
+    takesSecretArguments(item) ? withSecretMarks(properties) : properties,
+  );
   for (const [name, why] of waits) return `property "${name}" waits for ${why}`;
   for (const [name, why] of problems) return `property "${name}": ${why}`;
   const { command, inside: isInside = false } = json;
@@ -181,11 +244,16 @@ function targetOf(
   if (isInside === true && (!Array.isArray(enter) || enter.length === 0)) {
     return "the check must run inside the instance, but the plugin does not support that";
   }
+  const words = Array.isArray(command) ? command.map((word) => text(word) ?? "") : undefined;
+  const [marked, provided] = [markedNames(words ?? []), secretArgumentsOf(item)];
+  if (marked.some((name) => !provided?.names.includes(name))) {
+    return 'property "command" has the character U+0000, which no argument can contain';
+  }
+  const prefix = (enter as Json[]).map(String);
   return {
-    ...(Array.isArray(command) && {
-      command: [...enter as Json[], ...command].map((word) => text(word) ?? ""),
-    }),
-    ...(isInside === true && { enter: (enter as Json[]).map(String) }),
+    ...(words && { command: words }),
+    ...(isInside === true && { enter: marked.length > 0 ? withoutEvents(prefix) : prefix }),
+    ...(marked.length > 0 && { secrets: provided!.directory }),
     url: text(json.url),
     path: text(json.path),
     port: text(json.port),

@@ -20,6 +20,7 @@ import {
 import type { HostFacts, Item, ItemArtifact, Relation, SeenInstance } from "../../../plugin/mod.ts";
 import { releasePath, sourceDigest } from "../images/source_folders.ts";
 import type { PinnedPlugin } from "../packages/plugin_resolver.ts";
+import { takesSecretArguments, withSecretMarks } from "../state/argument_secrets.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { type TrustedPlace, trustedPlaceOf } from "../state/trusted_ends.ts";
 import { evaluateAll, type KnownValues } from "../state/values.ts";
@@ -254,7 +255,9 @@ export class ItemValues {
     const key = `${kind} ${link?.id ?? ""} ${instanceKey(instance)}`;
     if (!this.#cache.has(key)) {
       const owner = link?.edge ?? this.parts(instance).vertex;
-      this.#cache.set(key, this.evaluate(owner && withAllValues(owner)[kind], instance));
+      const values = owner && withAllValues(owner)[kind];
+      const isProgram = values && kind === "properties" && !link && takesSecretArguments(owner);
+      this.#cache.set(key, this.evaluate(isProgram ? withSecretMarks(values) : values, instance));
     }
     return this.#cache.get(key)!;
   }

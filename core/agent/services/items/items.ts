@@ -24,10 +24,11 @@ import {
 } from "../../../plugin/mod.ts";
 import { confineItems } from "../confinement/confined_items.ts";
 import { releasesDirectory, sourceIn } from "../images/source_folders.ts";
+import { argumentSecretsOf } from "../state/argument_secrets.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
 import { podOf, sharesPodCheck } from "../state/pods.ts";
 import { literalValuesFile, valuesFile } from "../state/secret_values.ts";
-import { secretPath, secretsOf, secretValuesOf } from "../state/secrets_read.ts";
+import { secretPath, secretsDirectory, secretsOf, secretValuesOf } from "../state/secrets_read.ts";
 import { observedHere } from "../state/service_state.ts";
 import { trustedDirectory } from "../state/trusted_ends.ts";
 import { isSandboxed, runAsOf, withRunAs } from "../users/run_as.ts";
@@ -109,6 +110,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
     want: instance.want,
     properties: {
       ...withSocket(withSecrets(known, instance, described), socket),
+      ...secretArguments(known, instance),
       ...(isSandboxed(described) &&
         { visible_paths: visiblePaths(known, instance, declared, trusted !== undefined) }),
       ...(vertex && ruledProperties(snapshot.clout, vertex.name)),
@@ -228,6 +230,14 @@ function withSecrets(
     ...(literalNames.length > 0 &&
       { literal_values: { file: pathOf(literalValuesFile), names: literalNames } }),
   };
+}
+
+function secretArguments(known: ItemValues, instance: Instance): JsonObject {
+  const { snapshot, vertex } = known.parts(instance);
+  const names = vertex ? argumentSecretsOf(snapshot.clout, vertex) : [];
+  if (names.length === 0) return {};
+  const directory = secretsDirectory(known.host.paths.runtime, snapshot.nameOf(slotOf(instance)));
+  return { secret_arguments: { directory, names } };
 }
 
 /** Names the removed and moved programs that may still listen on a port, and that stop before the port's new workload starts. */

@@ -11,6 +11,7 @@ import {
 } from "../../../base/mod.ts";
 import { type Instance, slotOf } from "../../../plan/mod.ts";
 import type { SecretRef, SecretSpec, Store } from "../../../store/mod.ts";
+import { argumentSecretsOf } from "./argument_secrets.ts";
 import { rerunsForSecret, scriptSecretsOf } from "./script_secrets.ts";
 import { secretPropertiesOf, secretsNamedIn, secretsOf, usersOfSecret } from "./secrets_read.ts";
 import { observedHere, readServiceStates, type ServiceState } from "./service_state.ts";
@@ -122,6 +123,7 @@ function scriptsRead({ graph }: ServiceState, { vertex }: Instance, secret: stri
 export function reads(state: ServiceState, instance: Instance, secret: string): boolean {
   if (scriptsRead(state, instance, secret)) return true;
   const node = state.graph?.spec.clout.vertexes.get(instance.vertex);
+  if (node && argumentSecretsOf(state.graph!.spec.clout, node).includes(secret)) return true;
   return node !== undefined && secretPropertiesOf(node).some((property) => {
     if (property === "build_secrets") return false;
     const properties = { [property]: valueToJson(node.properties.get(property) ?? null) };

@@ -26,12 +26,16 @@ export const secretVersionInput = "khutulun.secret_version";
 
 export type ScriptSecret = readonly [variable: string, secret: string];
 
+export function isSecretCall({ name }: Call): boolean {
+  return /(^|:)secret$/.test(name);
+}
+
 /** Returns the inputs that name a secret. `known` resolves the `$get_input` calls that workflows keep until they run. */
 export function secretInputsIn(inputs: ValueMap, known?: ValueMap): ScriptSecret[] {
   const resolve = (value: Value | undefined): Value | undefined =>
     value instanceof Call && value.name === "get_input" ? known?.get(String(value.args[0])) : value;
   return [...inputs].flatMap(([variable, value]) => {
-    const isSecret = value instanceof Call && /(^|:)secret$/.test(value.name);
+    const isSecret = value instanceof Call && isSecretCall(value);
     const name = isSecret ? resolve(value.args[0]) : undefined;
     return typeof name === "string" ? [[variable, name] as const] : [];
   });

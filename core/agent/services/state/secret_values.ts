@@ -1,11 +1,12 @@
 import { fail, type JsonObject } from "../../../base/mod.ts";
+import { hasTrait, type Item } from "../../../plugin/mod.ts";
 
 /**
  * The environment file for a workload's `secret_values`. It is stored beside the secrets; no secret can have this name.
  */
 export const valuesFile = "values.env";
 
-/** The file for the variables that the container engine must not inherit. Each line is `NAME=value`, without quotes. */
+/** The file for the variables that the container engine must not or cannot inherit. Each line is `NAME=value`, without quotes. */
 export const literalValuesFile = ".values.list";
 
 /** The names that a container engine, which runs as root, may have in its own environment. It and its helpers read many other names. */
@@ -13,6 +14,13 @@ export const inheritableVariable =
   /^([A-Z0-9]+_)*(PASSWORD|PASS|SECRET|TOKEN|KEY|CERTIFICATE|DSN|URL|URI)$/;
 export const inheritableVariableText =
   "a name whose last word is PASSWORD, PASS, SECRET, TOKEN, KEY, CERTIFICATE, DSN, URL or URI";
+
+/** The names, such as `app.db-password`, that a container accepts, although systemd and the shell do not. */
+export const dottedVariable = /^(?![A-Za-z_]\w*$)\w[\w.-]*$/;
+
+export function isDottedVariable(node: Pick<Item, "types">, name: string): boolean {
+  return dottedVariable.test(name) && hasTrait(node, "mountsFiles");
+}
 
 /** The kernel's limit for one variable, including its name and `=` (`MAX_ARG_STRLEN`). */
 const variableBytesMax = 128 * 1024 - 1;
@@ -82,10 +90,22 @@ export function literalValuesText(variables: readonly SecretVariable[]): string 
     if (text !== undefined && !/[\0\r\n]/.test(text)) return `${name}=${before}${text}${after}\n`;
     return fail("TRUST_SECRET_INVALID", {
       what: `Cannot set variable "${name}" to the value of secret "${secret}"`,
-      why: "The container has a user namespace, and the value is not one line of text",
+      why: dottedVariable.test(name)
+        ? "The name is not that of a shell variable, and the value is not one line of text"
+        : "The container has a user namespace, and the value is not one line of text",
       fix: `Mount the secret as a file, or give the variable ${inheritableVariableText}`,
     });
   }).join("");
+}
+
+/** Returns a secret's value for a command. Throws `TRUST_SECRET_INVALID` if no argument can hold the value. */
+export function argumentTextOf(secret: string, value: Uint8Array): string {
+  const text = variableTextOf("", value);
+  return typeof text === "string" ? text : fail("TRUST_SECRET_INVALID", {
+    what: `Cannot put secret "${secret}" into a command`,
+    why: `An argument cannot hold the value, because ${text.why}`,
+    fix: `Name the secret in "secrets": the program then gets the path of a file`,
+  });
 }
 
 /** Returns a secret's value for the environment of a script, or the reason why no variable can hold the value. */

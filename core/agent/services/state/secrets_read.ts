@@ -13,8 +13,9 @@ import type { SecretRef, Store } from "../../../store/mod.ts";
 import { sourceIn } from "../images/source_folders.ts";
 import { possibleReferrers, secretKey } from "../references/find_referrers.ts";
 import { runAsOf } from "../users/run_as.ts";
+import { argumentSecretsOf, secretArgumentsOf } from "./argument_secrets.ts";
 import { activitySecretsIn, scriptSecretsOf } from "./script_secrets.ts";
-import { inheritableVariable, textAround } from "./secret_values.ts";
+import { inheritableVariable, isDottedVariable, textAround } from "./secret_values.ts";
 
 /**
  * In a workload's variables, `secrets` passes the paths of secret files, and `secret_values` passes the values.
@@ -53,7 +54,8 @@ export function secretValuesOf(
   const select = (isLiteral: boolean): SecretValue[] =>
     secretsOf(item, "secret_values")
       .filter(([name]) =>
-        (runAsOf(item) === "mapped" && !inheritableVariable.test(name)) === isLiteral
+        (runAsOf(item) === "mapped" && !inheritableVariable.test(name) ||
+          isDottedVariable(item, name)) === isLiteral
       )
       .map(([name, secret]) => [name, secret, ...textAround(item.properties, name, isLiteral)]);
   return { values: select(false), literalValues: select(true) };
@@ -68,7 +70,7 @@ export function sourceSecretsOf({ artifacts }: Pick<Item, "artifacts">): readonl
 export function secretNamesOf(item: Pick<Item, "types" | "properties" | "own">): readonly string[] {
   const wanted = secretPropertiesOf(item).flatMap((property) => secretsOf(item, property));
   const login = pluginSecretOf(item, (name) => item.properties[name]);
-  const names = [...wanted.map(([, name]) => name), login];
+  const names = [...wanted.map(([, name]) => name), login, ...secretArgumentsOf(item)?.names ?? []];
   return [...new Set(names.filter((name) => typeof name === "string"))].sort();
 }
 
@@ -171,6 +173,9 @@ export function secretsNamedIn(clout: Clout): Map<string, string> {
   }
   for (const [id, vertex] of clout.vertexes) {
     for (const [, name] of scriptSecretsOf(vertex)) if (!wanted.has(name)) wanted.set(name, id);
+    for (const name of argumentSecretsOf(clout, vertex)) {
+      if (!wanted.has(name)) wanted.set(name, id);
+    }
   }
   for (const [name, owner] of activitySecretsIn(clout)) {
     if (!wanted.has(name)) wanted.set(name, owner);

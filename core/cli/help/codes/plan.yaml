@@ -56,6 +56,12 @@ PLAN_PATH_SHARED:
   fix: >-
     Give each service its own path, or use a named volume. If one service only reads the files, mount the directory read-only.
 
+PLAN_SECRET_IN_ARGUMENTS:
+  cause: >-
+    A command, an entrypoint or a health check contains a secret. This is a warning: the host inserts the value at the start, so it is in no unit or plan, but `ps` shows the arguments of a running program to every user of the host.
+  fix: >-
+    If the program can read the secret from a file or a variable, use `secrets` or `secret_values`, or `secrets` or `environment` in a compose file. See deploy/secrets.md in the manual.
+
 PLAN_SECRET_KEPT:
   cause: >-
     A manual rollback keeps the current secrets, because a database may already have the new password. A purge keeps the secrets while data of the service stays, and the secrets that its teardown scripts read.

@@ -218,7 +218,7 @@ TRUST_SECRET_INVALID:
   cause: >-
     The secret is not encrypted for this host, is damaged, or is too large. The code is also used if
     the agent cannot deliver a secret, because the instance's user is missing, the runtime directory
-    is not writable, or the value does not fit in an environment variable, and if a site cannot use
+    is not writable, or the value does not fit in a variable or a command, and if a site cannot use
     the value as its login or certificate.
   fix: >-
     If the host cannot decrypt the secret, set it again with `khutulun secret set NAME`, and for a

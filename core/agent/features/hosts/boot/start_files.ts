@@ -14,6 +14,7 @@ import type { PlannedItems } from "../../../engine/hooks.ts";
 import { runProbe } from "../../../runtime/context/run_probe.ts";
 import type { BuiltItem } from "../../../services/items/built_item.ts";
 import { commandOf, readHealthChecks } from "../../../services/items/health.ts";
+import { secretArgumentsOf } from "../../../services/state/argument_secrets.ts";
 import {
   secretReaderOf,
   secretsDirectory,
@@ -257,6 +258,7 @@ export class StartFiles {
           ...secretReaderOf(item),
           each: secrets,
           ...secretValuesOf(item),
+          inArguments: secretArgumentsOf(item)?.names,
         },
       }),
       ...conditions,

@@ -1,4 +1,5 @@
 import { shellQuote, visibleLine } from "../../../../base/mod.ts";
+import { startValueFile } from "../../../services/state/argument_secrets.ts";
 import { literalValuesFile, valuesFile } from "../../../services/state/secret_values.ts";
 import type { SecretValue } from "../../../services/state/secrets_read.ts";
 
@@ -27,6 +28,8 @@ export interface StartScript {
     /** Environment variables that contain a secret's value. */
     readonly values?: readonly SecretValue[];
     readonly literalValues?: readonly SecretValue[];
+    /** The secrets whose values at this start are kept for the health check. */
+    readonly inArguments?: readonly string[];
   };
   /** Dependencies that must be ready first. The script waits for them only at boot. */
   readonly awaited: readonly { readonly item: string; readonly command: readonly string[] }[];
@@ -88,9 +91,10 @@ function mountLines(mounts: readonly string[], process: string): string[] {
 }
 
 function secretLines(
-  { directory, above, user, mode, each, values = [], literalValues = [] }: NonNullable<
-    StartScript["secrets"]
-  >,
+  { directory, above, user, mode, each, values = [], literalValues = [], inArguments = [] }:
+    NonNullable<
+      StartScript["secrets"]
+    >,
 ): string[] {
   const chown = user === undefined ? "" : ` && chown "$user:$(id -g -- "$user")" "$new"`;
   return [
@@ -111,9 +115,16 @@ function secretLines(
     ...failStartLines('its secret \\"$name\\" cannot be opened'),
     "}",
     ...each.map(secretLine),
+    ...inArguments.map(startValueLine),
     ...values.length > 0 ? valueLines(valuesFile, values, quotedValue(values)) : [],
     ...literalValues.length > 0 ? valueLines(literalValuesFile, literalValues, literalValue) : [],
   ];
+}
+
+/** If the copy fails, the health check uses the current value. */
+function startValueLine(name: string): string {
+  const copy = `"$directory"/${startValueFile(name)}`;
+  return `cp -p --remove-destination "$directory"/${name} ${copy} || rm -f ${copy}`;
 }
 
 /** A sed expression that escapes the characters that are special inside double quotes. */

@@ -2,12 +2,14 @@ import { type Problem, problem, ProblemError } from "../../../../base/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import { FileError, type Files, type Processes } from "../../../../ports/mod.ts";
 import type { Redactors } from "../../../runtime/context/redactors.ts";
+import { secretArgumentsOf } from "../../../services/state/argument_secrets.ts";
 import {
   readProvidedValues,
   replacedValuesPath,
   withReplacedValue,
 } from "../../../services/state/redaction.ts";
 import {
+  argumentTextOf,
   literalValuesFile,
   literalValuesText,
   type SecretVariable,
@@ -34,8 +36,8 @@ export interface SecretFilesOptions {
 }
 
 /**
- * Provides secrets to workloads as private files in the runtime directory, which is cleared at boot. A workload
- * receives only the path, so the value appears in no argument, variable, unit, plan or log.
+ * Provides secrets to workloads as private files in the runtime directory, which is cleared at boot. Units and
+ * plans have only the paths. The host reads the files at each start for variables and arguments.
  */
 export class SecretFiles {
   readonly #options: SecretFilesOptions;
@@ -89,6 +91,7 @@ export class SecretFiles {
     const values = new Map<string, Uint8Array>();
     for (const name of wanted) {
       const value = await open({ namespace: item.namespace, name });
+      if (secretArgumentsOf(item)?.names.includes(name)) argumentTextOf(name, value);
       values.set(name, value);
       await this.#keepReplaced(item.name, { name, value, uid });
       // A build gets copies of its secrets, so its program needs no access.
