@@ -55,12 +55,13 @@ export async function convert(
   };
 }
 
-/** Returns a value with the defaults of the inputs substituted, and with TOSCA's escape for a leading `$` removed. */
-export function evaluate({ inputDefinitions }: Converted, value: unknown): unknown {
+/** Returns a value with the secrets and the defaults of the inputs substituted, and with TOSCA's escape for a leading `$` removed. */
+export function evaluate({ inputDefinitions, secrets }: Converted, value: unknown): unknown {
   const visit = (each: unknown): unknown => {
     if (typeof each === "string") return each.replace(/^\$\$/, "$");
     if (Array.isArray(each)) return each.map(visit);
     if (typeof each !== "object" || each === null) return each;
+    if ("$secret" in each) return secrets.get(String(each.$secret));
     if ("$get_input" in each) return visit(inputDefinitions[String(each.$get_input)].default);
     const parts = "$concat" in each ? each.$concat : "$text" in each ? each.$text : undefined;
     if (Array.isArray(parts)) return parts.map(visit).join("");

@@ -67,7 +67,7 @@ Deno.test("import: a required variable without a value is a required input, or e
 Deno.test("import: a service of an inactive profile has no instances, and never blocks a deploy", async () => {
   const text = `services:
   debug: { image: "a/b:1", profiles: [debug] }
-  tool: { image: "a/b:1", profiles: [tools], command: [run, "\${DB_PASSWORD}"] }
+  tool: { image: "a/b:1", profiles: [tools], labels: { a: "\${DB_PASSWORD}" } }
   helper: { image: "a/b:1", profiles: [tools], depends_on: [tool] }
   web: { image: "a/b:1" }`;
   const files = { "compose.yaml": text, ".env": "DB_PASSWORD=hunter22" };

@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { secretBytesMax as importBytesMax } from "../../core/import/compose/environment.ts";
 import { secretBytesMax } from "../../core/trust/mod.ts";
-import { convert, type Converted } from "./convert.ts";
+import { convert, type Converted, evaluate } from "./convert.ts";
 import { imported } from "./samples.ts";
 
 const password = "hunter22";
@@ -138,17 +138,50 @@ Deno.test("import: a shell script refers to the container's variable instead of 
   ]]);
 });
 
+Deno.test("import: a command with a password has the arguments that Compose gives it", async () => {
+  const cases = [
+    ["serve -p$DB_PASSWORD", "hunter22%$", ["serve", "-phunter22%$"]],
+    ['serve "$DB_PASSWORD"', "hunter22 x;y", ["serve", "hunter22 x;y"]],
+    ["serve -p$DB_PASSWORD end", "hunter22 hunter22b", ["serve", "-phunter22", "hunter22b", "end"]],
+    ["serve $DB_PASSWORD", 'hunter22"a b"\\tc', ["serve", "hunter22a b\tc"]],
+    ['[serve, "$$a$DB_PASSWORD$$b$DB_PASSWORD"]', 'hunter22 "', [
+      "serve",
+      '$ahunter22 "$bhunter22 "',
+    ]],
+    ['[sh, -c, "serve $DB_PASSWORD"]', "hunter22 *", ["sh", "-c", "serve hunter22 *"]],
+    ['["${NONE:-$DB_PASSWORD}", "${NONE:-x$DB_PASSWORD}"]', password, [password, `x${password}`]],
+  ];
+  for (const [command, value, expected] of cases) {
+    const result = await convert(
+      withPassword(web(`command: ${command}\nentrypoint: ${command}`), value),
+    );
+    assertHidden(result);
+    const { properties } = result.node.web;
+    deepEqual(evaluate(result, [properties.command, properties.entrypoint]), [expected, expected]);
+    deepEqual([...new Set(result.noteKeys)], ["decide secret-value"]);
+  }
+});
+
+Deno.test("import: a variable, a command and a health check share a password's secret, which --secret can name", async () => {
+  const files = withPassword(web(`environment: { a.b-c: $DB_PASSWORD }
+command: serve $DB_PASSWORD
+healthcheck: { test: "check $DB_PASSWORD" }`));
+  const given = { secrets: new Map([["DB_PASSWORD", "mine"]]) };
+  for (const [options, $secret] of [[undefined, "shop--db-password"], [given, "mine"]]) {
+    const { node: { web: { properties } }, policy } = await convert(files, options);
+    deepEqual([properties.secret_values, properties.command, policy["web-answers"].command], [
+      { "a.b-c": $secret },
+      ["serve", { $secret }],
+      ["/bin/sh", "-c", { $concat: ["check ", { $secret }] }],
+    ]);
+  }
+});
+
 Deno.test("import: a password that cannot be a secret causes a lost note, and no note shows the password", async () => {
   const cases = [
-    ["command: [serve, $DB_PASSWORD]"],
     ["labels: { a: $DB_PASSWORD }"],
-    ["healthcheck: { test: 'check $DB_PASSWORD' }"],
-    ["environment: { P: $DB_PASSWORD }\nhealthcheck: { test: [CMD, check, $DB_PASSWORD] }"],
-    [
-      "environment: { P: $DB_PASSWORD }\nhealthcheck: { test: 'check $DB_PASSWORD' }",
-      "hunter22 two words",
-    ],
-    ["environment: { spring.password: $DB_PASSWORD }"],
+    ["environment: { 'spring password': $DB_PASSWORD }"],
+    ["environment: { spring.password: $DB_PASSWORD }", "hunter22\nline"],
     ["restart: $DB_PASSWORD"],
   ];
   for (const [lines, value] of cases) {
@@ -157,7 +190,7 @@ Deno.test("import: a password that cannot be a secret causes a lost note, and no
     equal(JSON.stringify(notes).includes(password), false, lines);
   }
   const { notes } = await convert(withPassword(web(cases[0][0])));
-  match(notes[0].fix!, /"\$\$DB_PASSWORD"/);
+  match(notes[0].fix!, /\$\$DB_PASSWORD/);
   const built = await convert(withPassword(web("build: { context: ., args: [DB_PASSWORD] }")));
   assertHidden(built);
   match(built.notes[0].fix!, /--build-arg DB_PASSWORD \./);
@@ -229,8 +262,8 @@ environment:
 
 Deno.test("import: only a likely password blocks a deployment", async () => {
   const cases = [
-    ["REDIS_AUTH=hunter5", "command: [serve, $REDIS_AUTH]", "lost clear-text-password"],
-    ["DB_PASS=/hunter6", "command: [serve, $DB_PASS]", "lost clear-text-password"],
+    ["REDIS_AUTH=hunter5", "labels: { a: $REDIS_AUTH }", "lost clear-text-password"],
+    ["DB_PASS=/hunter6", "labels: { a: $DB_PASS }", "lost clear-text-password"],
     ["AUTH=ldap", "command: [serve, $AUTH]", "decide possible-password"],
     ["AUTH=oauth2", "command: [serve, $AUTH]", "decide possible-password"],
     ["A=shop", "environment: { TOKEN: x$A }\nlabels: { a: $A }", "decide possible-password"],
@@ -244,14 +277,17 @@ Deno.test("import: only a likely password blocks a deployment", async () => {
 });
 
 Deno.test("import: a shell script is rewritten only if its meaning stays the same", async () => {
-  const isBlocked = async (script: string, flag = "-c") => {
+  const keepsText = async (script: string, flag = "-c") => {
     const command = JSON.stringify([
       "sh",
       flag,
       script.replaceAll("$", "$$$$").replaceAll("@", "${DB_PASSWORD}"),
     ]);
     const lines = `environment: { P: $DB_PASSWORD }\ncommand: ${command}`;
-    return (await convert(withPassword(web(lines)))).noteKeys.includes("lost clear-text-password");
+    const result = await convert(withPassword(web(lines)));
+    assertHidden(result);
+    const text = evaluate(result, (result.node.web.properties.command as unknown[])[2]);
+    return text === script.replaceAll("@", password);
   };
   const unsafe = [
     ...["P=other; env -i app @", "read P; app @", "unset 'P'; app @", "for P in a; do app @; done"],
@@ -259,10 +295,10 @@ Deno.test("import: a shell script is rewritten only if its meaning stays the sam
     ...[": ${P:=a}; app @", "app $A@", 'app "$A@"', "app ${A:-@}", "app $'@'", "app \\@"],
     ...["app # @", "[[ a =~ @ ]]", "@=1 app", "app ~@", "app [@]", "app @>log"],
   ];
-  for (const script of unsafe) equal(await isBlocked(script), true, script);
-  equal(await isBlocked("app @", "-lc"), true);
+  for (const script of unsafe) equal(await keepsText(script), true, script);
+  equal(await keepsText("app @", "-lc"), true);
   for (const script of ["A=@ app $P ${P}", "export A=@; ./app", "app --password=@ 'a$' \"#\" @"]) {
-    equal(await isBlocked(script), false, script);
+    equal(await keepsText(script), false, script);
   }
   const { node } = await convert(withPassword(
     web(`environment: { P: $DB_PASSWORD }\ncommand: [sh, -c, "# it's\\napp $DB_PASSWORD"]`),

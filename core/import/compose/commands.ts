@@ -2,6 +2,7 @@
 import { parseDurationMs } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { duration, type TemplatePath } from "../draft/mod.ts";
+import { withSecrets } from "./argument_secrets.ts";
 import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
 import { withoutPasswords } from "./shell_script.ts";
 import { entriesOf, get, ignore, isTrue, itemsOf, peek, textOf } from "./tree.ts";
@@ -24,12 +25,16 @@ function words(property: string): KeyImport {
     const before = property === "command" ? itemsOf(get(service.definition, "entrypoint")) : [];
     // The words of a command in string form have the position of the whole string. An input would not be split.
     const wasSplit = itemsOf(value).some(({ start }) => start === value.start);
-    return service.set(property, convertWords(service, itemsOf(value), before, !wasSplit));
+    return service.set(
+      property,
+      convertWords(service, property, itemsOf(value), before, !wasSplit),
+    );
   };
 }
 
 function convertWords(
   service: ServiceImport,
+  key: string,
   items: readonly YamlNode[],
   before: readonly YamlNode[],
   allowsInputs: boolean,
@@ -42,7 +47,8 @@ function convertWords(
     const script = isShell && before.length + index === 2
       ? withoutPasswords(service, item)
       : undefined;
-    return script ?? (allowsInputs ? service.context.inputs.text(item) : service.text(item));
+    return script ?? withSecrets(service, item, key, index) ??
+      (allowsInputs ? service.context.inputs.text(item) : service.text(item));
   });
 }
 
@@ -62,9 +68,12 @@ function healthcheck(service: ServiceImport, value: YamlNode): TemplatePath | vo
     ? [
       "/bin/sh",
       "-c",
-      ...test.slice(1).map((item) => withoutPasswords(service, item) ?? service.text(item)),
+      ...test.slice(1).map((item, index) =>
+        withoutPasswords(service, item) ?? withSecrets(service, item, "healthcheck", index) ??
+          service.text(item)
+      ),
     ]
-    : convertWords(service, test.slice(1), [], false);
+    : convertWords(service, "healthcheck", test.slice(1), [], false);
   const spanMs = (key: string) => {
     const node = get(value, key);
     return parseDurationMs(peek(node) ?? "") === undefined

@@ -35,7 +35,7 @@ function setVariable(service: ServiceImport, name: string, node: YamlNode): Temp
   const place = service.node.at("properties", "environment", literal(name));
   const secrecy = passwords.secrecyOfVariable(name, node);
   if (secrecy) {
-    const obstacle = whyNoSecretValue(name, value);
+    const obstacle = whyNoContainerSecret(name, value);
     if (obstacle === undefined) return setSecretValue(service, name, node, source);
     const what = `${name} would be stored in clear text, because ${obstacle}`;
     if (secrecy === "likely") {
@@ -66,6 +66,17 @@ export function whyNoSecretValue(name: string, value: string): string | undefine
   }
   const isLarge = new TextEncoder().encode(value).length > secretBytesMax;
   return isLarge ? "it exceeds the size limit of a secret" : undefined;
+}
+
+/** A container also accepts names with dots and hyphens, from a file that has one line for each variable. */
+function whyNoContainerSecret(name: string, value: string): string | undefined {
+  if (/^[A-Za-z_]\w*$/.test(name)) return whyNoSecretValue(name, value);
+  if (!/^\w[\w.-]*$/.test(name)) {
+    return "the name of a secret variable may contain only letters, digits, underscores, dots and hyphens";
+  }
+  return value.includes("\n")
+    ? "a secret variable with such a name cannot have several lines"
+    : whyNoSecretValue("_", value);
 }
 
 function setSecretValue(

@@ -31,8 +31,6 @@ export function reportPasswords(context: ProjectContext, settings: readonly Sett
       const add = `Add ${name}: \${${name}} to "environment"`;
       const fix = key.startsWith("build.")
         ? `Add a secret with "environment: ${name}" to "build.secrets", and read it with RUN --mount=type=secret`
-        : /^(command|entrypoint|healthcheck\.test)$/.test(key)
-        ? `${add}, and let a shell (sh -c, or CMD-SHELL) read it as "$$${name}"`
         : `${add}, and write $$${name} here if the program expands variables`;
       const what =
         `the password ${name} would be stored in clear text, because "${key}" cannot use a secret`;

@@ -34,6 +34,15 @@ export const validCases: Readonly<Record<string, TestProject>> = {
     "x-base: &base {image: app, ports: [80], dns: [1.1.1.1]}\n" +
       "services:\n  web:\n    <<: *base\n    ports: !reset []\n    dns: !override [8.8.8.8]\n",
   ),
+  "merge keys with the explicit tag": project(
+    "x-a: &a {image: app, restart: always}\nx-b: &b {restart: 'no', user: b}\nx-c: &c {A: a}\n" +
+      "services:\n  web:\n    !!merge <<: [*a, *b]\n    environment: {!!merge '<<': *c, B: b}\n",
+  ),
+  "passwords in dotted variables and in commands": web(
+    'environment: {app.database.password: "${A_PASSWORD}", api-key: "${B_PASSWORD}"}\n' +
+      `command: serve --pass \${A_PASSWORD} "-p\${A_PASSWORD}" \${B_PASSWORD}`,
+    { ".env": `A_PASSWORD='two 50% words'\nB_PASSWORD='a"b c"d\\ e'\n` },
+  ),
   "a reset of one variable": web(
     "environment: {A: 1, B: 2}",
     override("environment: {A: !reset null}"),

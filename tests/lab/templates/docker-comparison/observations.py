@@ -36,6 +36,8 @@ def settings(engine):
       echo search: $(grep -o example.test /etc/resolv.conf); echo option: $(grep -o ndots:3 /etc/resolv.conf)
       echo secret: $(cat /run/secrets/token); echo backlog: $(cat /proc/sys/net/core/somaxconn)
       echo oom: $(cat /proc/1/oom_score_adj); echo open files: $(grep 'open files' /proc/1/limits)""")
+    yield from inside(engine, "settings", "confidential", """
+      echo "arguments: $(tr '\\0' '|' < /proc/1/cmdline)"; tr '\\0' '\\n' < /proc/1/environ | sed -n '/^ap/s/=/: /p'""")
     yield from inside(engine, "settings", "borrower", "echo volume: $(cat /data/first); echo init: $(grep -c init /proc/1/comm)")
     yield from inside(engine, "settings", "open", "mount -t tmpfs none /www; echo mounts: $?; "
                       "echo first process: $(cat /proc/1/comm); echo host name: $(hostname | tr -d 0-9)")

@@ -1,7 +1,7 @@
 services:
   plain: { image: "base:1", pull_policy: never }
   tuned:
-    extends: plain
+    !!merge <<: { extends: plain }
     entrypoint: [sh, -c]
     command: ["trap exit TERM; sleep 9999 & wait", "$$HOME %n"]
     user: writer
@@ -52,6 +52,10 @@ services:
     network_mode: bridge,
     dns: 127.0.0.9,
   }
+  confidential:
+    image: base:1
+    command: sh -c "trap exit TERM; sleep 9999 & wait" -p${DB_PASSWORD} "${API_TOKEN}"
+    environment: { app.database.password: "${DB_PASSWORD}", api-token: "${API_TOKEN}" }
   inactive: { image: "base:1", profiles: [debug] }
 volumes: { data: {}, empty: {} }
 configs:
