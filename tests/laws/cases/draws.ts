@@ -86,6 +86,7 @@ export class Draws {
       ...isProgram && this.format === "tosca" && random.chance(0.25) &&
         { artifact: random.pick(artifactTypes) },
       ...isProgram && random.chance(0.5) && { isSlow: true },
+      ...isProgram && random.chance(0.2) && { secretArgument: random.pick(["token-a", "token-b"]) },
       ...type === "Container" && random.chance(0.15) && { isBuilt: true },
       ...type === "Directory" &&
         (this.isConfined || this.format === "compose" || random.chance(0.5)) &&

@@ -69,6 +69,8 @@ export interface Node {
   readonly isBuilt?: boolean;
   /** If the directory is a shared volume, it is in the service's own folder, where Khutulun sets its owner. */
   readonly isInOwnFolder?: boolean;
+  /** The secret that is part of one of the program's arguments. */
+  readonly secretArgument?: string;
   /** The program listens only after a delay. */
   readonly isSlow?: boolean;
   /** The program exits with an error at once, or the last command of the source folder fails. */

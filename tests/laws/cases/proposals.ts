@@ -158,7 +158,12 @@ export class Proposals {
       add: () => isFirstChoice ? this.addNode(nodes, type) : this.addLink(nodes, relationship),
       remove: () => [{ path: [random.pick(ids)] }],
       rename: () => increment("renames", isFirstChoice ? active : ids),
-      property: () => isFirstChoice ? increment("version", active) : this.setProperty(nodes),
+      property: () =>
+        isFirstChoice
+          ? increment("version", active)
+          : random.chance(0.1)
+          ? this.#setSecretArgument(nodes)
+          : this.setProperty(nodes),
       file: () => increment("revision", ids.filter((id) => hasFiles(nodes, id))),
       package: () => increment("version", idsOf(nodes, "Package")),
       port: () => this.#editResource(nodes, "Port"),
@@ -241,6 +246,12 @@ export class Proposals {
       set([from, "links", to], link),
       ...reloads ? [set([from, "properties", "reload_signal"], "HUP")] : [],
     ];
+  }
+
+  #setSecretArgument(nodes: Nodes): Change[] {
+    const id = this.#pick(Object.keys(nodes).filter((each) => isProgram(nodes[each])));
+    const value = this.#pick(["token-a", "token-b"]);
+    return id === undefined ? [] : [{ path: [id, "secretArgument"], value }];
   }
 
   #pick(items: readonly string[]): string | undefined {

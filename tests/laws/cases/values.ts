@@ -164,7 +164,7 @@ export const policyValues: Readonly<Record<string, Values>> = {
     port: ["first"],
     path: ["/"],
     url: ["first"],
-    command: [["true"]],
+    command: [["true"], ["true", { $secret: "token-b" }]],
     inside: [true],
     interval: ["1 s", "2 s"],
     timeout: ["5 s"],

@@ -147,6 +147,7 @@ export function recordDifferences(nodes: Nodes, record: WitnessRecord): Differen
       ...mapOf("secret_files", secret),
       ...node.artifact && { artifact: fileTextOf(id, node) },
       ...folder && releaseFiles(nodes, folder),
+      ...node.secretArgument && { argument: secret(node.secretArgument) },
       ...node.isBuilt && { built: fileTextOf(id, node) },
       ...node.type === "Container" && { image: `${imageOf(node).split(":")[1]}\n` },
       ...Object.fromEntries([

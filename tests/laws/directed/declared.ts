@@ -7,6 +7,8 @@ const scratchMount = {
   ...{ source: "tmpfs", filesystem: "tmpfs", options: "mode=777" },
 };
 
+const secretCheck = { command: ["true", { $secret: "token-b" }], interval: "1 s" };
+
 export const declaredCases: DirectedCases = {
   "rendered-file-is-no-build-input": tosca({
     n0: node("Container", {
@@ -17,6 +19,15 @@ export const declaredCases: DirectedCases = {
     }),
     n1: node("Port"),
   }),
+
+  "secret-is-added-to-a-command": tosca(
+    {
+      n0: node("Container", { policies: { HealthCheck: secretCheck } }),
+      n1: node("Process", { secretArgument: "token-b", links: { n0: "Inside" } }),
+      n2: node("Process", { secretArgument: "token-a", policies: { HealthCheck: secretCheck } }),
+    },
+    edit("property", { "n0.secretArgument": "token-a", "n2.secretArgument": "token-b" }),
+  ),
 
   "process-that-becomes-a-job-runs": tosca(
     { n0: node("Process") },

@@ -9,6 +9,7 @@ Flags: slow (listens after a delay), job (records once, and exits), reloads (nee
   write, read  a directory with a token      pem   a certificate file
   peer         a peer's endpoints            url   a variable with a peer's URL
   account      a variable with a password    login a variable with a URL, whose name and password the peer must accept
+  text         an argument to record
   keep         a file of the built folder, which must be there at the start and must not change
   list         a file with peers' endpoints, which is read again at SIGHUP
 
@@ -141,6 +142,7 @@ def first_record():
     files = {name: read(path) for name, path in variables.items() if name.endswith("_FILE")}
     files |= {label: read(path) for label, path in values("file") + values("keep")}
     files |= {label: "PEM" if "-----BEGIN" in read(path) else read(path) for label, path in values("pem")}
+    files |= dict(values("text"))
     plain = {name: value for name, value in variables.items() if name not in files}
     record = {"role": role, "version": version, "cwd": os.getcwd(), "uid": os.getuid(), "variables": plain, "files": files}
     return record | {"hasAccounts": bool(values("account"))}

@@ -2,7 +2,7 @@
 import type { Json, JsonObject } from "../../../core/base/mod.ts";
 import type { Nodes, Packaging } from "../cases/model.ts";
 import { idsOf, sitesOf, targetsOf, tcpPortsOf } from "../cases/queries.ts";
-import { shareFolder } from "../cases/values.ts";
+import { secrets, shareFolder } from "../cases/values.ts";
 import type { Files } from "../world.ts";
 import { imageOf, nameOf } from "./names.ts";
 import { programFiles } from "./program_files.ts";
@@ -10,6 +10,8 @@ import { formatYaml } from "./tosca.ts";
 import { witnessCommand } from "./witness_command.ts";
 
 const duration = (value: Json): string => String(value).replace(" ", "");
+
+const variableOf = (secret: string): string => secret.toUpperCase().replace("-", "_");
 
 /** The compose settings for each property of a container. */
 const settings: Readonly<Record<string, (value: Json, id: string) => JsonObject>> = {
@@ -41,8 +43,11 @@ export function composeFiles(nodes: Nodes, packaging: Packaging): Files {
         nodes[id].properties.shared_volume ? { "x-khutulun": { share: shareFolder } } : {},
     ),
   });
+  const variables = ["token-a", "token-b"].map((each) =>
+    `${variableOf(each)}='${secrets[each]}'\n`
+  );
   return Object.assign(
-    { "compose.yaml": formatYaml(project) },
+    { "compose.yaml": formatYaml(project), ".env": variables.join("") },
     ...containers.map((id) => programFiles(id, nodes[id])),
   );
 }
@@ -58,6 +63,7 @@ function serviceOf(nodes: Nodes, id: string, packaging: Packaging): JsonObject {
     port: (port) => String(inside(port)),
     directory: inside,
     endpoints: (to) => `${name(to)}:${inside(tcpPortsOf(nodes, to)[0], to)}`,
+    secret: (secret) => `\${${variableOf(secret)}}`,
     artifact: unused,
     certificate: unused,
   });

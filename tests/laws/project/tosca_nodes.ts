@@ -218,6 +218,7 @@ export class ToscaNodes {
       directory: (each) =>
         variable(each, "DIR") ?? links[each].properties.inside ??
           ofRelationship(each, "TARGET", "path"),
+      secret: (name) => ({ $secret: name }),
       artifact: (name) => ({ $get_artifact: ["SELF", name] }),
       certificate: (to) => ofRelationship(to, "certificate"),
       endpoints: (to) => {

@@ -19,6 +19,7 @@ export interface References {
   artifact(name: string): Json;
   certificate(target: string): Json;
   endpoints(target: string): Json;
+  secret(name: string): Json;
 }
 
 export const peersPath = "/etc/law/peers";
@@ -58,6 +59,7 @@ export function witnessCommand(nodes: Nodes, id: string, refer: References): Jso
   for (const each of targetsOf(nodes, id, "Package")) {
     add(`file:${each}`, `/usr/share/${packageNameOf(each)}/version`);
   }
+  if (node.secretArgument) add("text:argument", refer.secret(node.secretArgument));
   if (isContainer) add("file:image", "/version");
   if (node.isBuilt) add("file:built", "/built");
   for (const property of ["files", "inline_files", "secret_files"]) {

@@ -7,6 +7,7 @@ import {
 } from "../../../core/sim/mod.ts";
 import type { FakePodman } from "../../support/plugins/fake_podman.ts";
 import { optionValues, readText, writeText } from "./disk.ts";
+import { afterHook, unwrapped } from "./secret_arguments.ts";
 
 export const unitFolder = "/etc/systemd/system";
 
@@ -84,7 +85,7 @@ export function removeRenderedFiles(machine: FakeMachine, unit: string | undefin
 export function launchOf(host: LaunchHost, process: FakeProcess): Launch | string {
   const { machine } = host;
   const { env, cwd = "/", unit } = process;
-  const argv = process.argv.map((word) =>
+  const argv = unwrapped(machine, process.argv).map((word) =>
     word.replaceAll(/\$\{(KHUTULUN_\w+)\}/g, (_, name) => env[name] ?? "")
   );
   const podmanAt = argv.findIndex((word) => /(^|\/)podman$/.test(word));
@@ -144,7 +145,7 @@ function containerLaunch(
   };
   const layers = imageFiles(podman.contents.get(image) ?? image);
   return {
-    argv: words.slice(imageAt + 1),
+    argv: afterHook(machine, options, words.slice(imageAt + 1)),
     env: variablesOf(machine, process, options),
     cwd: optionValues(options, "--workdir").at(-1) ?? "/",
     uid: uidOf(optionValues(options, "--user").at(-1)),

@@ -41,6 +41,7 @@ export class Witness {
       ...[...this.#values("file"), ...this.#values("keep")].map((
         [label, path],
       ) => [label, read(path)]),
+      ...this.#values("text"),
       ...this.#values("pem").map((
         [label, path],
       ) => [label, read(path).replace(/^[^]*-----BEGIN[^]*/, "PEM")]),
