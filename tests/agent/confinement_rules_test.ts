@@ -215,6 +215,7 @@ const samples: Readonly<Record<string, readonly Json[]>> = {
     "/mnt/shared/../shop.crm/uploads",
     "/mnt/shared/shop.crm/uploads\n",
     "/etc/shop.crm/uploads",
+    "/mnt/shared/shop.crm/uploads.aside-0123abcd",
   ],
   siteSettings: [{ "shop.example.org/api": {} }, { "example.org": {} }, { "*.example.org": {} }],
   sites: [["shop.example.org/api", "a.shop.example.org"], ["example.org/a.shop.example.org"], [

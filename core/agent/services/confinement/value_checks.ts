@@ -170,6 +170,8 @@ function sharedVolumePath(
     return "It gives access to any directory of the host. Only a shared volume may have a path";
   }
   const share = typeof value === "string" ? shareOfOwnVolume(ref, value) : undefined;
+  // Root unpacks a backup into such a directory, where a running program could put links in its way.
+  if (/\.aside-[^/]*$/.test(String(value))) return "The name is reserved for set-aside data";
   if (share !== undefined && shares.includes(share)) return undefined;
   const allowed = shares.map((each) => `${each}/${qualifiedFolderName(ref)}/NAME`);
   return shares.length === 0
