@@ -185,6 +185,25 @@ test(
   },
 );
 
+test(
+  "a copy can be restored once while the host that has set it aside is down",
+  async (it, world) => {
+    await it.deploy();
+    await it.run(["host", "drain", "h1"]);
+    await it.backUp();
+    await it.run(restoreLatest);
+    const { copy, host } = (await it.json("data", "list")).find((each) => each.state === "aside");
+    it.disk.syncAll();
+    await world.powerOff(host, "power-cut");
+    await it.until(async () => (await it.programs()).length === 3, 2_000);
+    const undo = ["data", "restore", "shop", "uploads-0", "--copy", copy];
+    await it.run(undo);
+    equal(it.photo(), "new");
+    match((await it.session.run(undo)).stderr, /AGENT_DATA_RESTORE[^]*is\s+not\s+there/);
+    equal((await it.programs()).length, 3);
+  },
+);
+
 test("a failed restore keeps all replicas stopped until it is cancelled", async (it, world) => {
   await it.deploy();
   await it.backUp();
@@ -200,7 +219,8 @@ test("a failed restore keeps all replicas stopped until it is cancelled", async 
   deepEqual(await it.programs(), []);
   match((await it.session.run(["data", "backup", "shop"])).stderr, /restore .* is in progress/);
   match((await it.session.run(restoreLatest)).stderr, /Another restore/);
-  await it.run(/service restart shop \S+/.exec(stderr)![0].split(" "));
+  const { stdout } = await it.session.run(["why", "shop"]);
+  await it.run(/service restart shop \S+/.exec(stdout.replaceAll(/\s+/g, " "))![0].split(" "));
   deepEqual([it.photo(), (await it.programs()).length], ["new", 4]);
 });
 

@@ -1,5 +1,6 @@
 /** Converts a request to restore directories into a change of the service. */
 import {
+  absoluteParentOf,
   describeOtherService,
   fail,
   formatServiceRef,
@@ -8,6 +9,7 @@ import {
   suggest,
 } from "../../../../base/mod.ts";
 import { type Instance, isDirectoryNode } from "../../../../plan/mod.ts";
+import { ifMissing } from "../../../../ports/mod.ts";
 import type { ServiceChange } from "../../../engine/deploy/draft.ts";
 import { readShares } from "../../../services/data/host_shares.ts";
 import type { SetAsideDirectory } from "../../../services/data/set_aside.ts";
@@ -49,7 +51,7 @@ async function checkVolume(
   volume: Instance,
   copy: WantedRestore,
 ): Promise<void> {
-  const { files, store } = context;
+  const { disks, files, store } = context;
   const [id, service] = [volumeId(volume), formatServiceRef(state.ref)];
   const what = `Cannot restore the data of ${id}`;
   for (const host of await expectedHosts(context)) {
@@ -82,6 +84,18 @@ async function checkVolume(
         suggest(`data restore ${service} ${id} --from ${copy.aside} --to ${copy.host} --confirm`),
       ),
     });
+  }
+  // A host that is down still lists a copy that has been restored since. A later failure would leave the programs stopped.
+  const disk = await disks.of(path);
+  if (copy.aside !== undefined && disk?.isShared && disk.isMounted) {
+    const names = await files.list(absoluteParentOf(path)).catch(ifMissing<string[]>([]));
+    if (!names.some((name) => copy.aside!.endsWith(`/${name}`))) {
+      fail("AGENT_DATA_RESTORE", {
+        what,
+        why: `"${copy.aside}" is not there`,
+        fix: message("Choose another copy: ", suggest(`data list ${service} -o wide`)),
+      });
+    }
   }
   for (const { graph, ref } of await readServiceStates(store, await store.services())) {
     const isOwn = formatServiceRef(ref) === service;

@@ -14,6 +14,7 @@ import {
   message,
   type Problem,
   problem,
+  ProblemError,
   type ServiceRef,
   suggest,
   toProblem,
@@ -118,14 +119,25 @@ export class VolumeRestores {
     }
     await clock.sleep(nameCacheMs, signal);
     this.#failures.delete(formatServiceRef(ref));
-    await deployer.change(ref, { action: "start-after-restore" }, ({ graph, instances }) => {
-      if (instances.some(({ restoring }) => restoring === volume.restoring)) {
-        return { volumeRestores: new Map([[volume.vertex, undefined]]) };
-      }
-      // The restore was cancelled too late, so running programs may have the replaced directory open.
-      const running = usersOfData(graph!.spec.clout, instances, volume)
-        .filter(({ want }) => want === "running");
-      return running.length > 0 ? { restart: new Set(running.map(({ id }) => id)) } : undefined;
+    const { problems } = await deployer.change(
+      ref,
+      { action: "start-after-restore" },
+      ({ graph, instances }) => {
+        if (instances.some(({ restoring }) => restoring === volume.restoring)) {
+          return { volumeRestores: new Map([[volume.vertex, undefined]]) };
+        }
+        // The restore was cancelled too late, so running programs may have the replaced directory open.
+        const running = usersOfData(graph!.spec.clout, instances, volume)
+          .filter(({ want }) => want === "running");
+        return running.length > 0 ? { restart: new Set(running.map(({ id }) => id)) } : undefined;
+      },
+    );
+    const refusal = problems.find(({ severity }) => severity === "error");
+    if (refusal) throw new ProblemError(refusal);
+    // A host that is down still lists the copy, and a second restore of that copy must fail.
+    await changeDocument(store.maintenance.backups(ref), (before) => {
+      const { [volumeId(volume)]: key, ...replacing } = before?.replacing ?? {};
+      return before && key === volume.restoring ? { ...before, replacing } : undefined;
     });
   }
 
