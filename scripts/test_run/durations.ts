@@ -33,7 +33,7 @@ export const slowFiles: Readonly<Record<string, number>> = {
   "tests/sim/readiness_timeouts_test.ts": 10,
   "tests/sim/release_output_test.ts": 5,
   "tests/sim/rolling_update_test.ts": 7,
-  "tests/sim/shared_volume_backups_test.ts": 25,
+  "tests/sim/shared_volume_backups_test.ts": 15,
   "tests/sim/site_draining_test.ts": 6,
   "tests/sim/state_restore_test.ts": 21,
   "tests/sim/workflow_runs_test.ts": 5,
