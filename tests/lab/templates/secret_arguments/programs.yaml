@@ -49,9 +49,11 @@ service_template:
         properties:
           command: [redis-cli, -e, -p, "6380", -a, { $secret: password }, ping]
           interval: 1 s
+          timeout: 20 s
     - others-answer:
         type: HealthCheck
         targets: [plain, box, inner]
         properties:
           command: [sh, -c, 'test "${0#*<tiger}" != "$0"', *argument]
           interval: 2 s
+          timeout: 20 s
