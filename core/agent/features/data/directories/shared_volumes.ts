@@ -2,16 +2,18 @@
 import {
   absoluteParentOf,
   fail,
+  isDnsLabel,
   normalPath,
   type Problem,
   problem,
   ProblemError,
 } from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
-import type { ServiceState } from "../../../services/state/service_state.ts";
+import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { pathOf, serviceOf } from "./copy_of.ts";
 import type { DataContext } from "./data_context.ts";
-import { findVolume, volumeId } from "./volume_hosts.ts";
+import { copySourceId } from "./moved_data.ts";
+import { findVolume, isOnShare, volumeId } from "./volume_hosts.ts";
 
 /** Returns a problem if the path is on a local disk, where each host would have different files. */
 export async function notOnShare(
@@ -65,4 +67,19 @@ export async function requireVolumePath(
   const local = await notOnShare(context, id, path);
   if (local) throw new ProblemError(local);
   return path;
+}
+
+/** Finds a shared volume by its copy source id. */
+export async function findVolumeSource(
+  context: DataContext,
+  id: string,
+): Promise<{ readonly path: string } | undefined> {
+  const [namespace = "", service = ""] = id.split(".");
+  if (!isDnsLabel(namespace) || !isDnsLabel(service)) return undefined;
+  const state = await readServiceState(context.store, { namespace, service }, context.membership);
+  const volume = state.instances.find((each) =>
+    each.want !== "absent" && isOnShare(state, each) &&
+    copySourceId(state.ref, volumeId(each)) === id
+  );
+  return volume && { path: await requireVolumePath(context, state, volume) };
 }

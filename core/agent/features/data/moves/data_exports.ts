@@ -21,8 +21,8 @@ import {
 } from "../../../services/state/service_state.ts";
 import { type DataContext, isHostDown, livePeer } from "../directories/data_context.ts";
 import { copySourceId, findCopySource } from "../directories/moved_data.ts";
-import { readClaims } from "../backups/backup_queue.ts";
-import { activeUsers, isOnShare } from "../directories/volume_hosts.ts";
+import { findVolumeSource } from "../directories/shared_volumes.ts";
+import { activeUsers, findDirectory, isOnShare } from "../directories/volume_hosts.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { ExportOptions } from "./requests.ts";
 
@@ -31,8 +31,8 @@ const pollIntervalMs = 250;
 /** Instances that were stopped for an export restart if no data is read for this long. */
 const idleTimeoutMs = 15_000;
 const watchIntervalMs = 5_000;
-/** Marks the hold of a backup of a shared volume. One host reads for all hosts, so the hold lasts as long as the backup's queue claim. */
-const sharedPrefix = "shared-";
+/** The id of a shared volume's hold is `RANDOM@HOST`. That host reads for all hosts, so only it knows whether the hold is abandoned. */
+const readerSeparator = "@";
 
 /** The instances that are stopped while their data is read. */
 interface Hold {
@@ -62,7 +62,9 @@ export class DataExports {
     this.#context = context;
     this.#source = new CopySource(
       context.copying,
-      async (id) => await findCopySource(context, id) ?? await context.setAsideStore.find(id),
+      async (id) =>
+        await findCopySource(context, id) ?? await context.setAsideStore.find(id) ??
+          await findVolumeSource(context, id),
     );
     this.#queue = new WorkQueue(context.clock);
   }
@@ -81,11 +83,11 @@ export class DataExports {
   ): AsyncGenerator<Uint8Array> {
     const { clock, host, membership, store } = this.#context;
     const state = await requireService(store, ref, membership);
-    const found = findDirectory(state, directory);
+    const found = requireData(state, directory);
     const peer = found.host === host
       ? this
       : await livePeer(this.#context, found.host) ?? refuseDown(found);
-    const id = copySourceId(ref, directory);
+    const id = copySourceId(ref, found.id);
     const requestCopy = async (request: CopyRequest) =>
       receiveResponse(clock, await peer.copyData(id, request));
     const sizeBytes = await returnValueOf<number>(await requestCopy({ ask: "size" }));
@@ -182,15 +184,15 @@ export class DataExports {
     const state = await readServiceState(store, watched.ref, membership);
     if (!holdsIn(state, host).includes(hold)) return true;
     const isStopping = state.instances.some((each) =>
-      each.host === host && each.stopped?.hold === hold && phaseOf(state, each) !== "stopped"
+      each.stopped?.hold === hold && phaseOf(state, each) !== "stopped" &&
+      !state.away.has(each.host)
     );
     const prefix = copySourceId(watched.ref, "").replace(/[^.]*$/, "");
     const isRead = [...this.#reads].some(({ id }) => id.startsWith(prefix));
-    const isReadElsewhere = hold.startsWith(sharedPrefix) &&
-      (await readClaims(store)).some((claim) =>
-        claim.stops && !isHostDown(this.#context, claim.host) &&
-        formatServiceRef(claim.ref) === formatServiceRef(watched.ref)
-      );
+    const reader = readerOf(hold) ?? host;
+    // A host without instances does not watch the service.
+    const isReadElsewhere = reader !== host && !isHostDown(this.#context, reader) &&
+      state.instances.some((each) => each.host === reader);
     if (isStopping || isRead || isReadElsewhere) watched.activeMs = clock.monotonicMs();
     if (clock.monotonicMs() - watched.activeMs < idleTimeoutMs) return false;
     await this.#start(watched.ref, hold);
@@ -205,7 +207,8 @@ export class DataExports {
     const { ref } = state;
     const { deployer, random } = this.#context;
     const volumes = directories.filter((each) => isOnShare(state, each));
-    const id = (volumes.length > 0 ? sharedPrefix : "") + random.bytes(idBytes).toHex();
+    const id = random.bytes(idBytes).toHex() +
+      (volumes.length > 0 ? readerSeparator + volumes[0].host : "");
     const stopped = { ...askedNow(this.#context, by), hold: id };
     const { plan } = await deployer.change(ref, { action: "stop-for-export" }, (current) => {
       const users = directories
@@ -282,19 +285,25 @@ export class DataExports {
   }
 }
 
-/** Returns the ids of the export holds that keep instances on a host stopped. */
+function readerOf(hold: string): string | undefined {
+  return hold.split(readerSeparator)[1];
+}
+
+/** Returns the ids of the export holds that keep instances on a host stopped, or for which the host reads. */
 function holdsIn({ instances }: ServiceState, host: string): string[] {
   const holds = instances.flatMap((each) =>
-    each.host === host && each.want === "stopped" ? each.stopped?.hold ?? [] : []
+    each.want === "stopped" && [each.host, readerOf(each.stopped?.hold ?? "")].includes(host)
+      ? each.stopped?.hold ?? []
+      : []
   );
   return [...new Set(holds)].filter((hold) => hold !== restoreHold);
 }
 
-function findDirectory(state: ServiceState, wanted: string): Instance {
+function requireData(state: ServiceState, wanted: string): Instance {
   const holds = [...state.observed.values()].flatMap(({ holds = [] }) => holds);
   const ids = [...new Set(holds.map(({ directory }) => directory.id))];
-  const found = state.instances.find(({ id, want }) => id === wanted && want !== "absent");
-  if (found && ids.includes(wanted)) return found;
+  const found = findDirectory(state, wanted);
+  if (found && (ids.includes(wanted) || isOnShare(state, found))) return found;
   const service = formatServiceRef(state.ref);
   fail("AGENT_DATA_UNKNOWN", {
     what: `Service "${service}" has no data in "${wanted}"`,
