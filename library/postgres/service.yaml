@@ -88,7 +88,6 @@ service_template:
       type: map
       entry_schema: string
       default: {}
-    # The validation of archive can read only the inputs above it.
     archive_options:
       description: Other repository options of pgBackRest, such as s3_region or storage_ca_file.
       type: map

@@ -31,6 +31,8 @@ export function checkInputs(service: NodeContext): void {
       fix: didYouMean(name, service.parameters.keys()) ?? 'Remove it, or declare it under "inputs"',
     });
   }
+  // A validation clause may read any other input, so the clauses run after all inputs have values.
+  const validations: (() => void)[] = [];
   for (const parameter of service.parameters.values()) {
     const value = given.get(parameter.name);
     const label = `input "${parameter.name}"`;
@@ -45,18 +47,17 @@ export function checkInputs(service: NodeContext): void {
       // Problems are printed with their source line, so they must not point to a secret value.
       const node = parameter.isSecret ? undefined : inputNodes?.get(parameter.name);
       const found = node ? datumWithPositions(parsed, node) : fromValue(parsed, parameter.key);
-      const valid: Datum | undefined =
-        parameter.isSecret && !acceptSecret(service, parameter, parsed)
-          ? undefined
-          : parameter.schema
-          ? conform(found, parameter.schema, scope, label)
-          : found;
-      service.inputs.set(
-        parameter.name,
-        valid
-          ? LazyValue.of(label, valid, scope)
-          : LazyValue.of(label, deferredInput(parameter), scope),
-      );
+      const assign = (datum: Datum | undefined): void =>
+        void service.inputs.set(
+          parameter.name,
+          LazyValue.of(label, datum ?? deferredInput(parameter), scope),
+        );
+      const isAccepted = !parameter.isSecret || acceptSecret(service, parameter, parsed);
+      assign(isAccepted ? found : undefined);
+      const { schema } = parameter;
+      if (isAccepted && schema) {
+        validations.push(() => assign(conform(found, schema, scope, label)));
+      }
     } else if (sited) {
       const expression = parseExpression(sited.node, report);
       service.inputs.set(
@@ -83,6 +84,7 @@ export function checkInputs(service: NodeContext): void {
       });
     }
   }
+  for (const validate of validations) validate();
 }
 
 /** Registers the value of a secret input for redaction. Rejects a value that redaction would not recognise. */
