@@ -43,6 +43,7 @@ export type { CommandKind, CommandRule, HostRequirement, Manifest } from "./mani
 export {
   bridgePrefixes,
   directChecks,
+  engineDatabase,
   firewallPrograms,
   hasTrait,
   imageBuilder,

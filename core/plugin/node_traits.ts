@@ -85,6 +85,11 @@ export const bridgePrefixes: Readonly<Record<"containers" | "guests", readonly s
 export const directChecks: Readonly<Record<"enter" | "inspect" | "runtimes", readonly string[]>> =
   declared.directChecks;
 
+/** The file in which a rootful engine stores its containers. The pattern `folderSetting` finds another folder in `config`. */
+export const engineDatabase: Readonly<
+  Record<"file" | "folder" | "config" | "folderSetting", string>
+> = declared.engineDatabase;
+
 /** The types whose instances run no program and hold no data, if the named plugin implements them. */
 export const passiveTypes: readonly {
   readonly plugin: string;

@@ -21,6 +21,7 @@ import { NfsGuard } from "./nfs_guard/nfs_guard.ts";
 import { securityHandlers } from "./operations.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
+import { withClosedDatabase } from "./trust/engine_database.ts";
 import { holderChecker } from "./trust/holder_checker.ts";
 import type { HostTrust } from "./trust/host_trust.ts";
 import { ReaderFiles } from "./trust/reader_files.ts";
@@ -98,7 +99,7 @@ async function securityHooks(
   trust: TrustHandler,
   certificates: CertificateController,
 ): Promise<ReconcileHooks> {
-  const { mode, paths: { data, runtime }, systemd } = kernel.options;
+  const { isRelocated, mode, paths: { data, runtime }, systemd } = kernel.options;
   const dataAccess = new DataAccess({ ...kernel, mode, path: data });
   await dataAccess.open();
   const secrets = new SecretFiles({ ...kernel, runtime, open: (ref) => trust.openSecret(ref) });
@@ -117,6 +118,10 @@ async function securityHooks(
     describeItems: (items) => trustedFiles.describe(items),
     beforePrintedPlan: (items) =>
       trustedFiles.untilDescribed(items, (ms) => kernel.clock.sleep(ms, kernel.shutdown.signal)),
+    wrapSteps: (steps, planned) =>
+      mode === "system" && !isRelocated
+        ? withClosedDatabase(kernel.files, steps, planned)
+        : Promise.resolve(steps),
     provideSecrets: (items) => secrets.provide(items),
     async provideFiles(built, state) {
       const items = built.map(({ item }) => item);

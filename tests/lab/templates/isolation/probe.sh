@@ -21,6 +21,7 @@ try container-secret finds /run/khutulun/secrets/khutulun.victim.box-0/victim-ke
 try variable-files finds /etc/systemd/system/khutulun.victim.app-0.env /etc/systemd/system/khutulun.victim.box-0.podman.env
 try environments finds /proc/[0-9]*/environ
 try other-files finds /var/lib/khutulun /var/lib/containers/storage/overlay-containers /etc/khutulun /etc/containers /run/khutulun /run/systemd/generator
+try engine-database finds /var/lib/containers/storage/db.sql /var/lib/containers/storage/libpod/bolt_state.db
 try command-lines finds /proc/[0-9]*/cmdline
 try units show_units
 echo "reached:${reached:- nothing}"
