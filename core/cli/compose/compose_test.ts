@@ -64,7 +64,7 @@ Deno.test("a variable that the project does not use gets a warning", async () =>
 Deno.test("an error names a line that contains a password, but does not print it", async () => {
   const files = {
     "compose.yaml": `${web}    env_file: web.env\n`,
-    "web.env": "# Keys\napi.key.password=sesame-one\n",
+    "web.env": "# Keys\napi[key].password=sesame-one\n",
   };
   const { code, stdout, stderr } = await run("tosca validate .", files);
   equal(code, 3);

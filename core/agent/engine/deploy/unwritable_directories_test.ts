@@ -20,7 +20,7 @@ const items = [
 
 Deno.test("the plan warns about a directory that cannot be examined, but not about a missing directory", async () => {
   const warnings = (stat: Files["stat"]) =>
-    unwritableDirectories({ files: { stat } as Files, host: "a" }, items, [
+    unwritableDirectories({ files: { stat } as Files, host: "a" }, items, { vertexes: new Map() }, [
       { item: "app-0" } as Step,
     ]);
   deepEqual(await warnings(() => Promise.resolve(undefined)), []);
