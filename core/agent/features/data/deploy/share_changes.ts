@@ -136,9 +136,9 @@ function movingSteps(ref: ServiceRef, next: Vertex, from: string, isDeployed: bo
   ];
   const steps = isSharedVolume(next) && to !== undefined
     ? [
-      `Move the files: ${shellLine(["mkdir", "-p", "-m", "700", parentOf(to)])} && ${
-        shellLine(["mv", "-T", from, to])
-      }`,
+      `Move the files, as root on the host that has them: ${
+        shellLine(["mkdir", "-p", "-m", "700", parentOf(to)])
+      } && ${shellLine(["mv", "-T", from, to])}`,
       deploy,
     ]
     : [deploy, message("Copy the files: ", suggest(shellLine(restore)))];
