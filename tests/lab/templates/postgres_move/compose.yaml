@@ -20,8 +20,8 @@ services:
     depends_on: { db: { condition: service_healthy } }
     command:
       - >-
-        psql "$$DATABASE_URL" -c "CREATE EXTENSION IF NOT EXISTS citext; CREATE TABLE IF NOT EXISTS rows (id serial PRIMARY KEY);
-        ALTER TABLE rows ADD IF NOT EXISTS name citext"
+          psql "$$DATABASE_URL" -c "CREATE EXTENSION IF NOT EXISTS citext; CREATE TABLE IF NOT EXISTS rows (id serial PRIMARY KEY);
+          ALTER TABLE rows ADD IF NOT EXISTS name citext"
   web: *writer
   worker: *writer
   forgotten: *writer
