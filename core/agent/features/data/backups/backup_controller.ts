@@ -22,6 +22,7 @@ import { takeoverOrder } from "../directories/volume_hosts.ts";
 import { clearCauses } from "./backup_alerts.ts";
 import type { BackupContext } from "./backup_context.ts";
 import { readClaims } from "./backup_queue.ts";
+import { recordEarlierBackups } from "./earlier_backups.ts";
 import { BackupRun } from "./make_backup.ts";
 import { claimOf, isChanging, makeQueuedBackup, makeRequestedBackup } from "./queued_backup.ts";
 import { readBackup } from "./read_backup.ts";
@@ -214,6 +215,7 @@ export class BackupController {
     }
     for (const each of unscheduled.filter((one) => !(keyOf(one) in series))) {
       await clearCauses(this.#context, each);
+      await recordEarlierBackups(this.#context, each);
     }
     const records = group.flatMap((each) => series[keyOf(each)] ?? []);
     const underway = records.find((each) => each.underway)?.underway;
