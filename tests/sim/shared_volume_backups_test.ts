@@ -110,3 +110,23 @@ test("backups and restores that cannot be safe are refused", async (it) => {
   await refuses(await it.write({ keep: 2 }), /AGENT_HOST_OLDER/);
   equal(it.photo(), "new");
 });
+
+test(
+  "a new deploy lists the deleted service's backups, and a lost host has no files",
+  async (it, world) => {
+    await it.deploy();
+    await it.backUp();
+    const [{ kept, last }] = await it.json("data", "backups");
+    await it.run(["service", "delete", "shop", "--volumes"]);
+    await it.deploy();
+    await world.sleep(5_000);
+    const [again] = await it.json("data", "backups");
+    deepEqual([again.kept, again.last], [kept, last]);
+
+    await world.powerOff("h3", "power-cut");
+    await it.until(
+      async () => (await it.json("data", "list")).every(({ host }) => host !== "h3"),
+      2_000,
+    );
+  },
+);

@@ -1,6 +1,7 @@
 import { compareStrings, formatServiceRef } from "../../../../base/mod.ts";
 import type { HeldDirectorySpec } from "../../../../store/mod.ts";
 import type { SetAsideDirectory } from "../../../services/data/set_aside.ts";
+import { isOnShare } from "../directories/volume_hosts.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import {
   isDirectory,
@@ -74,7 +75,8 @@ function directoriesOf(state: ServiceState): DataView[] {
   if (graph === undefined) return [];
   const { clout } = graph.spec;
   const used = instances.flatMap((each): DataView[] => {
-    const isLeft = each.want === "absent" && away.has(each.host) && !isRemoved(state, each);
+    const isLeft = each.want === "absent" && away.has(each.host) && !isRemoved(state, each) &&
+      !isOnShare(state, each);
     if (!isDirectory(state, each) || (each.want === "absent" && !isLeft)) return [];
     const reported = state.observed.get(each.host)?.items.find(({ id }) => id === each.id) ??
       (isLeft ? undefined : observedItem(state, each.id));
