@@ -89,5 +89,5 @@ export function witnessCommand(nodes: Nodes, id: string, refer: References): Jso
 }
 
 export function accountVariableOf(id: string): string {
-  return `URL_${id.toUpperCase()}`;
+  return `${id.toUpperCase()}_URL`;
 }
