@@ -161,23 +161,20 @@ async function runAgent(
   },
   signal: AbortSignal,
 ): Promise<void> {
-  const { bus, peerAddresses, ports, responseCache: recent, shutdown } = kernel;
+  const { bus, peerAddresses, ports, shutdown } = kernel;
   if (signal.aborted) shutdown.abort();
   signal.addEventListener("abort", () => shutdown.abort(), { once: true });
   const subscriptions = features.flatMap((each) => each.subscribe?.() ?? []);
-  const stopWatchingUnits = await ports.unitWatch.watch((unit) => {
-    recent.forget();
-    bus.publish({ kind: "unit", unit });
-  }, (unit) => queue.isWatching(unit));
+  const stopWatchingUnits = await ports.unitWatch.watch(
+    (unit) => bus.publish({ kind: "unit", unit }),
+    (unit) => queue.isWatching(unit),
+  );
   const controllers = [
     heartbeatController(kernel),
     ...membership.controllers(),
     ...queue.controllers(),
     ...kernel.rollouts.controllers(),
-    peerAddresses.controller(() => {
-      recent.forget();
-      bus.requestReconcile("all", "peer-addresses");
-    }),
+    peerAddresses.controller(() => bus.requestReconcile("all", "peer-addresses")),
     kernel.summaries.controller(),
     builtInController(kernel),
     pruneController(kernel),

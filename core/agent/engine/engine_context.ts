@@ -7,7 +7,7 @@ import type { HostFolders } from "./execute/host_folders.ts";
 import type { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import type { HostPlanner } from "./host_plan/host_planner.ts";
-import type { PluginResponseCache } from "./host_plan/response_cache.ts";
+import type { PluginResults } from "./host_plan/plugin_results.ts";
 import type { RolloutSummaries } from "./reconcile/rolling_update/rollout_summaries.ts";
 import type { DeployHooks } from "./deploy_hooks.ts";
 import type { ContainerChecks } from "../services/items/container_checks.ts";
@@ -17,8 +17,7 @@ export interface EngineContext extends ServicesContext {
   readonly planner: HostPlanner;
   /** Plans for an empty host. */
   readonly freshPlanner: HostPlanner;
-  /** The cache of recent plugin responses. */
-  readonly responseCache: PluginResponseCache;
+  readonly pluginResults: PluginResults;
   readonly backgroundCommands: BackgroundCommandTracker;
   readonly scripts: ScriptCommands;
   readonly hostChecks: HostCheckPlugins;

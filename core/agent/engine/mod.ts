@@ -28,7 +28,7 @@ import { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import { HostPlanner } from "./host_plan/host_planner.ts";
 import { lookupService } from "./host_plan/lookup_service.ts";
-import { PluginResponseCache } from "./host_plan/response_cache.ts";
+import { PluginResults } from "./host_plan/plugin_results.ts";
 import { RenderedFiles } from "./host_plan/rendered_files.ts";
 import { RolloutSummaries } from "./reconcile/rolling_update/rollout_summaries.ts";
 import { CheckCleanup } from "../services/items/check_cleanup.ts";
@@ -68,7 +68,7 @@ export function createKernel(
   const invoker = new PluginInvoker((path) => filesAt(path, roots), { run }, ...shared);
   const freshInvoker = new PluginInvoker(emptyFiles, idleProcesses(processes), ...shared);
   const renderedFiles = new RenderedFiles(ports, facts);
-  const responseCache = new PluginResponseCache(clock, ports.unitWatch, catalog);
+  const pluginResults = new PluginResults(clock, ports.unitWatch, catalog);
   const hooks = new HookChain<ReconcileHooks>();
   const folders = new HostFolders(services, options.paths.data, options.boot);
   const scripts = new ScriptCommands(services, (secret) => hooks.first("openSecret", secret)!);
@@ -86,14 +86,13 @@ export function createKernel(
     rollouts: new RolloutSummaries(services),
     hostChecks: new HostCheckPlugins(services, ports.pluginRuntime),
     requirementChecker: new RequirementChecker(services),
-    responseCache,
-    planner: new HostPlanner(invoker, facts, { responseCache, renderedFiles, hooks }),
+    pluginResults,
+    planner: new HostPlanner(invoker, facts, { pluginResults, renderedFiles, hooks }),
     freshPlanner: new HostPlanner(freshInvoker, facts, { renderedFiles }),
     backgroundCommands: new BackgroundCommandTracker({
       ...services,
       background: ports.background,
       folders,
-      responseCache,
       scripts,
     }),
   };

@@ -31,7 +31,7 @@ export async function planLocalHost(
   await planner.hooks.run("beforePrintedPlan", planner.items(predicted));
   const { plan: basePlan, items, answers } = await planner.plan(predicted, undefined, {
     keeps: true,
-    commands: request.isFresh ? undefined : context.responseCache.draftCommands(request.ref),
+    commands: request.isFresh ? undefined : context.pluginResults.draftCommands(request.ref),
   });
   const attributes = [...answers.responses].map(([id, each]) => [id, each.attributes] as const);
   const notices = request.isFresh ? [] : noticeWarnings(attributes, context.options.hostName);

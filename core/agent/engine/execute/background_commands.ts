@@ -20,7 +20,6 @@ import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import type { Bus } from "../../runtime/context/bus.ts";
 import type { Recorder } from "../../runtime/context/recorder.ts";
 import { foldersNamedIn } from "../../services/items/artifact_names.ts";
-import type { PluginResponseCache } from "../host_plan/response_cache.ts";
 import { BuildLog } from "./build_log.ts";
 import {
   type BuildOutputPorts,
@@ -70,7 +69,6 @@ interface Services extends BuildOutputPorts {
   readonly bus: Bus;
   readonly recorder: Pick<Recorder, "record">;
   readonly folders?: Pick<HostFolders, "hold" | "provide" | "prune">;
-  readonly responseCache: Pick<PluginResponseCache, "forget">;
   readonly scripts?: Pick<ScriptCommands, "runOf" | "environmentOf" | "keepOutput">;
 }
 
@@ -308,9 +306,7 @@ export class BackgroundCommandTracker {
         if (run.requesters.size === 0) this.#runs.delete(run);
         over.resolve();
         for (const { isWaiting, ref } of run.requesters.values()) {
-          if (isWaiting) continue;
-          this.#services.responseCache.forget(ref);
-          this.#services.bus.publish({ kind: "ended", ref });
+          if (!isWaiting) this.#services.bus.publish({ kind: "ended", ref });
         }
       });
     return run;

@@ -42,7 +42,6 @@ Deno.test("run() restarts a background command that was being cancelled for anot
         }),
     },
     recorder: { record: () => Promise.resolve() },
-    responseCache: { forget: () => {} },
   });
   const [one, other] = ["one", "other"].map((service) => ({ namespace: "default", service }));
   const run = (ref: typeof one) =>

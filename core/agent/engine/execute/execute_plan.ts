@@ -75,7 +75,7 @@ export async function executePlan(
     );
     for (const step of steps) await hooks.before?.(step);
   };
-  context.responseCache.forget(ref);
+  context.pluginResults.invalidate("plan", ref);
   context.logger.log("info", `Running a plan of ${plan.steps.length} steps`, { ...ref, host });
   const result = await execute(plan, {
     gate: hooks.gate ?? (() => Promise.resolve(undefined)),
@@ -123,9 +123,7 @@ export async function executePlan(
         for (const each of steps) after?.(each);
       },
     },
-  }, signal);
-  // A deploy may have planned while the steps ran.
-  context.responseCache.forget(ref);
+  }, signal).finally(() => context.pluginResults.invalidate("plan", ref));
   if (asides.length > 0) await features.run("afterSetAside");
   for (const { item, aside } of asides) {
     await context.recorder.record({ ref, item, type: "set-aside", data: { path: aside } });

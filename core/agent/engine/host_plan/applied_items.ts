@@ -5,7 +5,7 @@ import type { PlacementsSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { movedAway, waitsOf } from "./host_planner.ts";
-import type { PluginResponses } from "./response_cache.ts";
+import type { PluginResponses } from "./plugin_responses.ts";
 
 /** An item in the last-applied record on the host's local disk. */
 export interface AppliedItem {

@@ -4,7 +4,7 @@ import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { CheckPorts } from "../../services/items/health.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { runAsOf } from "../../services/users/run_as.ts";
-import type { PluginResponses } from "./response_cache.ts";
+import type { PluginResponses } from "./plugin_responses.ts";
 
 interface Planner {
   ask(

@@ -1,6 +1,6 @@
 /**
  * Host planning. `HostPlanner` renders a service's files, asks plugins for each item's steps, and orders the steps
- * into a `HostPlan`. `PluginResponseCache` avoids repeated plugin calls.
+ * into a `HostPlan`. `PluginResults` avoids repeated plugin calls.
  */
 
 import {
@@ -11,6 +11,7 @@ import {
   problem,
   ProblemError,
   sameJson,
+  type ServiceRef,
   theTemplate,
   toProblem,
   type WaitReason,
@@ -32,7 +33,8 @@ import { HookChain } from "../hook_chain.ts";
 import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
 import { enterInstances } from "./enter_instances.ts";
 import { handoversOn, withoutHeld } from "./handover_items.ts";
-import type { PluginResponseCache, PluginResponses } from "./response_cache.ts";
+import type { PluginResponses } from "./plugin_responses.ts";
+import type { PluginResults } from "./plugin_results.ts";
 import {
   hasUnknownUsers,
   inUse,
@@ -44,7 +46,6 @@ import {
 } from "./released.ts";
 import { type RenderedFiles, withTexts } from "./rendered_files.ts";
 import { describeDrainWaits } from "./drain_descriptions.ts";
-import type { SettledResponses } from "./settled_responses.ts";
 
 /** Limits the rounds of attribute propagation, in case the items form a cycle. */
 const predictionRoundsMax = 16;
@@ -66,7 +67,7 @@ const cached = { keeps: true, takes: true };
  */
 export class HostPlanner {
   readonly #invoker: Pick<PluginInvoker, "call">;
-  readonly #responseCache: PluginResponseCache | undefined;
+  readonly #pluginResults: PluginResults | undefined;
   readonly hooks: HookChain<PlanHooks>;
   readonly #renderedFiles: RenderedFiles | undefined;
   /** Caches the items of each snapshot, because a reconcile pass requests them repeatedly. */
@@ -75,14 +76,14 @@ export class HostPlanner {
   constructor(
     invoker: Pick<PluginInvoker, "call">,
     readonly host: HostFacts,
-    { responseCache, renderedFiles, hooks = new HookChain() }: {
-      readonly responseCache?: PluginResponseCache;
+    { pluginResults, renderedFiles, hooks = new HookChain() }: {
+      readonly pluginResults?: PluginResults;
       readonly renderedFiles?: RenderedFiles;
       readonly hooks?: HookChain<PlanHooks>;
     } = {},
   ) {
     this.#invoker = invoker;
-    this.#responseCache = responseCache;
+    this.#pluginResults = pluginResults;
     this.#renderedFiles = renderedFiles;
     this.hooks = hooks;
   }
@@ -102,7 +103,7 @@ export class HostPlanner {
    */
   async predictAttributes(
     before: ServiceSnapshot,
-    settled?: SettledResponses,
+    { settledOf }: Pick<CacheUse, "settledOf"> = {},
   ): Promise<{ snapshot: ServiceSnapshot; answers: PluginResponses }> {
     let snapshot = await this.#predictRemoteAttributes(before);
     const asked = new Map<string, Item>();
@@ -116,7 +117,7 @@ export class HostPlanner {
         return hasChanged;
       });
       if (changed.length === 0) break;
-      const answers = await this.#askCached("place", snapshot, changed, { ...cached, settled });
+      const answers = await this.#askCached("place", snapshot, changed, { ...cached, settledOf });
       for (const [id, response] of answers.responses) responses.set(id, response);
       for (const [id, each] of answers.problems) problems.set(id, each);
       const attributes = mergeAttributes(snapshot.attributes, answers.responses);
@@ -259,18 +260,20 @@ export class HostPlanner {
     verb: Verb,
     { ref, resolver: { pins } }: Pick<ServiceSnapshot, "ref" | "resolver">,
     items: readonly BuiltItem[],
-    { keeps, takes, commands, settled, host = this.host }: CacheUse & { readonly host?: HostFacts },
+    { keeps, takes, commands, settledOf, host = this.host }: CacheUse & {
+      readonly host?: HostFacts;
+    },
   ): Promise<PluginResponses> {
-    const responseCache = this.#responseCache;
-    const ask = () => this.#askAll({ verb, pins, host, commands, settled }, items);
-    if (responseCache === undefined || items.length === 0) return await ask();
+    const pluginResults = this.#pluginResults;
+    const ask = () => this.#askAll({ verb, pins, host, commands, settledOf }, items);
+    if (pluginResults === undefined || items.length === 0) return await ask();
     const asked = items.map(({ item, plugin }) => [plugin.manifest.name, plugin.digest, item]);
-    const query = [verb, pins, responseCache.plugins.upgradeCount, host.id, asked];
-    const known = takes ? responseCache.find(ref, query) : undefined;
+    const query = [verb, pins, pluginResults.plugins.upgradeCount, host.id, asked];
+    const known = takes ? pluginResults.find(ref, query) : undefined;
     if (known) return known;
     const answers = await ask();
     const isComplete = answers.problems.size === 0;
-    if (keeps && isComplete) responseCache.store(ref, query, answers, { isOnce: verb !== "place" });
+    if (keeps && isComplete) pluginResults.store(ref, query, answers, { isOnce: verb !== "place" });
     return answers;
   }
 
@@ -280,15 +283,16 @@ export class HostPlanner {
     { pins }: Pick<PluginResolver, "pins">,
     items: readonly BuiltItem[],
     options?: JsonObject,
-    caches: Pick<CacheUse, "commands" | "settled"> = {},
+    caches: Pick<CacheUse, "commands" | "settledOf"> = {},
   ): Promise<PluginResponses> {
     return this.#askAll({ verb, pins, options, ...caches, host: this.host }, items);
   }
 
   async #askAll(
-    { settled, ...query }: PluginQuery,
+    { settledOf, ...query }: PluginQuery,
     items: readonly BuiltItem[],
   ): Promise<PluginResponses> {
+    const settled = settledOf && this.#pluginResults?.settled(settledOf);
     if (settled) {
       return await settled.answer(query.verb, items, (rest) => this.#askAll(query, rest));
     }
@@ -373,10 +377,11 @@ interface CacheUse {
   readonly keeps?: boolean;
   readonly takes?: boolean;
   readonly commands?: CommandCache;
-  readonly settled?: SettledResponses;
+  /** The service whose settled responses are reused. */
+  readonly settledOf?: ServiceRef;
 }
 
-interface PluginQuery extends Pick<CacheUse, "commands" | "settled"> {
+interface PluginQuery extends Pick<CacheUse, "commands" | "settledOf"> {
   readonly verb: Verb;
   readonly pins: Readonly<Record<string, string>>;
   readonly host: HostFacts;

@@ -7,7 +7,7 @@
 import { stableJson } from "../../../base/mod.ts";
 import { type ItemResponse, passiveTypes, type Verb } from "../../../plugin/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import type { PluginResponses } from "./response_cache.ts";
+import type { PluginResponses } from "./plugin_responses.ts";
 import { sha256 } from "../../../store/mod.ts";
 
 interface Entry {
@@ -57,10 +57,6 @@ export class SettledResponses {
     for (const [key, { isNetwork }] of this.#entries) {
       if (isNetwork || key === name) this.#entries.delete(key);
     }
-  }
-
-  clear(): void {
-    this.#entries.clear();
   }
 }
 

@@ -58,7 +58,6 @@ Deno.test("a response is not reused if it needs work, or if the host has changed
     { response: { phase: "ready", again: true } },
     { steps: [{ item: "port" }] },
     { meanwhile: () => settled.forget("port") },
-    { meanwhile: () => settled.clear() },
     {},
   ];
   for (const each of cases) equal(await asked(settled, [port], each), "port");

@@ -1,12 +1,12 @@
 import { equal } from "node:assert/strict";
-import { PluginResponseCache } from "./response_cache.ts";
+import { PluginResults } from "./plugin_results.ts";
 
 const ref = { namespace: "default", service: "shop" };
 
 async function queriesAgain(unitCount, meanwhile) {
   let nowMs = 0, queries = 0;
   const watch = { isSubscribed: true };
-  const cache = new PluginResponseCache({ monotonicMs: () => nowMs }, watch);
+  const cache = new PluginResults({ monotonicMs: () => nowMs }, watch);
   const argv = ["systemctl", "show", "--", ...Array(unitCount).fill("unit")];
   const query = (commands) =>
     commands.resultOf({ argv }, {}, () => ({ exit: 0, stdout: `${++queries}` }));
@@ -20,7 +20,6 @@ async function queriesAgain(unitCount, meanwhile) {
 Deno.test("a deploy trusts the states of many units only while the subscription is unbroken and silent", async () => {
   equal(await queriesAgain(100), false);
   equal(await queriesAgain(3), true);
-  equal(await queriesAgain(100, (cache) => cache.forget()), true);
-  equal(await queriesAgain(100, (cache) => cache.forget(ref)), true);
+  equal(await queriesAgain(100, (cache) => cache.invalidate("unit", "all")), true);
   equal(await queriesAgain(100, (_, watch) => watch.isSubscribed = false), true);
 });

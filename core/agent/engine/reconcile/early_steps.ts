@@ -8,7 +8,7 @@ import { downloadSteps } from "../host_plan/replacing_steps.ts";
  * other hosts wait. Features name these steps. An item that waits for a dependency gets its downloads.
  */
 export async function withEarlySteps(
-  { context: { hooks, planner }, records, subject, watch }: PassState,
+  { context: { hooks, planner, pluginResults }, records, subject, watch }: PassState,
   snapshot: ServiceSnapshot,
   plan: HostPlan,
 ): Promise<HostPlan> {
@@ -24,7 +24,8 @@ export async function withEarlySteps(
     planned,
   );
   if (keys.size === 0 && awaiting.length === 0) return plan;
-  const { steps } = (await planner.plan(snapshot, undefined, { commands: watch.commands })).plan;
+  const commands = pluginResults.passCommands(snapshot.ref);
+  const { steps } = (await planner.plan(snapshot, undefined, { commands })).plan;
   for (const { key } of downloadSteps(steps, awaiting)) keys.add(key);
   // The steps are in execution order, so a backward scan finds their transitive dependencies.
   for (const { key, needs } of steps.toReversed()) {

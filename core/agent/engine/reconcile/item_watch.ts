@@ -1,7 +1,6 @@
 import { type JsonObject, Mutex, type Problem, sameJson, withParts } from "../../../base/mod.ts";
 import type { ResourceId } from "../../../plan/mod.ts";
 import type { Item, ItemResponse } from "../../../plugin/mod.ts";
-import { CommandCache } from "../../../plugin_host/mod.ts";
 import type { EndSpec, ObservedItem } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import {
@@ -62,9 +61,6 @@ export class ItemWatch {
   readonly #generation: number;
   #stateReadMs: number;
   #steps = 0;
-  readonly #changesAtStart: number;
-  #commands: CommandCache;
-  readonly #draftCommands: CommandCache | undefined;
   /** Called while a wait for an item lasts longer than a second. */
   onWaiting: ReadinessOptions["waiting"];
   #next?: { readonly ids: Set<string>; readonly result: Promise<Map<string, Observation>> };
@@ -79,23 +75,11 @@ export class ItemWatch {
     const { state, snapshot } = subject;
     this.#context = context;
     this.#memory = memory;
-    this.#changesAtStart = memory.unitChangeCount;
     this.#resolver = snapshot.resolver;
     this.#state = state;
     this.#generation = state.graph!.generation;
     this.#stateReadMs = context.clock.monotonicMs();
-    this.#draftCommands = context.responseCache.takeCommands(state.ref);
-    this.#commands = this.#draftCommands ?? new CommandCache(context.clock);
     this.health = new ItemHealth(context, subject, memory, records, (id) => this.#items.get(id));
-  }
-
-  /** The results of the plugins' commands since the latest observation or plan run. Planning reuses these results. */
-  get commands(): CommandCache {
-    return this.#commands;
-  }
-
-  forgetCommands(): void {
-    this.#commands = new CommandCache(this.#context.clock);
   }
 
   update(items: readonly BuiltItem[]): void {
@@ -257,17 +241,15 @@ export class ItemWatch {
     const changes = this.#changeCount;
     const here = await this.#withOwned(ids.flatMap((id) => this.#items.get(id) ?? []));
     const observations = new Map<string, Observation>();
-    const { clock, planner, responseCache } = this.#context;
-    const isFirst = this.#latest.size === 0 && this.#changeCount === this.#changesAtStart;
-    if (!isFirst || this.#commands !== this.#draftCommands) {
-      this.#commands = responseCache.observationCommands(this.#state.ref, here.length);
-    }
+    const { clock, planner, pluginResults } = this.#context;
+    const { ref } = this.#state;
+    const commands = pluginResults.observationCommands(ref, here.length, this.#latest.size === 0);
     const { responses, problems } = await planner.ask(
       "observe",
       this.#resolver,
       here,
       undefined,
-      { commands: this.#commands, settled: this.#memory.settled },
+      { commands, settledOf: ref },
     );
     const runState = await readRunState(this.#context.store, this.#state, [this.#context.host]);
     for (const { item } of here) {

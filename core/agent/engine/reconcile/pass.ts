@@ -3,7 +3,7 @@ import type { HostPlan, Instance, Step } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
 import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
-import type { PluginResponses } from "../host_plan/response_cache.ts";
+import type { PluginResponses } from "../host_plan/plugin_responses.ts";
 import { updateLeavingClients } from "./draining/leaving_clients.ts";
 import { withEarlySteps } from "./early_steps.ts";
 import { isPartOf, isUnknown, type ItemRecord, reasonOf } from "./item_records.ts";

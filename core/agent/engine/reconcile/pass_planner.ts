@@ -191,8 +191,8 @@ function planUnheld(
 ): Promise<Planned> {
   return pass.context.planner.plan(snapshot, new Map([...postponed, ...pass.records.all("held")]), {
     takes: true,
-    commands: pass.watch.commands,
-    settled: pass.memory.settled,
+    commands: pass.context.pluginResults.passCommands(snapshot.ref),
+    settledOf: snapshot.ref,
     isDown: (id) => pass.isDown(id),
     isUnstarted: (id) => pass.records.of(id).observation?.phase === "pending",
   });

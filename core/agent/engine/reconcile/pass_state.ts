@@ -72,7 +72,7 @@ export class PassState {
     this.generation = graph.generation;
     this.boot = shortBootId(context.options.boot);
     this.slots = slotsOn(subject.state.instances, context.host);
-    this.predicted = new PredictedAttributes(context.planner, memory.settled);
+    this.predicted = new PredictedAttributes(context.planner);
     this.attributes = new Map(subject.snapshot.attributes);
 
     this.fenced = new FencedInstances(context, subject.state);

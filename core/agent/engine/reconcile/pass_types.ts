@@ -15,7 +15,6 @@ import type { RestartBackoff } from "./restarts/restart_backoff.ts";
 import type { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import type { RollingUpdateMemory } from "./rolling_update/rolling_update.ts";
 import type { AppliedItem } from "../host_plan/applied_items.ts";
-import type { SettledResponses } from "../host_plan/settled_responses.ts";
 
 export interface PassResult {
   /** The generation that was reconciled, or 0 if the service has no graph. */
@@ -57,7 +56,6 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   /** Flap damping for the replicas that rendered files list, by the name of their service. */
   readonly flapDampers: Map<string, FlapDamper>;
   readonly logs: ItemLogs;
-  readonly settled: SettledResponses;
   /** When an instance first had to wait for the fence or for its exclusive predecessor, on the monotonic clock. */
   fencedSinceMs?: number;
   /** When this host first waited for the other hosts to complete a deletion, on the monotonic clock. */

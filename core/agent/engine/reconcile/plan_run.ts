@@ -8,6 +8,7 @@ import {
   type Step,
   stepText,
 } from "../../../plan/mod.ts";
+import type { Item } from "../../../plugin/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
@@ -15,6 +16,7 @@ import { replicaIdOf } from "../../services/state/rolled_back.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type ExecutionResult, isStillRunning } from "../execute/execute.ts";
+import type { InvalidationCause } from "../host_plan/plugin_results.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
 import { isDeferred } from "./blocked_starts.ts";
 import { whyGateStaysClosed } from "./closed_gates.ts";
@@ -99,7 +101,7 @@ export function runPlan(
         await watch.wait(gate, items, signal, pass.item(item)?.pod?.id),
     report: (step, outcome) => {
       const { item, key } = step;
-      forgetSettled(pass, item);
+      context.pluginResults.invalidate(causeOfStep(pass.item(item)?.item), state.ref);
       if (outcome.kind === "done") {
         done++;
         stepsLeft.set(item, stepsLeft.get(item)! - 1);
@@ -118,7 +120,6 @@ export function runPlan(
       pass.publishProgress({ at, kind: "step", item, step: key, ...details, done, total });
     },
   }, signal).finally(() => {
-    watch.forgetCommands();
     memory.lastPlanAtMs = context.clock.nowMs();
   });
 }
@@ -131,11 +132,8 @@ function namingReplica({ subject }: PassState, step: Step): Step {
     : { ...step, why: `${step.why} for the update of ${replica}` };
 }
 
-/** A step of a package or a script can change anything on the host. */
-function forgetSettled(pass: PassState, id: string): void {
-  const item = pass.item(id)?.item;
-  if (item && isWorkload(item) && !item.operations) pass.memory.settled.forget(item.name);
-  else pass.memory.settled.clear();
+function causeOfStep(item: Item | undefined): InvalidationCause {
+  return item && isWorkload(item) && !item.operations ? { workload: item.name } : "step";
 }
 
 /** Starts the drain of a replica that a step would stop, and throws so that a later pass runs the step. */

@@ -1,7 +1,6 @@
 import { type JsonObject, sameJson } from "../../../base/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import type { HostPlanner } from "../host_plan/host_planner.ts";
-import type { SettledResponses } from "../host_plan/settled_responses.ts";
 
 /**
  * Caches the attributes that plugins predict from a service's placements. A pass requests them many times, usually with
@@ -11,10 +10,7 @@ export class PredictedAttributes {
   readonly #planner: Pick<HostPlanner, "predictAttributes">;
   #last: { readonly from: ServiceSnapshot; readonly found: ServiceSnapshot } | undefined;
 
-  constructor(
-    planner: Pick<HostPlanner, "predictAttributes">,
-    private readonly settled?: SettledResponses,
-  ) {
+  constructor(planner: Pick<HostPlanner, "predictAttributes">) {
     this.#planner = planner;
   }
 
@@ -23,7 +19,9 @@ export class PredictedAttributes {
     if (this.#last && isKnown(snapshot, this.#last)) return this.#last.found;
     // Copy the map, because the caller may modify it.
     const from = { ...snapshot, jobs: snapshot.jobs && new Map(snapshot.jobs) };
-    const { snapshot: found } = await this.#planner.predictAttributes(from, this.settled);
+    const { snapshot: found } = await this.#planner.predictAttributes(from, {
+      settledOf: from.ref,
+    });
     this.#last = { from, found };
     return found;
   }

@@ -23,6 +23,7 @@ import { type Delay, WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { runOfHint } from "../../runtime/members/hint_text.ts";
 import type { Hint } from "../../runtime/members/membership.ts";
 import type { EngineContext } from "../engine_context.ts";
+import type { InvalidationCause } from "../host_plan/plugin_results.ts";
 import { isBootGateOpen, openBootGate } from "./boot_gate.ts";
 import { isUnknown } from "./item_records.ts";
 import { type ReconcilerDeployer, ServiceReconciler } from "./service_reconciler.ts";
@@ -150,13 +151,11 @@ export class ReconcileQueue {
       case "graph":
         return this.#onNewGeneration(signal.ref);
       case "ended":
-        return this.#enqueue(signal.ref);
+        return this.#enqueue(signal.ref, "command-ended");
       case "reconcile":
-        return signal.reason === "sites" || signal.reason === "rolling-update"
-          ? this.#resume(this.#entry(signal.ref))
-          : this.#enqueue(signal.ref, signal.reason === "move");
+        return this.#enqueue(signal.ref, signal.reason, signal.reason === "move");
       case "reconcile-all":
-        return this.#unitChanged(undefined);
+        return this.#enqueueAll(signal.reason);
       case "reported":
         this.#resumeDrains(signal.ref, this.#context.host);
         return this.#enqueueConsumersOf(signal.ref);
@@ -206,7 +205,7 @@ export class ReconcileQueue {
     }
     for (const [key, entry] of this.#entries) {
       const generation = remote.get(key);
-      if (generation === undefined) this.#enqueue(entry.ref);
+      if (generation === undefined) this.#enqueue(entry.ref, "resync");
       else if (!this.#passes.isActive(entry.ref)) {
         entry.isRemote = true;
         entry.generation = generation;
@@ -217,13 +216,13 @@ export class ReconcileQueue {
   }
 
   /** Queues a service. With `isNewer`, also aborts the running pass and resets the backoff. */
-  #enqueue(ref: ServiceRef, isNewer = false): void {
+  #enqueue(ref: ServiceRef, cause: InvalidationCause, isNewer = false): void {
     const entry = this.#entry(ref);
     if (isNewer) {
       entry.failures = entry.unreadyPasses = 0;
       this.#passes.resetBackoff(ref);
     }
-    entry.reconciler.forgetSettled();
+    this.#context.pluginResults.invalidate(cause, ref);
     this.#resume(entry);
     if (isNewer) entry.running?.abort();
   }
@@ -237,10 +236,10 @@ export class ReconcileQueue {
 
   /** Queues a service that has a new graph, its child services, and the services that are or may be connected to it. */
   #onNewGeneration(ref: ServiceRef): void {
-    this.#enqueue(ref, true);
+    this.#enqueue(ref, "generation", true);
     for (const { ref: user, reconciler } of this.#entries.values()) {
       if (reconciler.uses(ref) || reconciler.isOpenTo(ref) || reconciler.isChildOf(ref)) {
-        this.#enqueue(user);
+        this.#enqueue(user, "generation");
       }
     }
   }
@@ -278,10 +277,8 @@ export class ReconcileQueue {
 
   /** Queues the services that involve a host whose address has changed. */
   #enqueueUsersOf(host: string): void {
-    for (const entry of this.#entries.values()) {
-      entry.reconciler.forgetSettled();
-      this.#onHostChanged(entry, host);
-    }
+    this.#context.pluginResults.invalidate("host-address", "all");
+    for (const entry of this.#entries.values()) this.#onHostChanged(entry, host);
   }
 
   /** Queues a service if the status of `host` affects it. */
@@ -317,7 +314,7 @@ export class ReconcileQueue {
     // Read the generation by name, because NFS listings can be stale. If the read fails, the pass reports the error.
     if (isNewer) await this.#context.store.graph(ref).at(generation).catch(() => {});
     if (isNewer) this.#onNewGeneration(ref);
-    else this.#enqueue(ref);
+    else this.#enqueue(ref, "generation");
     bus.publish({ kind: "observed", ref, host: "" });
   }
 
@@ -343,10 +340,16 @@ export class ReconcileQueue {
     return this.#local.values().some(({ reconciler }) => reconciler.isWatching(unit));
   }
 
+  #enqueueAll(cause: InvalidationCause): void {
+    this.#context.pluginResults.invalidate(cause, "all");
+    for (const entry of this.#entries.values()) if (!entry.isRemote) this.#resume(entry);
+  }
+
   #unitChanged(unit: string | undefined): void {
-    for (const entry of unit === undefined ? this.#entries.values() : this.#local) {
-      if (unit === undefined) !entry.isRemote && this.#enqueue(entry.ref);
-      else if (entry.reconciler.recordUnitChange(unit) && !entry.running) this.#enqueue(entry.ref);
+    this.#context.pluginResults.invalidate("unit", "all");
+    if (unit === undefined) return this.#enqueueAll("service-unit");
+    for (const { reconciler, ref, running } of this.#local) {
+      if (reconciler.recordUnitChange(unit) && !running) this.#enqueue(ref, "service-unit");
     }
   }
 
@@ -382,6 +385,7 @@ export class ReconcileQueue {
       shutdown.removeEventListener("abort", abort);
       entry.running = undefined;
       const isGone = this.#entries.get(formatServiceRef(ref)) !== entry;
+      this.#context.pluginResults.invalidate(isGone ? "service-removed" : "pass-ended", ref);
       if (isGone || !reconciler.hasLocalWork) this.#local.delete(entry);
       const hasMissedStatus = entry.changedHosts.values().some((host) => reconciler.concerns(host));
       entry.changedHosts.clear();
@@ -394,7 +398,7 @@ export class ReconcileQueue {
     const { logger, random } = this.#context;
     const attempts = problems.length > 0 ? entry.failures : entry.unreadyPasses;
     if (attempts === 0) return afterMs(requeueAfterMs);
-    entry.reconciler.forgetSettled();
+    this.#context.pluginResults.invalidate("failure", entry.ref);
     // A requested delay may be long and have another purpose, so it must not postpone the retry beyond the longest backoff.
     const ms = requeueAfterMs === undefined
       ? backoff.jitteredMs(attempts, random)
@@ -410,7 +414,7 @@ export class ReconcileQueue {
     if (entry === undefined || checks === undefined) return;
     const hasChanged = await entry.reconciler.checkHealth(signal).catch(() => true);
     // A concurrent pass may have reused the previous result, so a changed result always needs another pass.
-    if (hasChanged) return void this.#enqueue(ref);
+    if (hasChanged) return void this.#enqueue(ref, "health");
     // If a pass has started in the meantime, that pass schedules the checks.
     if (entry.checks === checks) return afterMs(entry.reconciler.checkDueInMs);
   }
@@ -444,7 +448,7 @@ export class ReconcileQueue {
     if (isNewer) this.#context.bus.publish({ kind: "observed", ref: entry.ref, host: "" });
     const { listedHostCount } = entry.reconciler;
     if (isNewer) this.#onNewGeneration(entry.ref);
-    else if (entry.resyncs % resyncsPerPass === 0) this.#enqueue(entry.ref);
+    else if (entry.resyncs % resyncsPerPass === 0) this.#enqueue(entry.ref, "resync");
     else if (listedHostCount > 0 && listedHostCount <= resyncedHostsMax) this.#resume(entry);
   }
 

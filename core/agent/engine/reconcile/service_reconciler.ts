@@ -46,7 +46,6 @@ import { ProvenChecks } from "./proven_checks.ts";
 import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
 import { finishUpdate } from "./rolling_update/surge.ts";
 import { isWantedOn } from "./tombstones.ts";
-import { SettledResponses } from "../host_plan/settled_responses.ts";
 import { statusKey } from "./draining/connection_draining.ts";
 
 /** Limits the passes for a failing health check whose output differs each time. */
@@ -98,7 +97,6 @@ export class ServiceReconciler {
       hooks: new HookChain(context.hooks.call("forService", ref)),
       flapDampers: new Map(),
       logs: new ItemLogs(context),
-      settled: new SettledResponses(),
       awaitedStatuses: new Set(),
       uptimeChecks: new MinUptimeChecks(crashLoops),
       doneSince: new Map(),
@@ -135,18 +133,13 @@ export class ServiceReconciler {
     this.#memory.hooks.call("onUnitChanged", unit);
     this.#memory.changedUnits.add(unit);
     this.#memory.unitChangeCount++;
-    this.#memory.settled.forget(unit);
+    this.#context.pluginResults.invalidate({ workload: unit }, this.#ref);
     return true;
   }
 
   /** Whether a unit has changed since the last pass observed it. Starts by the pass itself do not count. */
   get hasMissedChange(): boolean {
     return this.#memory.changedUnits.size > 0;
-  }
-
-  /** Makes the next pass probe all resources. */
-  forgetSettled(): void {
-    this.#memory.settled.clear();
   }
 
   /** Records a new status of another service. Returns true if it is the last status that a draining replica waits for. */

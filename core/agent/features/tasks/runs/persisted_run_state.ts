@@ -12,11 +12,11 @@ import { instancesOf } from "../../../services/state/service_state.ts";
  * Persists the state that outlives runs on this host: script outputs, node states, and the last event of each trigger.
  */
 export class PersistedRunState {
-  readonly #context: Pick<EngineContext, "bus" | "host" | "responseCache" | "store">;
+  readonly #context: Pick<EngineContext, "bus" | "host" | "store">;
   /** Serializes the changes of each service. */
   readonly #mutex = new Mutex();
 
-  constructor(context: Pick<EngineContext, "bus" | "host" | "responseCache" | "store">) {
+  constructor(context: Pick<EngineContext, "bus" | "host" | "store">) {
     this.#context = context;
   }
 
@@ -31,7 +31,6 @@ export class PersistedRunState {
       const before = known?.epoch === epoch ? known : undefined;
       return { ...spec, instances: { ...spec.instances, [id]: { ...decide(before), epoch } } };
     });
-    this.#context.responseCache.forget(ref);
     this.#context.bus.requestReconcile(ref, "run-output");
   }
 
