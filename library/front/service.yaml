@@ -125,7 +125,7 @@ service_template:
       properties:
         command: [bash, { $get_artifact: [SELF, prepare] }, haproxy, -W, -f, /run/khutulun-front/haproxy.cfg, -p, /run/khutulun-front/pid]
         serves_sites: true
-        site_features: [access_log, allow, certificate, compress, hsts_seconds, http2, login, redirect, strip_prefix, wildcard]
+        site_features: [access_log, allow, atomic_reload, certificate, compress, hsts_seconds, http2, login, redirect, strip_prefix, wildcard]
         reload_signal: USR2
         restart: always
         stop_timeout: 60 s

@@ -100,8 +100,8 @@ node_types:
         required: false
       site_features:
         description: >-
-          What the front implements: properties of SiteSettings, `wildcard` and `access_log`. The front gets no replicas
-          for a site that depends on anything else.
+          What the front implements: properties of SiteSettings, `wildcard`, `access_log` and `atomic_reload`. The front
+          gets no replicas for a site that depends on anything else.
         type: list
         entry_schema: string
         required: false
@@ -135,8 +135,8 @@ node_types:
         required: false
       site_features:
         description: >-
-          What the front implements: properties of SiteSettings, `wildcard` and `access_log`. The front gets no replicas
-          for a site that depends on anything else.
+          What the front implements: properties of SiteSettings, `wildcard`, `access_log` and `atomic_reload`. The front
+          gets no replicas for a site that depends on anything else.
         type: list
         entry_schema: string
         required: false

@@ -20,9 +20,7 @@ import {
   type WaitReason,
 } from "../../../../base/mod.ts";
 import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
-import type { Clock, Files } from "../../../../ports/mod.ts";
 import type { ObservedSpec } from "../../../../store/mod.ts";
-import { connectionsTo, type ReplicaPorts } from "../../../services/claims/connections.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { networksListing, resolvesNames } from "../../../services/items/network_members.ts";
 import {
@@ -49,6 +47,7 @@ import {
   frontAcknowledgements,
   type LocalClients,
 } from "./drain_acknowledgements.ts";
+import { type Client, quietPeriodMs, waitForConnectionsToClose } from "./idle_ports.ts";
 import { replicaPorts } from "./replica_ports.ts";
 
 const defaultDrainTimeoutMs = 10_000;
@@ -59,10 +58,6 @@ const ackPollIntervalMs = 1_000;
 /** Limits how long a pass waits for connections to close, because the pass blocks all other work on the service. */
 const connectionWaitMaxMs = 10_000;
 const connectionRetryMs = 5_000;
-/** A port is idle after this long without a new connection. Load balancers probe their backends once a second. */
-const idleAfterMs = 1_200;
-
-const connectionPollMs = 100;
 
 /** The connection draining state that lasts from one pass to the next. */
 export interface DrainMemory {
@@ -74,16 +69,6 @@ export interface DrainMemory {
   readonly awaitedStatuses: Set<string>;
   /** Items whose programs have not yet loaded their latest rendered files. */
   readonly pendingReload: Set<string>;
-}
-
-/** An instance that sends work to a replica, and the service to which the instance belongs. */
-interface Client {
-  readonly instance: Instance;
-  readonly service: ServiceState;
-  /** The client is a front, and knows the replica from a site. */
-  readonly isFront?: boolean;
-  /** The client is a container network, on which a DNS name leads to the replica. */
-  readonly isNetwork?: boolean;
 }
 
 type Related = Pick<ServiceSnapshot, "consumers" | "remote" | "drainingFronts" | "front">;
@@ -182,6 +167,7 @@ export class ConnectionDrainer {
         this.#context,
         withinMs,
         signal,
+        quietPeriodMs(replica, this.#clientsOf(replica)),
       );
     this.#idleWaits.set(replica.id, idle);
     try {
@@ -359,27 +345,4 @@ export class ConnectionDrainer {
 
 export function statusKey(ref: ServiceRef, host: string): string {
   return `${formatServiceRef(ref)} ${host}`;
-}
-
-/**
- * Waits until the ports have no open or new connections. Clients may keep connecting briefly after they were signalled
- * to reload. Returns false on timeout.
- */
-export async function waitForConnectionsToClose(
-  ports: ReplicaPorts,
-  { clock, files }: { readonly clock: Clock; readonly files: Pick<Files, "readText"> },
-  withinMs: number,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const endMs = clock.monotonicMs() + withinMs;
-  let known = await connectionsTo(ports, files);
-  let newestMs = clock.monotonicMs();
-  for (let nowMs = newestMs; nowMs < endMs; nowMs = clock.monotonicMs()) {
-    if (!known.isAnyOpen && nowMs - newestMs >= idleAfterMs) return true;
-    await clock.sleep(connectionPollMs, signal);
-    const found = await connectionsTo(ports, files);
-    if (!found.all.isSubsetOf(known.all)) newestMs = clock.monotonicMs();
-    known = found;
-  }
-  return false;
 }

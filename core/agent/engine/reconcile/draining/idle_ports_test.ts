@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { VirtualClock } from "../../../../sim/mod.ts";
-import { waitForConnectionsToClose } from "./connection_draining.ts";
+import { waitForConnectionsToClose } from "./idle_ports.ts";
 
 const idleAfterMs = 1_200;
 const never = new AbortController().signal;
