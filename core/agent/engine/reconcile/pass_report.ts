@@ -7,7 +7,7 @@ import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import { describeHold } from "../../services/state/held_update.ts";
 import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
-import { completeUpdates } from "../../services/state/surge_progress.ts";
+import { completeUpdates, programsOf } from "../../services/state/surge_progress.ts";
 import { collectFindings, exitOf } from "./findings.ts";
 import { buildStatus, type Findings, type PhaseChange } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
@@ -75,8 +75,9 @@ export async function reportPass(
   const after = { ...state, observed: new Map([...state.observed, [host, status.spec]]) };
   const endsUpdate = isUpdateComplete(pass, after);
   const isNews = (status.isNews || hasInterimStatus) && involvesHost;
-  if ((status.changed || hasInterimStatus) && involvesHost) {
-    await store.observed(state.ref, host).write(status.spec);
+  const ending = endsUpdate ? drainReplaced(pass, after) : undefined;
+  if ((status.changed || hasInterimStatus || ending) && involvesHost) {
+    await store.observed(state.ref, host).write({ ...status.spec, ...ending });
   }
   if (isNews && !endsUpdate) pass.notifyStatus();
   else if (status.hasAcknowledged) {
@@ -128,6 +129,22 @@ function isUpdateComplete(pass: PassState, state: ServiceState): boolean {
   pass.isWaitingForTurn = true;
   const { obsolete, promoted } = completeUpdates(state);
   return obsolete.size + promoted.size > 0;
+}
+
+/**
+ * Starts the drain of the local replicas that the next generation removes. Their clients can then load that generation and acknowledge
+ * the drain in one pass. Returns the status field, or `undefined` if no replica drains.
+ */
+function drainReplaced(
+  { context: { host }, drainer }: PassState,
+  state: ServiceState,
+): Pick<ObservedSpec, "ending"> | undefined {
+  const programs = [...completeUpdates(state).promoted].flatMap((node) => programsOf(state, node));
+  const replaced = programs.filter((old) =>
+    old.host === host && programs.some(({ replaces }) => replaces === old.id)
+  );
+  for (const { id } of replaced) drainer.begin(id);
+  return replaced.length > 0 ? { ending: drainer.entries } : undefined;
 }
 
 function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {

@@ -46,7 +46,7 @@ import { ProvenChecks } from "./proven_checks.ts";
 import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
 import { finishUpdate } from "./rolling_update/surge.ts";
 import { isWantedOn } from "./tombstones.ts";
-import { statusKey } from "./draining/connection_draining.ts";
+import { renameDrains, statusKey } from "./draining/connection_draining.ts";
 
 /** Limits the passes for a failing health check whose output differs each time. */
 const reasonRefreshMs = 30_000;
@@ -327,6 +327,7 @@ export class ServiceReconciler {
     if (rename === undefined) return;
     this.#slots = slots;
     this.#lastApplied.useSlots(slots);
+    renameDrains(this.#memory, rename);
     const unchanged = new Set(instances.map(({ id }) => id).filter((id) => rename(id) === id));
     pruneItemMemory(this.#memory, unchanged);
     this.#memory.checks = this.#memory.checks.filter(({ item }) => unchanged.has(item));

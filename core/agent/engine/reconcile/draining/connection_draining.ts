@@ -59,10 +59,16 @@ const ackPollIntervalMs = 1_000;
 const connectionWaitMaxMs = 10_000;
 const connectionRetryMs = 5_000;
 
+interface Drain {
+  /** The replica's entry in `ObservedSpec.ending`. */
+  readonly entry: string;
+  readonly sinceMs: number;
+}
+
 /** The connection draining state that lasts from one pass to the next. */
 export interface DrainMemory {
-  /** This host's draining replicas by id, each with its entry in `ObservedSpec.ending`. */
-  readonly draining: Map<string, { readonly entry: string; readonly sinceMs: number }>;
+  /** This host's draining replicas by id. */
+  readonly draining: Map<string, Drain>;
   /** This host's drain acknowledgements (`ObservedSpec.letGo`). */
   acknowledgements: readonly string[];
   /** The statuses of other services that lack an acknowledgement for a local replica. See `statusKey`. */
@@ -106,6 +112,15 @@ export class ConnectionDrainer {
     const hasNewDrains = this.#hasNewDrains;
     this.#hasNewDrains = false;
     return hasNewDrains;
+  }
+
+  /** Lists a local replica as draining. */
+  begin(id: string): void {
+    const { draining } = this.#memory;
+    if (draining.has(id)) return;
+    const sinceMs = this.#context.clock.monotonicMs();
+    draining.set(id, drainOf(id, sinceMs));
+    this.#hasNewDrains = true;
   }
 
   /** The status file entries of this host's draining replicas. */
@@ -236,18 +251,12 @@ export class ConnectionDrainer {
   }
 
   #waitReason(replica: Instance): WaitReason | undefined {
-    const { clock, logger } = this.#context;
-    const { draining } = this.#memory;
     const users = this.#clientsOf(replica);
     const drainMs = this.#drainMs(replica);
     const isReplaceable = hasOthersServing(this.currentState, replica) ||
       users.some(({ isFront }) => isFront);
     if (users.length === 0 || drainMs === 0 || !isReplaceable) return undefined;
-    if (!draining.has(replica.id)) {
-      const sinceMs = clock.monotonicMs();
-      draining.set(replica.id, { entry: `${replica.id}@${Math.floor(sinceMs)}`, sinceMs });
-      this.#hasNewDrains = true;
-    }
+    this.begin(replica.id);
     const using = this.#unacknowledgedClients(replica);
     if (using.length === 0) {
       this.#acknowledged.add(replica.id);
@@ -264,7 +273,7 @@ export class ConnectionDrainer {
     const names = awaitedNames(ids).join(", ");
     if (this.#leftMs(replica) <= 0) {
       const hosts = [...new Set(using.map(({ instance }) => instance.host))].join(", ");
-      logger.log(
+      this.#context.logger.log(
         "warning",
         `Stopping ${replica.id}: the drain timeout expired, and ${names} may still use it`,
         { hosts },
@@ -341,6 +350,17 @@ export class ConnectionDrainer {
   #localInstance(id: string): Instance | undefined {
     return this.#state.instances.find((each) => each.id === id && each.host === this.#context.host);
   }
+}
+
+/** Makes the drains follow an exchange of ids, in the same way as the readers of the status translate the entries. */
+export function renameDrains({ draining }: DrainMemory, rename: (id: string) => string): void {
+  const before = [...draining];
+  draining.clear();
+  for (const [id, { sinceMs }] of before) draining.set(rename(id), drainOf(rename(id), sinceMs));
+}
+
+function drainOf(id: string, sinceMs: number): Drain {
+  return { entry: `${id}@${Math.floor(sinceMs)}`, sinceMs };
 }
 
 export function statusKey(ref: ServiceRef, host: string): string {
