@@ -1,9 +1,10 @@
 import { Mutex, type WaitReason } from "../../../base/mod.ts";
-import { isExistingUnit } from "../../../plan/mod.ts";
+import { isExistingUnit, type Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { isEarlierBoot } from "../../services/state/current_status.ts";
+import { frontAcknowledgements } from "./draining/drain_acknowledgements.ts";
 import { isFailing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 
@@ -29,9 +30,11 @@ export class InterimStatus {
   readonly #mutex = new Mutex();
   #writtenMs = -Infinity;
   #isWritten = false;
+  #acknowledgements: readonly string[];
 
   constructor(pass: PassState) {
     this.#pass = pass;
+    this.#acknowledgements = pass.subject.previousStatus?.letGo ?? [];
     pass.watch.onWaiting = (id, reason, waitedMs) =>
       this.#recordWait(id, pass.redact(reason), waitedMs);
   }
@@ -123,6 +126,21 @@ export class InterimStatus {
     this.#pass.notifyStatus();
   }
 
+  /** Acknowledges drains as soon as the local fronts have reloaded. `pending` are the steps that have not run. */
+  acknowledgeDrains(pending: readonly Step[]): void {
+    const pass = this.#pass;
+    const { snapshot, state } = pass.subject;
+    const added = frontAcknowledgements(state, snapshot.front?.found, pass.context.planner.host, {
+      isUpToDate: (id) => pass.hasLoadedConfiguration(id, pending),
+    }).filter((each) => !this.#acknowledgements.includes(each));
+    if (added.length === 0) return;
+    this.#acknowledgements = [...this.#acknowledgements, ...added];
+    // This write does not count for `settle`, because no other front needs a notification. The final status repeats a failed write.
+    this.#followed.push(
+      this.#mutex.run(() => this.#writeStatus()).then(() => pass.notifyAcknowledgement(), () => {}),
+    );
+  }
+
   /** Cancels the background waits and finishes pending writes. Returns whether any status was written. */
   async settle(): Promise<boolean> {
     this.#finished.abort();
@@ -156,6 +174,7 @@ export class InterimStatus {
 
   #write(): Promise<void> {
     this.#writtenMs = this.#pass.context.clock.monotonicMs();
+    this.#isWritten = true;
     // Ignore write errors, because the final status write of the pass reports them.
     return this.#mutex.run(() => this.#writeStatus()).catch(() => {});
   }
@@ -185,10 +204,9 @@ export class InterimStatus {
       items: [...others, ...this.#updates.values().map((each) => ({ ...each, boot }))],
       removed: previous?.removed ?? [],
       holds: this.#pass.hooks.call("heldData").flat(),
-      ...(previous?.letGo && { letGo: previous.letGo }),
+      ...(this.#acknowledgements.length > 0 && { letGo: this.#acknowledgements }),
       ...(entries.length > 0 && { ending: entries }),
     };
-    this.#isWritten = true;
     await store.observed(state.ref, host).write(spec);
   }
 }

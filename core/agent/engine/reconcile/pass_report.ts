@@ -49,7 +49,7 @@ export async function reportPass(
   const ledgerProblem = await updateLedger(pass);
   const at = formatRfc3339(clock.nowMs());
   const { requeueAfterMs, ...draining } = pass.drainer.settle({
-    isUpToDate: (id) => hasLoadedConfiguration(pass, id, pending),
+    isUpToDate: (id) => pass.hasLoadedConfiguration(id, pending),
     isOutdated: (id) => records.has(id, "outdated"),
   }, (id) => records.of(id).held?.code === "WAIT_USED");
   pass.requeueAfter(requeueAfterMs);
@@ -80,10 +80,7 @@ export async function reportPass(
     await store.observed(state.ref, host).write({ ...status.spec, ...ending });
   }
   if (isNews && !endsUpdate) pass.notifyStatus();
-  else if (status.hasAcknowledged) {
-    membership.hint({ ref: state.ref, generation: 0, observer: host });
-    bus.publish({ kind: "reported", ref: state.ref });
-  }
+  else if (status.hasAcknowledged) pass.notifyAcknowledgement();
   await releaseObsoleteClaims(pass, findings);
   const before = serviceProgress(state);
   let { done } = before;
@@ -160,18 +157,9 @@ function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {
   const running = fronts.filter(({ id }) => !pass.isDown(id));
   if (fronts.length === 0) return;
   const sites = offeredSites(front.found.sites, clout.vertexes.get(fronts[0].vertex));
-  const isStale = running.some(({ id }) => !hasLoadedConfiguration(pass, id, pending));
+  const isStale = running.some(({ id }) => !pass.hasLoadedConfiguration(id, pending));
   siteWatcher.recordPending(ref, isStale ? sites : []);
   if (running.length === fronts.length && !isStale) siteWatcher.recordLoaded(ref, sites);
-}
-
-/** Whether a local program has loaded its latest configuration, or is not running. */
-function hasLoadedConfiguration(pass: PassState, id: string, pending: readonly Step[]): boolean {
-  if (pass.isDown(id)) return true;
-  const { held, problem, waiting } = pass.records.of(id);
-  const isWaiting = waiting !== undefined && waiting.code !== "WAIT_PLUGIN";
-  return !held && !problem && !isWaiting && !pass.memory.pendingReload.has(id) &&
-    !pending.some(({ item }) => item === id);
 }
 
 /**

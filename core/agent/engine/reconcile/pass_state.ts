@@ -6,7 +6,7 @@ import {
   type WaitReason,
 } from "../../../base/mod.ts";
 import { FlapDamper } from "../../../mesh/mod.ts";
-import { sitesIn, slotsOn } from "../../../plan/mod.ts";
+import { sitesIn, slotsOn, type Step } from "../../../plan/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { Signal } from "../../runtime/context/bus.ts";
 import type { AgentEvent } from "../../runtime/context/events.ts";
@@ -244,6 +244,15 @@ export class PassState {
       observation.attributes.pid === undefined;
   }
 
+  /** Whether a local program has loaded its latest configuration, or is not running. `pending` are the steps that have not run. */
+  hasLoadedConfiguration(id: string, pending: readonly Step[]): boolean {
+    if (this.isDown(id)) return true;
+    const { held, problem, waiting } = this.records.of(id);
+    const isWaiting = waiting !== undefined && waiting.code !== "WAIT_PLUGIN";
+    return !held && !problem && !isWaiting && !this.memory.pendingReload.has(id) &&
+      !pending.some(({ item }) => item === id);
+  }
+
   /** Whether an item is being started because it exited or was unhealthy, and not because of a request. */
   isRestart(id: string): boolean {
     return this.records.has(id, "isRestarting") || this.records.has(id, "failedChecks");
@@ -304,6 +313,13 @@ export class PassState {
     if (isAwaited) {
       membership.hint({ ref, generation: this.generation, observer: host });
     }
+    bus.publish({ kind: "reported", ref });
+  }
+
+  /** Notifies only the draining replicas, because the new status has no other change than a front's acknowledgement. */
+  notifyAcknowledgement(): void {
+    const { context: { bus, host, membership }, subject: { state: { ref } } } = this;
+    membership.hint({ ref, generation: 0, observer: host });
     bus.publish({ kind: "reported", ref });
   }
 

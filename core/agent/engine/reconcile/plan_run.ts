@@ -106,6 +106,9 @@ export function runPlan(
         done++;
         stepsLeft.set(item, stepsLeft.get(item)! - 1);
         if (stepsLeft.get(item) === 0 && isOpenPort(item)) interimStatus.follow(item, "start");
+        if (isReload(step)) {
+          interimStatus.acknowledgeDrains(steps.filter((each) => stepsLeft.get(each.item)! > 0));
+        }
       }
       const isPostponed = outcome.kind === "skipped" && isWaitingFor(outcome);
       if (isPostponed && step.gate === "start") {

@@ -69,7 +69,7 @@ export function frontAcknowledgements(
   { graph, instances, observed }: ServiceState,
   sites: ClusterSites | undefined,
   host: HostFacts,
-  { isUpToDate }: LocalClients,
+  { isUpToDate }: Pick<LocalClients, "isUpToDate">,
 ): readonly string[] {
   const fronts = instances.filter((each) =>
     each.host === host.id && each.want === "running" &&
