@@ -95,6 +95,8 @@ export const passiveTypes: readonly {
   readonly plugin: string;
   readonly type: string;
   readonly isNetwork?: boolean;
+  /** A step can change more than the instance itself. */
+  readonly changesHost?: boolean;
 }[] = declared.passiveTypes;
 
 export function hasTrait({ types }: Typed, trait: Trait): boolean {

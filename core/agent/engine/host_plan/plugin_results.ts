@@ -56,8 +56,8 @@ const discarded = {
   "sites": [],
 } satisfies Record<string, readonly ResultKind[]>;
 
-/** `workload` names a program whose step has run or whose unit has changed. It affects only the program and the networks. */
-export type InvalidationCause = keyof typeof discarded | { readonly workload: string };
+/** `item` names a program, port or network whose step has run or whose unit has changed. It affects only that item and the networks. */
+export type InvalidationCause = keyof typeof discarded | { readonly item: string };
 
 interface CacheEntry {
   readonly query: unknown;
@@ -93,7 +93,7 @@ export class PluginResults {
     if (typeof cause === "object") {
       const { settled } = this.#results;
       const affected = key === undefined ? settled.values() : [settled.get(key)];
-      for (const each of affected) each?.forget(cause.workload);
+      for (const each of affected) each?.forget(cause.item);
       return;
     }
     for (const kind of discarded[cause]) {

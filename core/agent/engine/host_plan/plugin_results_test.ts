@@ -144,7 +144,7 @@ Deno.test("invalidate() discards exactly the results that a cause makes stale", 
     [settled, ["step", "service-unit", "generation", "failure", "health", "resync"]],
     [settled, ["host-address", "certificate", "confinement", "firewall", "identity", "image"]],
     [settled, ["move", "plugins", "secret", "time-zone"]],
-    ["network", [{ workload: "web" }]],
+    ["network", [{ item: "web" }]],
     ["", ["rolling-update", "sites"]],
   ];
   for (const [expected, causes] of table) {

@@ -68,7 +68,7 @@ function isPassive(built: BuiltItem): boolean {
     passiveTypeOf(built) !== undefined;
 }
 
-function passiveTypeOf(
+export function passiveTypeOf(
   { item, plugin: { manifest } }: BuiltItem,
 ): typeof passiveTypes[number] | undefined {
   return passiveTypes.find(({ plugin, type }) =>

@@ -8,16 +8,17 @@ import {
   type Step,
   stepText,
 } from "../../../plan/mod.ts";
-import type { Item } from "../../../plugin/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { replicaIdOf } from "../../services/state/rolled_back.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type ExecutionResult, isStillRunning } from "../execute/execute.ts";
 import type { InvalidationCause } from "../host_plan/plugin_results.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
+import { passiveTypeOf } from "../host_plan/settled_responses.ts";
 import { isDeferred } from "./blocked_starts.ts";
 import { whyGateStaysClosed } from "./closed_gates.ts";
 import { explainFailedReload, isReload } from "./failed_reload.ts";
@@ -101,7 +102,7 @@ export function runPlan(
         await watch.wait(gate, items, signal, pass.item(item)?.pod?.id),
     report: (step, outcome) => {
       const { item, key } = step;
-      context.pluginResults.invalidate(causeOfStep(pass.item(item)?.item), state.ref);
+      context.pluginResults.invalidate(causeOfStep(pass.item(item)), state.ref);
       if (outcome.kind === "done") {
         done++;
         stepsLeft.set(item, stepsLeft.get(item)! - 1);
@@ -135,8 +136,11 @@ function namingReplica({ subject }: PassState, step: Step): Step {
     : { ...step, why: `${step.why} for the update of ${replica}` };
 }
 
-function causeOfStep(item: Item | undefined): InvalidationCause {
-  return item && isWorkload(item) && !item.operations ? { workload: item.name } : "step";
+function causeOfStep(built: BuiltItem | undefined): InvalidationCause {
+  if (built === undefined || built.item.operations) return "step";
+  const passive = passiveTypeOf(built);
+  const isContained = isWorkload(built.item) || passive !== undefined && !passive.changesHost;
+  return isContained ? { item: built.item.name } : "step";
 }
 
 /** Starts the drain of a replica that a step would stop, and throws so that a later pass runs the step. */

@@ -133,7 +133,7 @@ export class ServiceReconciler {
     this.#memory.hooks.call("onUnitChanged", unit);
     this.#memory.changedUnits.add(unit);
     this.#memory.unitChangeCount++;
-    this.#context.pluginResults.invalidate({ workload: unit }, this.#ref);
+    this.#context.pluginResults.invalidate({ item: unit }, this.#ref);
     return true;
   }
 
