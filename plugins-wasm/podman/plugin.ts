@@ -286,7 +286,10 @@ class Podman extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       files[i].change(item, found[i]);
-      let steps = migrations[i].move(stepsOf(found[i]));
+      // Podman's objects need not wait for systemd's reload.
+      let steps = migrations[i].move(
+        found[i].objectOr("data").textsOr("stopped", stepsOf(found[i])),
+      );
       if (item.owned.length > 0 && !isPod(item)) {
         steps = removeContainer(item, podmanName(item.name), steps);
       }
