@@ -184,6 +184,11 @@ export class BackgroundCommandTracker {
     await Promise.all(ended);
   }
 
+  /** Whether the command of a step has begun and not ended. */
+  isRunning(key: string): boolean {
+    return this.#runs.values().some(({ outcome, step }) => step.key === key && !outcome);
+  }
+
   /** Waits briefly for the commands that are about to start, because systemd starts nothing while it reloads. */
   async awaitStarts(signal: AbortSignal): Promise<void> {
     const starts = [...this.#runs].flatMap(({ starting }) => starting ?? []);

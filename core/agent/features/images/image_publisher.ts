@@ -38,6 +38,8 @@ const buildPollMs = 30_000;
 const missingGraceMs = 15_000;
 /** How long the other hosts keep waiting for a host that cannot inspect its image, before they build their own. */
 const unknownGraceMs = 60_000;
+/** An export competes with the container's start for podman's locks. If no other host needs the image, the start goes first. */
+const startFirstMs = 1_000;
 const exportsMax = 4;
 
 interface Watched {
@@ -53,6 +55,7 @@ interface Watched {
   /** Since when each node's image cannot be inspected. */
   readonly unknownSinceMs: Map<string, number>;
   generation: number;
+  hasOtherHosts: boolean;
 }
 
 interface Run {
@@ -70,7 +73,7 @@ export class ImagePublisher {
     this.#queue = new WorkQueue(kernel.clock, formatServiceRef);
   }
 
-  onService({ asked, graph, ref }: ServiceState): void {
+  onService({ asked, graph, instances, ref }: ServiceState): void {
     const name = formatServiceRef(ref);
     const known = this.#services.get(name);
     if (asked?.spec.deleting) {
@@ -84,13 +87,15 @@ export class ImagePublisher {
       imageKindOf(vertex, vertex.artifacts)
     );
     known?.builtAtMs.clear();
-    if (known) known.generation = generation;
+    const hasOtherHosts = instances.some(({ host }) => host !== this.kernel.host);
+    if (known) Object.assign(known, { generation, hasOtherHosts });
     else if (hasImages) {
       const failures = new Map();
       const deleted = new AbortController();
       this.#services.set(name, {
         ref,
         generation,
+        hasOtherHosts,
         failures,
         builtAtMs: new Map(),
         unknownSinceMs: new Map(),
@@ -105,8 +110,11 @@ export class ImagePublisher {
   }
 
   onBuilt(ref: ServiceRef, node: string): void {
-    this.#services.get(formatServiceRef(ref))?.builtAtMs.set(node, this.kernel.clock.monotonicMs());
-    this.request(ref);
+    const watched = this.#services.get(formatServiceRef(ref));
+    if (watched === undefined) return;
+    watched.builtAtMs.set(node, this.kernel.clock.monotonicMs());
+    if (watched.hasOtherHosts) this.#queue.add(ref);
+    else this.#queue.addAfter(ref, { ms: startFirstMs });
   }
 
   /** Returns the services with images that this host has reconciled. */
@@ -160,11 +168,13 @@ export class ImagePublisher {
     if (state.asked?.spec.deleting) return;
     const snapshot = await currentSnapshot(this.kernel, state);
     const run = { state, snapshot, signal: AbortSignal.any([shutdown, watched.deleted.signal]) };
-    // Other hosts may be waiting for the built images.
+    // Other hosts may be waiting for the built images. An up-to-date replica comes first, because its status proves that a build has ended.
+    const rank = ({ isBuilt, item }: ImageNeed): number =>
+      !isBuilt ? 2 : currentStatus(state, this.kernel.host, item.id) ? 0 : 1;
     const wanted = planner.items(snapshot).flatMap((built) => {
       const need = imageNeedOf(built.item, factsOf(this.kernel));
       return need && built.problem === undefined ? [{ built, need }] : [];
-    }).sort((a, b) => Number(b.need.isBuilt) - Number(a.need.isBuilt));
+    }).sort((a, b) => rank(a.need) - rank(b.need));
     const needs = wanted.map(({ need }) => need);
     const steps = new Set(needs.map((need) => buildStepOf(ref, need)));
     const isObsolete = (key: string): boolean =>
@@ -172,10 +182,13 @@ export class ImagePublisher {
     await this.kernel.backgroundCommands.cancel(isObsolete, readMs);
     let index = await pruneImages(this.kernel, state, needs);
     const delays: number[] = [];
-    const unpublished = new Set<string>();
+    const [attempted, unpublished] = [new Set<string>(), new Set<string>()];
     for (const { built, need } of wanted) {
       if (run.signal.aborted) return;
+      // The replicas of a node share a built image, so one attempt is enough.
+      if (need.isBuilt && attempted.has(need.key.node)) continue;
       if (!this.#isDue(run, index, built, need)) continue;
+      attempted.add(need.key.node);
       const delayMs = await this.#attempt(run, watched, built, need);
       if (delayMs !== undefined) {
         delays.push(delayMs);
@@ -211,6 +224,8 @@ export class ImagePublisher {
     const failed = failures.get(node);
     const leftMs = failed?.key.source === source ? failed.atMs + retryMs - clock.monotonicMs() : 0;
     if (leftMs > 0) return leftMs;
+    // The end of the build requests another run.
+    if (this.kernel.backgroundCommands.isRunning(buildStepOf(ref, need))) return buildPollMs;
     try {
       const image = await describeExport(this.kernel, run.snapshot, built);
       unknownSinceMs.delete(node);
