@@ -24,6 +24,15 @@ export function queueUserBroadcast(
   scheduleGossip(swim, nowMs);
 }
 
+/** Sends an application payload to as many members as a round would, without waiting for the round. */
+export function sendAtOnce(swim: Swim, payload: Uint8Array): void {
+  const isTarget = ({ liveness, name }: MemberView): boolean =>
+    name !== swim.name && liveness === "alive";
+  for (const member of swim.members.choose(swim.settings.gossipMembers, isTarget)) {
+    sendToMember(swim, member, [encodePacketMessage({ type: "user", payload })]);
+  }
+}
+
 /**
  * Starts the gossip timer. The timer runs only while there are queued broadcasts and members to send them to. A joining
  * member triggers a broadcast, which restarts the timer and also sends the queued messages.

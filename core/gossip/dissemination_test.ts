@@ -126,3 +126,15 @@ Deno.test("application payloads are delivered, and can be sent over UDP or TCP",
     "GOSSIP_UNREACHABLE",
   ]);
 });
+
+Deno.test("only an urgent broadcast is sent before the next round, and to no more members than a round", () => {
+  const bench = new MemberHarness(8);
+  const payload = utf8("changed");
+  assert.deepEqual(sent(bench.take({ kind: "broadcast", payload })), []);
+  assert.deepEqual(
+    sent(bench.take({ kind: "broadcast", payload, isUrgent: true })).map(({ messages }) =>
+      messages
+    ),
+    Array(bench.swim.settings.gossipMembers).fill([{ type: "user", payload }]),
+  );
+});

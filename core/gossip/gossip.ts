@@ -144,9 +144,9 @@ export class Gossip {
     this.#dispatch({ kind: "update", meta });
   }
 
-  /** Broadcasts a payload, replacing any queued payload with the same key. */
-  broadcast(payload: Uint8Array, key?: string): void {
-    this.#dispatch({ kind: "broadcast", payload, key });
+  /** Broadcasts a payload, replacing any queued payload with the same key. An urgent payload does not wait for the next round. */
+  broadcast(payload: Uint8Array, key?: string, isUrgent = false): void {
+    this.#dispatch({ kind: "broadcast", payload, key, isUrgent });
   }
 
   /** Sends a payload to one member: over TCP if `isReliable` is set, or else in one datagram. */

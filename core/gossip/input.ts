@@ -50,9 +50,14 @@ export type Input =
   | { readonly kind: "update"; readonly meta: Uint8Array }
   /**
    * Broadcasts a payload by gossip. Receivers must rebroadcast it themselves. Replaces any queued payload with the same
-   * key.
+   * key. An urgent payload is also sent to a few members at once.
    */
-  | { readonly kind: "broadcast"; readonly payload: Uint8Array; readonly key?: string }
+  | {
+    readonly kind: "broadcast";
+    readonly payload: Uint8Array;
+    readonly key?: string;
+    readonly isUrgent?: boolean;
+  }
   /** Sends a payload to one member, in one datagram or over TCP. */
   | {
     readonly kind: "message";

@@ -11,7 +11,7 @@ import {
   type StreamMessage,
 } from "./codec/mod.ts";
 import { leave, onDead } from "./dead.ts";
-import { onGossipTimer, queueUserBroadcast } from "./dissemination.ts";
+import { onGossipTimer, queueUserBroadcast, sendAtOnce } from "./dissemination.ts";
 import { onEchoTimer } from "./echo.ts";
 import { onAnswer, onEnded } from "./exchange.ts";
 import type { Input, Timer } from "./input.ts";
@@ -67,6 +67,7 @@ export function step(swim: Swim, input: Input, nowMs: number): Outputs {
       break;
     case "broadcast":
       broadcast(swim, input.payload, input.key, nowMs);
+      if (input.isUrgent) sendAtOnce(swim, input.payload);
       break;
     case "message":
       sendPayload(swim, input.to, input.payload, input.isReliable);

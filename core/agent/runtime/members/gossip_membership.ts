@@ -178,7 +178,7 @@ export class GossipMembership implements Membership {
   hint(hint: Hint): void {
     if (this.#gossipLiveness.size === 0 || this.#abort.signal.aborted) return;
     const { host, processId } = this.options;
-    this.#broadcast(`${host}.${processId}.${++this.#hintCount}`, hint);
+    this.#broadcast(`${host}.${processId}.${++this.#hintCount}`, hint, { isOwn: true });
   }
 
   async leave(): Promise<void> {
@@ -293,17 +293,18 @@ export class GossipMembership implements Membership {
   #receiveHint(payload: Uint8Array): void {
     const sent = decodeHint(payload);
     if (sent === undefined || this.#seen.has(sent.id)) return;
-    this.#broadcast(sent.id, sent.hint);
+    this.#broadcast(sent.id, sent.hint, { isOwn: false });
     this.#receivedHints.emit(sent.hint);
   }
 
-  #broadcast(id: string, hint: Hint): void {
+  /** Only the first sender skips the wait for a round, so that relayed hints still share packets. */
+  #broadcast(id: string, hint: Hint, { isOwn }: { readonly isOwn: boolean }): void {
     if (this.#seen.size >= seenMax) this.#seen.delete(this.#seen.keys().next().value!);
     this.#seen.add(id);
     const { ref: { namespace, service }, observer = "" } = hint;
     // A broadcast replaces an earlier one with the same key.
     const key = `${namespace}/${service}/${observer}${hint.generation === 0 ? "/0" : ""}`;
-    this.#gossip.broadcast(encodeHint({ id, hint }), key);
+    this.#gossip.broadcast(encodeHint({ id, hint }), key, isOwn);
   }
 
   #seedController(): Controller {
