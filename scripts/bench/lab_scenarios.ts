@@ -25,6 +25,10 @@ export const rows: readonly Benchmark[] = [
   }),
   release("one line, until the deploy ends", "one line, podman build", { overFloorAtMost: 8_000 }),
   versusSwarm("one line, until the deploy ends", "one line, with Swarm"),
+  medianOf("release_one_host", "one line, until the deploy ends", {
+    floor: "one line, podman build",
+    target: { overFloorAtMost: 6_000 },
+  }),
   row(
     "release_speed",
     "10,000 files, until the deploy ends, besides the build",
@@ -39,7 +43,15 @@ export const rows: readonly Benchmark[] = [
     }),
   ),
   release("deploy without changes", "service list", { atMost: 1_000 }),
-  release("rollback", "one line, until the deploy ends", { atMost: 8_000 }),
+  row(
+    "release_speed",
+    "rollback",
+    { rounds: 3, floor: "a release without its build", target: { ratioAtMost: 1 } },
+    (samples) => ({
+      sample: replaySamples(samplesOf(samples, "rollback")),
+      floor: besidesBuild(samples, "one line"),
+    }),
+  ),
   versusSwarm("outage after a power cut", "outage after a power cut, with Swarm", 12_000),
   release("beside 50 applications, until the deploy ends", "one line, until the deploy ends", {
     ratioAtMost: 1.3,
