@@ -1,5 +1,13 @@
 import { whyNoLab } from "../../tests/lab/machine.ts";
-import { inParallel, sleepersTemplate, until } from "./support/agent.ts";
+import { inParallel, sleepersTemplate } from "./support/agent.ts";
+import {
+  bringBack,
+  deployMoving,
+  type Failover,
+  loseHost,
+  mostLoaded,
+  movingService,
+} from "./support/lab_failover.ts";
 import { LabCluster, type UnitUsage } from "./support/lab_hosts.ts";
 import { sleep } from "./support/process_stats.ts";
 import { type Benchmark, replaySamples, timeMs } from "./runner/benchmark.ts";
@@ -8,26 +16,11 @@ const starts = 5;
 const failovers = 5;
 const roundsShort = 2;
 
-const instances = 6;
 const services = 100;
 const hosts = 3;
 const settleMs = 30_000;
 const windowMs = 60_000;
 const windowMsShort = 10_000;
-
-const apiPollMs = 100;
-const cgroupPollMs = 20;
-const template = "sleepers";
-
-/** Failover times in milliseconds, measured from a host's power loss. */
-interface Failover {
-  /** Until `host list` on another host reported the host as dead. */
-  readonly detectedMs: number;
-  /** Until all the host's instances ran on other hosts, according to the cgroups of their units. */
-  readonly runningMs: number;
-  /** Until all the host's instances were ready on other hosts. */
-  readonly readyMs: number;
-}
 
 /** The resource usage of an idle agent. */
 interface Idle extends UnitUsage {
@@ -160,24 +153,21 @@ class Measurements {
    */
   async #failOver(): Promise<Failover[]> {
     const { cluster } = this;
-    const service = "moving";
-    const first = cluster.client("h1");
-    await first.register(template, sleepersTemplate(instances));
-    await first.settled(service, await first.deploy(service, template, { mark: "/tmp" }));
+    await deployMoving(cluster);
     const results = await this.#repeat(failovers, async () => {
-      const victim = await mostLoaded(cluster, service);
-      const result = await loseHost(cluster, service, victim);
+      const victim = await mostLoaded(cluster);
+      const result = await loseHost(cluster, victim);
       log(
         `  ${victim}: reported dead after ${
           seconds(result.detectedMs)
         }, instances running on other hosts after ` +
           `${seconds(result.runningMs)}, ready after ${seconds(result.readyMs)}`,
       );
-      const backMs = await timeMs(() => bringBack(cluster, service, victim));
+      const backMs = await timeMs(() => bringBack(cluster, victim));
       log(`  ${victim}: rejoined and removed its moved instances after ${seconds(backMs)}`);
       return result;
     });
-    await cluster.client("h1").remove(service);
+    await cluster.client("h1").remove(movingService);
     return results;
   }
 
@@ -202,50 +192,6 @@ class Measurements {
       return { ...use, cpuPercent };
     });
   }
-}
-
-async function mostLoaded(cluster: LabCluster, service: string): Promise<string> {
-  const counts = [...await cluster.running(service)];
-  return counts.reduce((most, each) => each[1] > most[1] ? each : most)[0];
-}
-
-async function loseHost(cluster: LabCluster, service: string, victim: string): Promise<Failover> {
-  const others = cluster.names.filter((name) => name !== victim);
-  const startMs = performance.now();
-  const since = async (what: string, condition: () => Promise<boolean>, everyMs: number) => {
-    await until(`${victim} is dead and ${what}`, condition, everyMs);
-    return performance.now() - startMs;
-  };
-  await cluster.powerOff(victim);
-  const [detectedMs, runningMs, readyMs] = await Promise.all([
-    since("another host reports it as dead", async () => {
-      const lists = await Promise.all(others.map((name) => cluster.listed(name, "dead")));
-      return lists.some((dead) => dead.includes(victim));
-    }, apiPollMs),
-    since("its instances run on other hosts", async () => {
-      const counts = await cluster.running(service);
-      return others.reduce((sum, name) => sum + counts.get(name)!, 0) >= instances;
-    }, cgroupPollMs),
-    since("its instances are ready on other hosts", async () => {
-      const views = await cluster.client(others[0]).client.call("instances", { query: {} })
-        .catch(() => []);
-      const ready = views.filter(({ ref, phase, host }) =>
-        ref.service === service && phase === "ready" && host !== victim
-      );
-      return ready.length >= instances;
-    }, apiPollMs),
-  ]);
-  return { detectedMs, runningMs, readyMs };
-}
-
-async function bringBack(cluster: LabCluster, service: string, victim: string): Promise<void> {
-  await cluster.powerOn(victim);
-  await cluster.untilAgreed(cluster.names);
-  await until(`${victim} has removed its moved instances`, async () => {
-    const counts = [...(await cluster.running(service)).values()];
-    const { phase } = await cluster.client(victim).client.call("cluster", {});
-    return phase === "ready" && counts.reduce((sum, each) => sum + each, 0) === instances;
-  }, apiPollMs);
 }
 
 function log(line: string): void {

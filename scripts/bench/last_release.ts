@@ -1,10 +1,13 @@
 /** Compares this build's executable with that of the last release, in paired runs. */
+import { whyNoLab } from "../../tests/lab/machine.ts";
 import { ensureReleased, releasedCommits, releaseName } from "../../tests/lab/released.ts";
 import { compile } from "../release/compile.ts";
 import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 import { temporaryDirectory } from "./runner/cleanup.ts";
 import { BenchAgent, sleepersTemplate, untilMarked } from "./support/agent.ts";
 import { fillAndSettle } from "./support/idle_usage.ts";
+import { bringBack, deployMoving, loseHost, mostLoaded } from "./support/lab_failover.ts";
+import { LabCluster } from "./support/lab_hosts.ts";
 import { proportionalMBOf } from "./support/process_stats.ts";
 
 const commit = releasedCommits.at(-1)!;
@@ -24,13 +27,24 @@ export const rows: readonly Benchmark[] = [
     unit: "MB",
     rounds: 1,
   },
+  {
+    ...pairedRow("failover, from a power loss until the instances are ready"),
+    rounds: 5,
+    skipReason: whyNoLab,
+    async prepare() {
+      const current = await LabCluster.form(console.error);
+      const released = await LabCluster.form(console.error, await ensureReleased(commit));
+      await Promise.all([current, released].map(deployMoving));
+      return {
+        sample: () => timeFailover(current),
+        floor: () => timeFailover(released),
+        close: () => current.close().finally(released.close),
+      };
+    },
+  },
 ];
 
-function paired(
-  name: string,
-  measure: (agent: BenchAgent) => Promise<number>,
-  setUp?: (agent: BenchAgent) => Promise<void>,
-): Benchmark {
+function pairedRow(name: string): Omit<Benchmark, "prepare"> {
   return {
     name: `last release: ${name}`,
     unit: "ms",
@@ -38,6 +52,16 @@ function paired(
     target: { ratioAtMost: 1.1 },
     optInFilter: "last release",
     limitMs: 15 * 60_000,
+  };
+}
+
+function paired(
+  name: string,
+  measure: (agent: BenchAgent) => Promise<number>,
+  setUp?: (agent: BenchAgent) => Promise<void>,
+): Benchmark {
+  return {
+    ...pairedRow(name),
     async prepare() {
       const [{ path }] = await compile([Deno.build.arch]);
       const cache = await temporaryDirectory();
@@ -72,4 +96,11 @@ async function timeStart(agent: BenchAgent): Promise<number> {
   ]);
   await agent.remove("one");
   return ms;
+}
+
+async function timeFailover(cluster: LabCluster): Promise<number> {
+  const victim = await mostLoaded(cluster);
+  const { readyMs } = await loseHost(cluster, victim);
+  await bringBack(cluster, victim);
+  return readyMs;
 }

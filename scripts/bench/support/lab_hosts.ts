@@ -39,8 +39,8 @@ export class LabCluster {
     this.close = close;
   }
 
-  /** Boots the hosts and joins them into a cluster. Reports progress to `log`. */
-  static async form(log: (line: string) => void): Promise<LabCluster> {
+  /** Boots the hosts and joins them into a cluster. Reports progress to `log`. `executable` replaces this checkout's build. */
+  static async form(log: (line: string) => void, executable?: string): Promise<LabCluster> {
     const root = await ensureRoot(labCache, log);
     const laboratory = await openLaboratory(labCache);
     const cluster = new LabCluster(registerCleanup(async () => {
@@ -49,6 +49,7 @@ export class LabCluster {
     try {
       log(`  three hosts in "${laboratory.folder}"`);
       await stage(laboratory.shared, new Set(["khutulun"]));
+      if (executable) await Deno.copyFile(executable, `${laboratory.shared}/khutulun`);
       await bootHosts({ ...laboratory, root }, hostCount, cluster.#hosts);
       await cluster.#join(log);
       return cluster;
