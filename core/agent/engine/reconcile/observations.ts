@@ -8,7 +8,7 @@ import {
 import type { Item, Phase } from "../../../plugin/mod.ts";
 import type { EndSpec, HeldDirectorySpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import { isFrontAcknowledgement } from "../../services/sites/fronts.ts";
+import { isTeardownAcknowledgement } from "../../services/state/handovers.ts";
 
 /** The status that a pass has determined for one item. See `ObservedItem` for the fields. */
 export interface Finding extends WithParts {
@@ -60,7 +60,7 @@ export function buildStatus(
   readonly changed: boolean;
   /** Whether other hosts need a notification. No host waits for a message text, or for the removal of a drain acknowledgement. */
   readonly isNews: boolean;
-  /** Whether a drain is newly acknowledged. Only the draining replicas wait for the acknowledgement of a front. */
+  /** Whether a drain is newly acknowledged. Only the draining replica's host waits for the acknowledgement. */
   readonly hasAcknowledged: boolean;
   readonly phases: readonly PhaseChange[];
 } {
@@ -112,7 +112,7 @@ export function buildStatus(
   };
   const acknowledged = [...new Set(spec.letGo).difference(new Set(before?.letGo))];
   const isNews = !before || !sameJson(factsOf(before), factsOf(spec)) ||
-    !acknowledged.every(isFrontAcknowledgement);
+    acknowledged.some(isTeardownAcknowledgement);
   return {
     spec,
     changed: !sameJson(before, spec),

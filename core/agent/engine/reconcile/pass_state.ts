@@ -316,7 +316,7 @@ export class PassState {
     bus.publish({ kind: "reported", ref });
   }
 
-  /** Notifies only the draining replicas, because the new status has no other change than a front's acknowledgement. */
+  /** Notifies only the draining replicas, because the new status has no other change than an acknowledgement. */
   notifyAcknowledgement(): void {
     const { context: { bus, host, membership }, subject: { state: { ref } } } = this;
     membership.hint({ ref, generation: 0, observer: host });

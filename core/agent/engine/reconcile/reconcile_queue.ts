@@ -25,6 +25,7 @@ import type { Hint } from "../../runtime/members/membership.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { InvalidationCause } from "../host_plan/plugin_results.ts";
 import { isBootGateOpen, openBootGate } from "./boot_gate.ts";
+import { statusKey } from "./draining/connection_draining.ts";
 import { isUnknown } from "./item_records.ts";
 import { type ReconcilerDeployer, ServiceReconciler } from "./service_reconciler.ts";
 
@@ -62,6 +63,8 @@ interface Entry {
   running?: AbortController;
   /** Hosts whose status changed during the pass. The hosts that affect the service are known only after the pass. */
   readonly changedHosts: Set<string>;
+  /** The statuses of any service that changed during the pass. The statuses that a drain waits for are known only after the pass. */
+  readonly newStatuses: Set<string>;
   /** The service has nothing on this host, and has not changed since that was determined. */
   isRemote: boolean;
   failures: number;
@@ -254,8 +257,10 @@ export class ReconcileQueue {
 
   /** Queues the services whose draining replicas have waited only for this status. */
   #resumeDrains(ref: ServiceRef, host: string): void {
+    const key = statusKey(ref, host);
     for (const entry of this.#local) {
-      if (entry.reconciler.recordStatus(ref, host)) this.#resume(entry);
+      if (entry.running) entry.newStatuses.add(key);
+      else if (entry.reconciler.recordStatuses([key])) this.#resume(entry);
     }
   }
 
@@ -324,7 +329,14 @@ export class ReconcileQueue {
     if (entry === undefined) {
       const reconciler = new ServiceReconciler(this.#context, ref, this.#deployer);
       const counts = { failures: 0, unreadyPasses: 0, generation: 0, resyncs: 0 };
-      entry = { ref, reconciler, isRemote: false, ...counts, changedHosts: new Set() };
+      entry = {
+        ref,
+        reconciler,
+        isRemote: false,
+        ...counts,
+        changedHosts: new Set(),
+        newStatuses: new Set(),
+      };
       this.#entries.set(key, entry);
     }
     return entry;
@@ -387,8 +399,10 @@ export class ReconcileQueue {
       const isGone = this.#entries.get(formatServiceRef(ref)) !== entry;
       this.#context.pluginResults.invalidate(isGone ? "service-removed" : "pass-ended", ref);
       if (isGone || !reconciler.hasLocalWork) this.#local.delete(entry);
-      const hasMissedStatus = entry.changedHosts.values().some((host) => reconciler.concerns(host));
+      const hasMissedStatus = reconciler.recordStatuses(entry.newStatuses) ||
+        entry.changedHosts.values().some((host) => reconciler.concerns(host));
       entry.changedHosts.clear();
+      entry.newStatuses.clear();
       if (reconciler.hasMissedChange || hasMissedStatus) this.#resume(this.#entry(ref));
       else if (this.#passes.isDirty(ref)) reconciler.resetPollBackoff();
     }

@@ -46,7 +46,7 @@ import { ProvenChecks } from "./proven_checks.ts";
 import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
 import { finishUpdate } from "./rolling_update/surge.ts";
 import { isWantedOn } from "./tombstones.ts";
-import { renameDrains, statusKey } from "./draining/connection_draining.ts";
+import { renameDrains } from "./draining/connection_draining.ts";
 
 /** Limits the passes for a failing health check whose output differs each time. */
 const reasonRefreshMs = 30_000;
@@ -116,7 +116,7 @@ export class ServiceReconciler {
     };
   }
 
-  /** If false, `isWatching`, `recordStatus` and `followsStatusOf` return false until the next pass. */
+  /** If false, `isWatching`, `recordStatuses` and `followsStatusOf` return false until the next pass. */
   get hasLocalWork(): boolean {
     const { awaitedStatuses, unitNames } = this.#memory;
     return this.#runsHere || unitNames.size > 0 || awaitedStatuses.size > 0;
@@ -142,10 +142,11 @@ export class ServiceReconciler {
     return this.#memory.changedUnits.size > 0;
   }
 
-  /** Records a new status of another service. Returns true if it is the last status that a draining replica waits for. */
-  recordStatus(ref: ServiceRef, host: string): boolean {
+  /** Records new statuses, each as a `statusKey`. Returns true if they include the last status that a draining replica waits for. */
+  recordStatuses(keys: Iterable<string>): boolean {
     const { awaitedStatuses } = this.#memory;
-    return awaitedStatuses.delete(statusKey(ref, host)) && awaitedStatuses.size === 0;
+    const awaited = [...keys].filter((key) => awaitedStatuses.delete(key));
+    return awaited.length > 0 && awaitedStatuses.size === 0;
   }
 
   /** Resets the rolling update's poll backoff after a change notification. */

@@ -151,10 +151,6 @@ export function frontAcknowledgement({ namespace, service }: ServiceRef, entry: 
   return `sites:${namespace}/${service}/${entry}`;
 }
 
-export function isFrontAcknowledgement(entry: string): boolean {
-  return entry.startsWith("sites:");
-}
-
 /** Names a front in a message about the service `viewer`. A front of another namespace stays anonymous. */
 export function frontName({ instance, service: { ref } }: Front, viewer: ServiceRef): string {
   if (ref.namespace !== viewer.namespace) return `the front on ${instance.host}`;

@@ -33,6 +33,10 @@ export function teardownAcknowledgement({ id }: Instance): string {
   return `${id}@teardown`;
 }
 
+export function isTeardownAcknowledgement(entry: string): boolean {
+  return entry.endsWith("@teardown");
+}
+
 /** Returns the tombstones on a host that must stay for now, by id, each with the reason. */
 export function keptForHandover(state: ServiceState, host: string): Map<string, string> {
   const pending = pendingHandovers(state);

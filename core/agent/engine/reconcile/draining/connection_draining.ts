@@ -55,6 +55,9 @@ const defaultDrainTimeoutMs = 10_000;
 /** Poll for drain acknowledgements, because the gossip notification can be lost. */
 const ackPollIntervalMs = 1_000;
 
+/** The notification of a drain can be lost too, and a client's host may have no other reason for a pass. */
+const reminderIntervalMs = 2_000;
+
 /** Limits how long a pass waits for connections to close, because the pass blocks all other work on the service. */
 const connectionWaitMaxMs = 10_000;
 const connectionRetryMs = 5_000;
@@ -63,6 +66,7 @@ interface Drain {
   /** The replica's entry in `ObservedSpec.ending`. */
   readonly entry: string;
   readonly sinceMs: number;
+  remindedMs?: number;
 }
 
 /** The connection draining state that lasts from one pass to the next. */
@@ -71,7 +75,7 @@ export interface DrainMemory {
   readonly draining: Map<string, Drain>;
   /** This host's drain acknowledgements (`ObservedSpec.letGo`). */
   acknowledgements: readonly string[];
-  /** The statuses of other services that lack an acknowledgement for a local replica. See `statusKey`. */
+  /** The statuses that lack an acknowledgement for a local replica. See `statusKey`. */
   readonly awaitedStatuses: Set<string>;
   /** Items whose programs have not yet loaded their latest rendered files. */
   readonly pendingReload: Set<string>;
@@ -281,14 +285,24 @@ export class ConnectionDrainer {
       return undefined;
     }
     this.#waiting.add(replica.id);
+    if (using.some(({ isFront }) => !isFront)) this.#remind(replica);
     for (const { instance, service } of using) {
-      if (service !== this.#state) {
+      if (service !== this.#state || instance.host !== this.#context.host) {
         this.#memory.awaitedStatuses.add(statusKey(service.ref, instance.host));
       }
     }
     const [verb, limit] = [using.length === 1 ? "uses" : "use", formatDurationMs(drainMs)];
     const why = `it keeps running until ${names} no longer ${verb} it, for at most ${limit}`;
     return { code: "WAIT_USED", why };
+  }
+
+  #remind({ id }: Instance): void {
+    const { clock, host, membership } = this.#context;
+    const drain = this.#memory.draining.get(id)!;
+    if (clock.monotonicMs() - (drain.remindedMs ?? drain.sinceMs) < reminderIntervalMs) return;
+    drain.remindedMs = clock.monotonicMs();
+    const { graph, ref } = this.#state;
+    membership.hint({ ref, generation: graph!.generation, observer: host });
   }
 
   /** Returns the delay before stopping a drained replica: 0, unless this pass timed out waiting for its connections. */
