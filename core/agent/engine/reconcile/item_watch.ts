@@ -20,11 +20,11 @@ import {
   isDegradedButUsable,
   observedItem,
   phaseOf,
-  readServiceState,
   type ServiceState,
 } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { AwaitedState } from "./awaited_state.ts";
 import { ItemHealth } from "./item_health.ts";
 import { isPartOf, isUnknown, type ItemRecords } from "./item_records.ts";
 import { isServing } from "./observations.ts";
@@ -33,9 +33,6 @@ import { failedProblem, type Observation, type ReadinessOptions, waitFor } from 
 
 /** How long an item without a health check may take to become ready or to stop. */
 const deadlineDefaultMs = 90_000;
-
-/** How long the status of other hosts is cached. */
-const remoteMaxAgeMs = 1_000;
 
 /** The age up to which `observeAfterWait` reuses an observation. It covers the health check that follows the observation. */
 const reuseMaxMs = 1_000;
@@ -57,9 +54,8 @@ export class ItemWatch {
   /** The last log lines of failed programs. Service manager messages are left out, because they are generic. */
   readonly #lastOutput = new Map<string, readonly string[]>();
   #items: ReadonlyMap<string, BuiltItem> = new Map();
-  #state: ServiceState;
+  readonly #awaited: AwaitedState;
   readonly #generation: number;
-  #stateReadMs: number;
   #steps = 0;
   /** Called while a wait for an item lasts longer than a second. */
   onWaiting: ReadinessOptions["waiting"];
@@ -76,10 +72,13 @@ export class ItemWatch {
     this.#context = context;
     this.#memory = memory;
     this.#resolver = snapshot.resolver;
-    this.#state = state;
+    this.#awaited = new AwaitedState(context, state);
     this.#generation = state.graph!.generation;
-    this.#stateReadMs = context.clock.monotonicMs();
     this.health = new ItemHealth(context, subject, memory, records, (id) => this.#items.get(id));
+  }
+
+  get #state(): ServiceState {
+    return this.#awaited.current;
   }
 
   update(items: readonly BuiltItem[]): void {
@@ -160,10 +159,7 @@ export class ItemWatch {
       ))
     );
     const observations = new Map(await this.observe(ids.filter((id) => !moved.includes(id))));
-    for (const id of moved) {
-      const found = await this.#remote(id);
-      if (found) observations.set(id, found);
-    }
+    for (const [id, found] of await this.#observeRemote(moved)) observations.set(id, found);
     for (const [id, found] of observations) {
       if (found.phase === "ready") continue;
       const instance = this.#state.instances.find((each) => each.id === id);
@@ -291,11 +287,8 @@ export class ItemWatch {
         this.#memory.crashLoops.observe(item.id, observation, clock.monotonicMs());
       }
     }
-    for (const id of ids) {
-      const remote = this.#items.has(id) ? undefined : await this.#remote(id);
-      if (remote) observations.set(id, remote);
-    }
-    return observations;
+    const remote = await this.#observeRemote(ids.filter((id) => !this.#items.has(id)));
+    return new Map([...observations, ...remote]);
   }
 
   /** Replaces the observed phase of an installed job with the status of its runs. Jobs need no minimum uptime. */
@@ -327,13 +320,19 @@ export class ItemWatch {
     });
   }
 
-  async #remote(id: string): Promise<Observation | undefined> {
-    const { clock, membership, store } = this.#context;
-    if (id.includes("/")) return await this.#observeExternalPort(id);
-    if (clock.monotonicMs() - this.#stateReadMs >= remoteMaxAgeMs) {
-      this.#state = await readServiceState(store, this.#state.ref, membership);
-      this.#stateReadMs = clock.monotonicMs();
+  async #observeRemote(ids: readonly string[]): Promise<Map<string, Observation>> {
+    const isExternal = (id: string): boolean => id.includes("/");
+    const internal = ids.filter((id) => !isExternal(id));
+    if (internal.length > 0) await this.#awaited.refresh(internal);
+    const observations = new Map<string, Observation>();
+    for (const id of ids) {
+      const found = isExternal(id) ? await this.#observeExternalPort(id) : this.#remote(id);
+      if (found) observations.set(id, found);
     }
+    return observations;
+  }
+
+  #remote(id: string): Observation | undefined {
     const instance = this.#state.instances.find((each) => each.id === id && each.want !== "absent");
     const found = instance
       ? this.#state.observed.get(instance.host)?.items.find((each) => each.id === id)
@@ -391,11 +390,8 @@ export class ItemWatch {
       const stop = this.#context.bus.listen((each) => {
         if (each.kind === "reconcile-all") done();
         if (each.kind === "unit" && (each.unit === undefined || names.has(each.unit))) done();
-        const { onlyHost, ref } = this.#state;
-        if (each.kind === "observed" && !onlyHost && sameJson(each.ref, ref)) {
-          this.#stateReadMs = -Infinity;
-          done();
-        }
+        const isStatus = each.kind === "observed" && sameJson(each.ref, this.#state.ref);
+        if (isStatus && this.#awaited.recordChange(each.host)) done();
       });
       signal.addEventListener("abort", done, { once: true });
     });
