@@ -1,7 +1,7 @@
 /**
  * Reads a service for the work of one host. If every host read every other host's status, the cost of a rollout would grow with the
  * square of the cluster's size. So a host with independent replicas reads only its own status and a few others.
- * The host of a surge replica reads all statuses, because it ends the update.
+ * The host of a surge replica reads all statuses, because it ends the update. A host without an instance reads no other status.
  */
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { Clout, Vertex } from "../../../clout/mod.ts";
@@ -41,13 +41,18 @@ export function reconcilerPresence(self: string, membership: Presence): Presence
 
 /** @param planned The graph of a deploy that has not been written yet. */
 export async function readLocalState(
-  { host, membership, store }: Pick<AgentContext, "host" | "membership" | "store">,
+  context: Pick<AgentContext, "host" | "membership" | "own" | "store">,
   ref: ServiceRef,
   planned?: PlacedGraph,
 ): Promise<ServiceState> {
+  const { host, membership, store } = context;
   const desired = await readDesiredState(store, ref, reconcilerPresence(host, membership));
   const { graph, instances } = desired;
   const graphs = [graph && { clout: graph.spec.clout, instances }, planned].filter((it) => !!it);
+  if (graph && graphs.every((each) => isUninvolved(each, host))) {
+    const state = { ...await withStatuses(store, desired, [host]), onlyHost: host };
+    if (!await hasLeftovers(context, state)) return state;
+  }
   const isLocal = graphs.length > 0 &&
     graphs.every((each) =>
       isIndependentRemoval(each) ||
@@ -66,6 +71,20 @@ export async function readLocalState(
   related.delete(host);
   const { observed } = await withStatuses(store, desired, [...related]);
   return { ...own, observed: new Map([...observed, ...own.observed]), onlyHost: host };
+}
+
+/** The target of a move and the reader of an export need the statuses, although they have no instance. */
+function isUninvolved({ instances }: PlacedGraph, host: string): boolean {
+  return instances.every((each) => each.host !== host && !each.moves && !each.stopped?.hold);
+}
+
+/** Whether this host has resources or data of a service, whose removal may depend on other hosts. */
+async function hasLeftovers(
+  { host, own }: Pick<AgentContext, "host" | "own">,
+  { observed, ref }: ServiceState,
+): Promise<boolean> {
+  const { holds = [], items = [] } = observed.get(host) ?? {};
+  return holds.length + items.length > 0 || (await own.ledger.of(ref)).size > 0;
 }
 
 export function surgeHosts(instances: readonly Instance[]): string[] {
