@@ -29,6 +29,11 @@ export class DocumentCache {
     return entry?.identity === identityOf(info) ? entry.document : undefined;
   }
 
+  /** Like `get`, but the file may have changed. */
+  peek(path: string): unknown {
+    return this.#entries.get(path)?.document;
+  }
+
   put(path: string, info: FileInfo, document: unknown): void {
     this.#entries.set(path, { identity: identityOf(info), document }, info.sizeBytes);
   }

@@ -77,6 +77,10 @@ export class ReplacedDocument<Spec> implements SingleWriterDocument<Spec> {
     });
   }
 
+  lastRead(): Spec | undefined {
+    return this.#options.cache?.peek(this.#path) as Spec | undefined;
+  }
+
   write(spec: Spec): Promise<void> {
     return guarded(this.#context, `write "${this.#path}"`, async () => {
       const text = this.#format(spec);

@@ -47,6 +47,8 @@ export interface WriteOptions {
 /** A document with a single writer, which replaces the whole document on each write. */
 export interface SingleWriterDocument<Spec> {
   read(): Promise<Spec | undefined>;
+  /** Returns the result of the last read without checking the file, if the store still has that result. */
+  lastRead?(): Spec | undefined;
   write(spec: Spec): Promise<void>;
   /** A missing document is not an error. */
   remove(): Promise<void>;

@@ -79,7 +79,7 @@ async function snapshotOf(
 ): Promise<ServiceSnapshot> {
   const { ref, instances, plugins, template, artifacts, jinja = {}, isFresh } = request;
   const { catalog, own, snapshots, store } = context;
-  const state = await readLocalState(context, ref, { clout, instances });
+  const state = await readLocalState(context, ref, { planned: { clout, instances } });
   const snapshot = await snapshots.make({
     ref,
     clout,

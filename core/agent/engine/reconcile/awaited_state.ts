@@ -16,13 +16,14 @@ export class AwaitedState {
   #current: ServiceState;
   #readMs: number;
   /** Whether `current` can also answer for items that have not been awaited yet. */
-  #isComplete = true;
+  #isComplete: boolean;
 
   constructor(
     private readonly context: Pick<AgentContext, "clock" | "host" | "membership" | "store">,
     state: ServiceState,
   ) {
     this.#current = state;
+    this.#isComplete = !state.isPartlyRead;
     this.#readMs = context.clock.monotonicMs();
   }
 

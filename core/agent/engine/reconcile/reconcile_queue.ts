@@ -233,6 +233,7 @@ export class ReconcileQueue {
   /** Queues a service for a reason that says nothing about this host, so that the pass need not probe settled resources. */
   #resume(entry: Entry): void {
     entry.isRemote = false;
+    entry.reconciler.notifications.reset();
     entry.reconciler.resetPollBackoff();
     this.#passes.add(entry.ref);
   }
@@ -288,6 +289,7 @@ export class ReconcileQueue {
 
   /** Queues a service if the status of `host` affects it. */
   #onHostChanged(entry: Entry, host: string): void {
+    entry.reconciler.notifications.record(host);
     if (entry.reconciler.concerns(host)) this.#onStatusChanged(entry);
     else if (entry.running) entry.changedHosts.add(host);
   }

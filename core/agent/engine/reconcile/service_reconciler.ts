@@ -45,6 +45,7 @@ import { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import { ProvenChecks } from "./proven_checks.ts";
 import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
 import { finishUpdate } from "./rolling_update/surge.ts";
+import { StatusNotifications } from "./status_notifications.ts";
 import { isWantedOn } from "./tombstones.ts";
 import { renameDrains } from "./draining/connection_draining.ts";
 
@@ -73,6 +74,7 @@ export class ServiceReconciler {
   #openTo: readonly string[] = [];
   #runsHere = false;
   readonly #parent: ParentWatch;
+  readonly notifications = new StatusNotifications();
 
   constructor(context: EngineContext, ref: ServiceRef, deployer: ReconcilerDeployer) {
     this.#context = context;
@@ -199,7 +201,12 @@ export class ServiceReconciler {
     const { clock, hooks, host, backgroundCommands: lasting, rollouts } = this.#context;
     const begunMs = clock.monotonicMs();
     this.#memory.changedUnits.clear();
-    const state = await readLocalState(this.#context, this.#ref);
+    // Acknowledgements of a drain are not recorded as notifications.
+    if (!this.#memory.hasOverlay || this.#memory.draining.size > 0) this.notifications.reset();
+    const state = await this.notifications.read(
+      begunMs,
+      (unchanged) => readLocalState(this.#context, this.#ref, { unchanged }),
+    );
     await hooks.run("verifyState", state);
     this.#useSlotsOf(state);
     rollouts.track(state);
@@ -261,6 +268,7 @@ export class ServiceReconciler {
       hasLeavingScripts,
     };
     const pass = new PassState(this.#context, this.#memory, subject, signal);
+    if (state.isPartlyRead) pass.requeueAfter(this.notifications.dueInMs(begunMs));
     const result = await runPass(pass);
     if (result.isGone) this.#context.redactors.retain(this.#ref, () => false);
     if (!signal.aborted) {

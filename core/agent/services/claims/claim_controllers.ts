@@ -10,8 +10,14 @@ import {
   onStart,
 } from "../../runtime/controllers/controller.ts";
 import type { ServicesContext } from "../services_context.ts";
-import { instancesOf, isRemoved, type ServiceState } from "../state/service_state.ts";
-import { readLocalState } from "../state/local_state.ts";
+import {
+  allAlive,
+  instancesOf,
+  isRemoved,
+  readDesiredState,
+  type ServiceState,
+  withStatuses,
+} from "../state/service_state.ts";
 import { takeMissingClaims } from "./take_claims.ts";
 import { readShares } from "../data/host_shares.ts";
 
@@ -142,13 +148,14 @@ function cachedStateReader(context: AgentContext): StateReader {
   };
 }
 
-/** Returns `undefined` for a damaged service, so that its claims stay and other services are still checked. */
+/** Reads only this host's status. Returns `undefined` for a damaged service, so that its claims stay and other services are still checked. */
 async function readUnlessDamaged(
   context: AgentContext,
   ref: ServiceRef,
 ): Promise<ServiceState | undefined> {
   try {
-    return await readLocalState(context, ref);
+    const { host, store } = context;
+    return await withStatuses(store, await readDesiredState(store, ref, allAlive), [host]);
   } catch (error) {
     if (!isDamaged(error)) throw error;
     const { what, why } = toProblem(error, "read a service");

@@ -14,6 +14,7 @@ import {
   type Presence,
   readDesiredState,
   type ServiceState,
+  type UnchangedStatuses,
   withStatuses,
 } from "./service_state.ts";
 import { wire } from "./wiring.ts";
@@ -43,7 +44,10 @@ export function reconcilerPresence(self: string, membership: Presence): Presence
 export async function readLocalState(
   context: Pick<AgentContext, "host" | "membership" | "own" | "store">,
   ref: ServiceRef,
-  planned?: PlacedGraph,
+  { planned, unchanged }: {
+    readonly planned?: PlacedGraph;
+    readonly unchanged?: UnchangedStatuses;
+  } = {},
 ): Promise<ServiceState> {
   const { host, membership, store } = context;
   const desired = await readDesiredState(store, ref, reconcilerPresence(host, membership));
@@ -59,7 +63,11 @@ export async function readLocalState(
       hasIndependentReplicas(each) && !isStoppingOrMoving(each, host) &&
         !surgeHosts(each.instances).includes(host)
     );
-  if (!isLocal) return await withStatuses(store, desired, await store.observers(ref));
+  if (!isLocal) {
+    const isSameGraph = unchanged !== undefined && unchanged.generation === graph?.generation;
+    const others = isSameGraph ? unchanged.hosts.difference(new Set([host])) : undefined;
+    return await withStatuses(store, desired, await store.observers(ref), others);
+  }
   const own = await withStatuses(store, desired, [host]);
   // A replica waits for the surge replica, and a port stays open until its former clients have changed.
   const related = new Set([

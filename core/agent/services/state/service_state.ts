@@ -48,6 +48,8 @@ export interface ServiceState {
   readonly observed: ReadonlyMap<string, ObservedSpec>;
   /** Set if `observed` has only the statuses that this host needs. The instances of other hosts then look pending. See `readLocalState`. */
   readonly onlyHost?: string;
+  /** Set if some statuses are from an earlier read, because no notification has reported a change. */
+  readonly isPartlyRead?: boolean;
   /** The service's hosts that are dead or have left. Their last status is stale. */
   readonly away: ReadonlySet<string>;
   /** Returns a host's address, if gossip knows the address. */
@@ -81,14 +83,24 @@ export async function readServiceState(
   return await withStatuses(store, desired, [...new Set([...listed, ...asNamed])]);
 }
 
-type DesiredState = Omit<ServiceState, "observed" | "onlyHost">;
+type DesiredState = Omit<ServiceState, "observed" | "onlyHost" | "isPartlyRead">;
+
+/** The hosts whose statuses were read under this graph generation, and are not known to have changed since. */
+export interface UnchangedStatuses {
+  readonly generation: number;
+  readonly hosts: ReadonlySet<string>;
+}
 
 export async function withStatuses(
   store: Store,
   desired: DesiredState,
   hosts: readonly string[],
+  unchanged?: ReadonlySet<string>,
 ): Promise<ServiceState> {
-  const specs = await Promise.all(hosts.map((host) => store.observed(desired.ref, host).read()));
+  const specs = await Promise.all(hosts.map((host) => {
+    const status = store.observed(desired.ref, host);
+    return unchanged?.has(host) && status.lastRead?.() || status.read();
+  }));
   const { bootOf, graph, instances } = desired;
   const slotted = instances.filter(({ slot }) => slot !== undefined);
   const isJob = (id: string): boolean =>
@@ -100,7 +112,7 @@ export async function withStatuses(
     const status = specs[at] && withCurrentIds(specs[at], slotsOn(slotted, host));
     if (status) observed.set(host, withoutEarlierBoot(status, bootOf?.(host), isJob));
   }
-  return { ...desired, observed };
+  return { ...desired, observed, ...(unchanged && { isPartlyRead: true }) };
 }
 
 export async function readDesiredState(

@@ -136,8 +136,10 @@ export class RollingUpdate {
     if (changing.size === 0) return new Map();
     const { rollouts } = this.#context;
     const summary = this.#state.onlyHost && await rollouts.read(this.#state, signal);
-    if (summary === undefined) await this.readAllStatuses();
     const waitingIn = (summary?: string) => this.#findWaiting(changing, isReadyHere, summary);
+    // A turn never rests on a status that was not read again, because a notification can be lost.
+    const staysWaiting = this.#state.isPartlyRead && waitingIn().size === changing.size;
+    if (summary === undefined && !staysWaiting) await this.readAllStatuses();
     const waiting = waitingIn(summary);
     if (summary !== undefined && waiting.size > 0) {
       this.#followsSummary = true;
@@ -146,13 +148,13 @@ export class RollingUpdate {
     return waiting;
   }
 
-  /** Reads the other hosts' statuses, if the pass has read only the local status. */
+  /** Reads the other hosts' statuses, if the pass has not read all of them. */
   async readAllStatuses(): Promise<void> {
-    const { onlyHost, ...local } = this.#state;
-    if (onlyHost === undefined) return;
+    const { isPartlyRead, onlyHost, ...local } = this.#state;
+    if (onlyHost === undefined && !isPartlyRead) return;
     const { store } = this.#context;
     const { observed } = await withStatuses(store, local, await store.observers(local.ref));
-    const state = { ...local, observed: new Map([...observed, ...local.observed]) };
+    const state = { ...local, observed: new Map([...observed, ...onlyHost ? local.observed : []]) };
     this.#replicas = new ReplicaProgress(this.#context, state, this.#memory.doneSince);
   }
 
