@@ -1,4 +1,5 @@
 /** Benchmarks how the cost of a rollout to every host grows with the cluster. */
+import { rollOutProject, startForProject } from "../../tests/support/cluster/project_rollout.ts";
 import { RolloutCluster } from "../../tests/support/cluster/rollout_cluster.ts";
 import { type Benchmark, replaySamples, timeMs } from "./runner/benchmark.ts";
 import { quantile } from "./runner/result.ts";
@@ -79,6 +80,21 @@ export const rows: readonly Benchmark[] = [
       Promise.resolve({
         sample: () => countSiteUpdate(isShort ? 40 : 200),
         floor: () => countSiteUpdate(smallHosts),
+      }),
+  },
+  {
+    name: "rollout: 40 simulated hosts, reads of each other status, update of a compose project",
+    unit: "times",
+    rounds: 1,
+    floor: "10 hosts",
+    target: { ratioAtMost: 0.5 },
+    remark: "three quarters of the hosts have a replica",
+    optInFilter: "40 simulated",
+    limitMs: 20 * 60_000,
+    prepare: () =>
+      Promise.resolve({
+        sample: () => countProjectUpdate(40),
+        floor: () => countProjectUpdate(smallHosts),
       }),
   },
 ];
@@ -180,6 +196,16 @@ async function countSiteUpdate(hosts: number): Promise<number> {
   using cluster = await RolloutCluster.startWithSite(hosts);
   await cluster.countOperations("v1");
   return await cluster.countOperations("v2");
+}
+
+/** A host needs every member's status for the DNS names, so the figure is its reads for each other member. */
+async function countProjectUpdate(hosts: number): Promise<number> {
+  using cluster = await startForProject(hosts);
+  const replicas = Math.floor(hosts * 3 / 4);
+  await rollOutProject(cluster, "v1", replicas);
+  const traffic = await rollOutProject(cluster, "v2", replicas);
+  console.error(`  ${hosts} hosts: ${JSON.stringify(traffic)}`);
+  return traffic.memberReads / (replicas - 1);
 }
 
 function cached(measure: (hosts: number) => Promise<Figures>): typeof measure {

@@ -37,6 +37,8 @@ export interface ClusterParts {
   readonly isHealthy?: (process: FakeProcess) => boolean;
   /** Renders Jinja templates. By default, templates are returned unchanged. */
   readonly renderer?: AgentPorts["renderer"];
+  /** Replaces the default options of each agent. */
+  readonly options?: Partial<AgentOptions>;
   /** Wraps the ports of each agent process, so that mutation tests can inject bugs. */
   readonly wrapPorts?: (ports: AgentPorts, host: string) => AgentPorts;
 }
@@ -152,6 +154,7 @@ export class ClusterHost implements NetworkHost {
         gossip: { host: this.address, port: 7946 },
         api: { host: this.address, port: apiPort },
       },
+      ...this.#parts.options,
     };
   }
 

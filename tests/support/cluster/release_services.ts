@@ -134,6 +134,32 @@ export function wideSiteRequest(ref: ServiceRef, version: string, replicas: numb
   ]);
 }
 
+/** A compose project: replicas on separate hosts, and their database, on one elastic network. */
+export function projectRequest(ref: ServiceRef, version: string, replicas: number) {
+  const PORT = { $get_attribute: ["SELF", "port", "TARGET", "port"] };
+  const network = edge("network", "net", "Uses");
+  return request(ref, [
+    node("net", "Directory", {
+      metadata: { "khutulun.follows": "host", "khutulun.content": "none", "khutulun.hosts": "one" },
+      properties: { elastic: true },
+    }),
+    program("db", {}, [network]),
+    program("web", { VERSION: version, PORT, IS_DRAINED: "yes" }, [
+      edge("port", "http", "Reserves"),
+      edge("dependency", "db"),
+      network,
+    ]),
+    node("http", "Port", {
+      metadata: { "khutulun.follows": "instance" },
+      properties: { from: 20_000, to: 20_100 },
+    }),
+  ], [
+    policy("HealthCheck", ["web"], { path: "/", interval: "5 s", start: "20 s" }),
+    policy("Redundancy", ["web"], { min: 1, max: replicas }),
+    policy("Scattering", ["web"], { mode: "strict" }),
+  ]);
+}
+
 /** One program on each host. In a large cluster, its updates use rollout summaries. */
 export function fleetRequest(version: string) {
   return request({ namespace: "default", service: "fleet" }, [

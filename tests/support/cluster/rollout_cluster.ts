@@ -19,13 +19,13 @@ type Policies = Readonly<Record<string, JsonObject>>;
 export class RolloutCluster {
   cluster!: SimulatedCluster;
   #hasSite = false;
-  onOperation?: (operation: string, path: string) => void;
+  onOperation?: (operation: string, path: string, host: string) => void;
 
   static async start(hosts: number, parts: Partial<ClusterParts> = {}): Promise<RolloutCluster> {
     const self = new RolloutCluster();
-    const wrapPorts: ClusterParts["wrapPorts"] = (ports) => ({
+    const wrapPorts: ClusterParts["wrapPorts"] = (ports, host) => ({
       ...ports,
-      stateFiles: observedFiles(ports.stateFiles, (...call) => self.onOperation?.(...call)),
+      stateFiles: observedFiles(ports.stateFiles, (...call) => self.onOperation?.(...call, host)),
     });
     const options = { seed: 1, hosts, embedded, parts: { ...clusterParts, ...parts, wrapPorts } };
     const { clock, hosts: all } = self.cluster = await SimulatedCluster.formed(options);
