@@ -420,3 +420,14 @@ Deno.test("startedWith() finds a variable while the process is in exec(2)", () =
       await processes.end(identity, 2_000);
     }
   }));
+
+Deno.test("a command whose output is not kept gets no pipes, and still gets its input", async () => {
+  const script = "test -c /dev/stdout && test -c /dev/stderr && read -r code && exit $code";
+  const command = { argv: ["sh", "-c", script], stdin: "7\n", timeoutMs: 10_000 };
+  assert.deepEqual(await processes.run({ ...command, outputBytesMax: 0 }), {
+    exit: 7,
+    stdout: "",
+    stderr: "",
+    truncated: false,
+  });
+});

@@ -16,6 +16,8 @@ interface CapturedOutput {
   readonly truncated: boolean;
 }
 
+const noOutput: CapturedOutput = { bytes: new Uint8Array(), truncated: false };
+
 /** Runs a command until it exits or times out; see `Processes.run`. */
 export async function runCommand(command: Command, signal?: AbortSignal): Promise<CommandResult> {
   const env = commandEnvironment(command.env);
@@ -38,6 +40,7 @@ function spawnGroup(
   env: Record<string, string>,
 ): Deno.ChildProcess {
   const { program, args, detached } = inNewSession([path, ...command.argv.slice(1)]);
+  const output = command.outputBytesMax === 0 ? "null" : "piped";
   return withoutOomProtection(new Deno.Command(program, {
     args,
     env,
@@ -45,8 +48,8 @@ function spawnGroup(
     // Do not inherit the working directory: it may be deleted, or inaccessible to this user (sudo -u).
     cwd: command.cwd ?? "/",
     stdin: command.stdin === undefined ? "null" : "piped",
-    stdout: "piped",
-    stderr: "piped",
+    stdout: output,
+    stderr: output,
     detached,
   }).spawn());
 }
@@ -58,8 +61,8 @@ async function waitForExit(
 ): Promise<CommandResult> {
   const max = command.outputBytesMax ?? outputBytesMaxDefault;
   const stop = new AbortController();
-  const stdout = capture(child.stdout, max, stop.signal);
-  const stderr = capture(child.stderr, max, stop.signal);
+  const stdout = max === 0 ? noOutput : capture(child.stdout, max, stop.signal);
+  const stderr = max === 0 ? noOutput : capture(child.stderr, max, stop.signal);
   const fed = feed(child, command.stdin);
   const ending = stopOnTimeoutOrAbort(child, command, signal);
   const status = await child.status;

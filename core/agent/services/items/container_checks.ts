@@ -52,7 +52,9 @@ export class ContainerChecks {
     this.#containers.set(instance, known);
     const isDirect = known.bundle !== undefined || known.isHealthy && !known.needsPodman;
     const bundle = isDirect ? known.bundle ?? await this.#inspect(name, signal) : undefined;
-    const direct = bundle && await this.#runDirectly(instance, bundle, args, timeoutMs, signal);
+    // Only a failure shows the output. A check that times out is repeated by the pass that reports the failure.
+    const limits = { timeoutMs, ...(known.isHealthy && { outputBytesMax: 0 }) };
+    const direct = bundle && await this.#runDirectly(instance, bundle, args, limits, signal);
     if (direct?.exit === 0) known.bundle = bundle;
     const isFinal = direct?.exit === 0 ||
       direct?.failure === "timeout" && known.bundle !== undefined;
@@ -89,7 +91,7 @@ export class ContainerChecks {
     instance: string,
     { config, id, runtime }: Bundle,
     args: readonly string[],
-    timeoutMs: number,
+    limits: Pick<Command, "timeoutMs" | "outputBytesMax">,
     signal?: AbortSignal,
   ): Promise<CommandResult | undefined> {
     // The file has secret variables, so it is neither cached nor copied to the disk. It is missing if the container is gone.
@@ -104,7 +106,7 @@ export class ContainerChecks {
         args,
         terminal: false,
       }),
-      timeoutMs,
+      ...limits,
     }), signal);
   }
 }

@@ -14,7 +14,8 @@ const process = {
 function container(enter = ["podman", "exec", "web"]) {
   const it = { crun: { exit: 0 }, podman: { exit: 0 }, pid: 1 };
   const calls = [];
-  const run = ({ argv, stdin }) => {
+  const run = ({ argv, stdin, outputBytesMax }) => {
+    it.keepsOutput = outputBytesMax !== 0;
     calls.push(argv[1] === "container" ? "inspect" : argv[0]);
     if (stdin) {
       deepEqual(JSON.parse(stdin), {
@@ -62,4 +63,12 @@ Deno.test("a runtime that does not work is tried once, and never for rootless po
   }
   const rootless = container(["env", "A=b", "podman", "exec", "web"]);
   for (const expected of ["env 0", "env 0"]) equal(await rootless.check(), expected);
+});
+
+Deno.test("the output of a check is read only if the check has not passed last time", async () => {
+  const it = container();
+  const keepsOutput = async () => await it.check() && it.keepsOutput;
+  deepEqual([await keepsOutput(), await keepsOutput(), await keepsOutput()], [true, false, false]);
+  it.crun = { exit: undefined, failure: "timeout" };
+  deepEqual([await keepsOutput(), await keepsOutput()], [false, true]);
 });
