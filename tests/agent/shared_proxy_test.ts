@@ -53,7 +53,7 @@ Deno.test("a proxy follows a status whose notification was lost", async () => {
     const { clock } = web.cluster;
     await web.deploy("shop", appTemplate(2));
     await web.deploy("front", frontTemplate("shop"));
-    await clock.advance(10_000);
+    await clock.advance(180_000);
     const hosts = () => web.backends("front", "shop").map((each) => web.servers().get(each)?.host);
     equal(hosts().length, 2);
     web.unhealthyHosts.add("bravo");
@@ -136,5 +136,23 @@ Deno.test("a service that is missing has no replicas, and does not freeze the pr
   await web.deploy("wiki", appTemplate(1));
   await web.cluster.clock.advance(5_000);
   equal((await web.run(web.handlers.why("report", "default"))).phase, "ready");
+  await web.cluster.close();
+});
+
+Deno.test("a resync does not reconcile a proxy while no status changes", async () => {
+  const web = await WebCluster.started(2);
+  await web.deploy("shop", appTemplate(2));
+  await web.deploy("front", frontTemplate("shop"));
+  await web.cluster.clock.advance(180_000);
+  const { faults } = web.cluster.of("alpha").life!;
+  const attempt = faults.attempt.bind(faults);
+  let calls = 0;
+  faults.attempt = (each) => {
+    if (each.operation === "plugin") calls++;
+    return attempt(each);
+  };
+  // Every tenth resync runs a pass, which is at least 300 s after the agent's start.
+  await web.cluster.clock.advance(65_000);
+  equal(calls, 0);
   await web.cluster.close();
 });

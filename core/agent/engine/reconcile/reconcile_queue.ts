@@ -49,8 +49,8 @@ const pollConcurrency = 8;
 const resyncsPerPass = 10;
 
 /**
- * Gossip can lose the notification of a new status. So every resync reconciles a service whose rendered files may list replicas on
- * other hosts, unless that pass would read the status of more hosts than this.
+ * Gossip can lose the notification of a new status. So a resync reconciles a service whose rendered files may list replicas on other
+ * hosts if a status has changed, unless that pass would read the status of more hosts than this.
  */
 const resyncedHostsMax = 32;
 
@@ -75,6 +75,8 @@ interface Entry {
   /** Identifies the series of health checks that the last pass has scheduled. */
   checks?: symbol;
   resyncs: number;
+  /** The change stamps of the listed services at the last resync that compared them. */
+  stamps?: string;
 }
 
 /**
@@ -465,7 +467,16 @@ export class ReconcileQueue {
     const { listedHostCount } = entry.reconciler;
     if (isNewer) this.#onNewGeneration(entry.ref);
     else if (entry.resyncs % resyncsPerPass === 0) this.#enqueue(entry.ref, "resync");
-    else if (listedHostCount > 0 && listedHostCount <= resyncedHostsMax) this.#resume(entry);
+    else if (listedHostCount > 0 && listedHostCount <= resyncedHostsMax) {
+      await this.#resumeIfChanged(entry);
+    }
+  }
+
+  /** The stamps are taken before the pass, so that a write during the pass changes the next stamps. */
+  async #resumeIfChanged(entry: Entry): Promise<void> {
+    const stamps = await this.#context.store.stamps(entry.reconciler.listedServices);
+    if (stamps.includes(undefined) || stamps.join() !== entry.stamps) this.#resume(entry);
+    entry.stamps = stamps.join();
   }
 
   /** Registers the services that have a last-applied record, which may be the only trace of a deleted service. */

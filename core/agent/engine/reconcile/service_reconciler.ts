@@ -5,6 +5,7 @@ import {
   grantedNamespaces,
   type Instance,
   relativeName,
+  resolveName,
   slotsOn,
 } from "../../../plan/mod.ts";
 import { idleDirectories } from "../../services/data/held_data.ts";
@@ -185,6 +186,11 @@ export class ServiceReconciler {
   get listedHostCount(): number {
     const { flapDampers, hasOverlay, neighbours } = this.#memory;
     return flapDampers.size > 0 || hasOverlay ? neighbours.size : 0;
+  }
+
+  /** The services whose replicas the rendered files or DNS records on this host may list. */
+  get listedServices(): ServiceRef[] {
+    return [this.#ref, ...this.#others.values().map((name) => resolveName(name, this.#ref))];
   }
 
   isChildOf(ref: ServiceRef): boolean {
