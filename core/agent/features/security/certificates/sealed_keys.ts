@@ -1,8 +1,11 @@
 import { fail, ProblemError } from "../../../../base/mod.ts";
-import { changeDocument, isConflict, type KeySpec } from "../../../../store/mod.ts";
+import { changeDocument, isConflict, type KeySpec, sha256 } from "../../../../store/mod.ts";
 import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type HostSeals, reachOf } from "../trust/host_seals.ts";
+
+/** An obsolete key is deleted at most this late. */
+const scanIntervalMs = 3_600_000;
 
 /** A decrypted private key with its metadata. */
 export type OpenKey = Omit<KeySpec, "sealed" | "to"> & { readonly key: string };
@@ -11,6 +14,8 @@ export type OpenKey = Omit<KeySpec, "sealed" | "to"> & { readonly key: string };
 export class SealedKeys {
   readonly #context: AgentContext;
   readonly #seals: () => HostSeals;
+  /** The last scan that found nothing to do, with a digest of the key listing and the hosts' keys. */
+  #cleanScan: { readonly digest: string; readonly atMs: number } | undefined;
 
   constructor(context: AgentContext, seals: () => HostSeals) {
     this.#context = context;
@@ -70,9 +75,17 @@ export class SealedKeys {
     const { maintenance } = this.#context.store;
     const generations = await maintenance.keyGenerations();
     const hosts = generations.size > 0 ? await this.#seals().keys() : {};
+    const scan = {
+      digest: sha256(JSON.stringify([[...generations], hosts])),
+      atMs: this.#context.clock.monotonicMs(),
+    };
+    const last = this.#cleanScan;
+    if (last?.digest === scan.digest && scan.atMs - last.atMs < scanIntervalMs) return;
+    let isClean = true;
     for (const [name, generation] of generations) {
       const listed = await maintenance.key(name).at(generation);
       if (listed && !isObsolete(listed.spec) && reachOf(listed.spec, hosts) === "all") continue;
+      isClean = false;
       // The listing is old by now if earlier keys had to be written.
       const found = await maintenance.key(name, generations).newest();
       if (found === undefined) continue;
@@ -87,6 +100,7 @@ export class SealedKeys {
           .catch((error) => isConflict(error) || Promise.reject(error));
       }
     }
+    if (isClean) this.#cleanScan = scan;
   }
 
   /** Whether a key is unrecoverable: this host cannot decrypt it, and it is encrypted for no other existing host. */
