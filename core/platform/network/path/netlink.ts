@@ -20,6 +20,9 @@ const datagramBytesMax = 32_768;
 /** A longer dump is truncated, because it blocks the thread. */
 const entriesMax = 10_000;
 
+/** All requests share the buffer. One for each request would make the garbage collector run more often. */
+let receiveBuffer: Uint8Array<ArrayBuffer> | undefined;
+
 /** Returns the entries of the answer, and the `errno` of a failure or 0. */
 export function askNetfilter(request: NetfilterRequest): { entries: Attributes[]; errno: number } {
   const { recv, send, socket: open } = socketCalls();
@@ -29,7 +32,7 @@ export function askNetfilter(request: NetfilterRequest): { entries: Attributes[]
   try {
     const sent = encodeRequest(request);
     send(socket, sent, BigInt(sent.length), 0);
-    const buffer = new Uint8Array(datagramBytesMax);
+    const buffer = receiveBuffer ??= new Uint8Array(datagramBytesMax);
     while (entries.length < entriesMax) {
       const length = recv(socket, buffer, BigInt(buffer.length), 0);
       if (length <= 0) return { entries, errno: -1 };
