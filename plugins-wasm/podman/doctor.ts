@@ -42,6 +42,9 @@ export function checkPodman(request: Request): Finding[] {
   }
   const info = parseJson(result.stdout);
   const findings = checkVersion(host, info.at("version").at("Version").asText());
+  if (info.at("host").objectOr("ociRuntime").textOr("name", "") == "runc") {
+    findings.push(recommendCrun(request));
+  }
   if (isUser) findings.push(checkIds(info.at("host").at("idMappings")));
   findings.push(checkStorage(info.at("store")));
   findings.push(
@@ -103,6 +106,16 @@ function checkVersion(host: Host, version: string): Finding[] {
     new Finding("podman", "ok", `podman ${version}${limits}`),
     new Finding("quadlets", "ok", message),
   ];
+}
+
+/** Podman prefers crun by itself, and a running container keeps its runtime. runc works, so this is no warning. */
+function recommendCrun(request: Request): Finding {
+  const advice = programPath(request, "crun") == ""
+    ? "install the package crun"
+    : 'set runtime = "crun" in containers.conf';
+  const message = `runc. Health checks take a fifth of the CPU time with crun: ${advice}. ` +
+    "Each container changes to crun at its next start";
+  return new Finding("container runtime", "ok", message);
 }
 
 function whyNoQuadlets(host: Host): string {

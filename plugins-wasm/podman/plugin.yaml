@@ -364,7 +364,7 @@ calls: [process, systemd]
 sees: service
 limits: { deadline: 60 s, memory: 128 MiB }
 host_checks:
-  doctor: { programs: [newuidmap, ip] }
+  doctor: { programs: [newuidmap, ip, crun] }
   checkDrift: { resources: ["other:container:ran", "rule:iptables:"] }
   requirements:
     podman: { programs: [podman], version: "4.3", apt: podman, dnf: podman }

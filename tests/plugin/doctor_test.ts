@@ -19,6 +19,7 @@ interface Machine {
   readonly ids?: number;
   readonly lacksNewuidmap?: boolean;
   readonly driver?: string;
+  readonly runtime?: string;
   readonly freeBytes?: number;
   /** The states of the units firewalld and netavark-firewalld-reload. */
   readonly firewall?: readonly string[];
@@ -43,6 +44,7 @@ async function examine(
     ids = 65_536,
     lacksNewuidmap,
     driver = "overlay",
+    runtime = "crun",
     freeBytes = 8e9,
     firewall = ["inactive", "inactive"],
     overlayRules,
@@ -61,7 +63,10 @@ async function examine(
   const info = {
     version: { Version: version },
     store: { graphDriverName: driver, graphRoot: "/var/lib/containers/storage" },
-    host: { idMappings: systemd === "user" ? { uidmap: map, gidmap: map } : {} },
+    host: {
+      idMappings: systemd === "user" ? { uidmap: map, gidmap: map } : {},
+      ociRuntime: { name: runtime },
+    },
   };
   const processes = new FakeProcesses(machine, new Faults(), {
     ...version !== undefined && { podman: () => ({ stdout: JSON.stringify(info) }) },
@@ -159,6 +164,20 @@ Deno.test("doctor reports the podman version and the limitations of old versions
   assert.equal(
     (await examine({ version: "3.4.4" }))[0],
     'podman ok Unavailable, because command "podman" has version 3.4.4, but 4.3 or newer is needed: upgrade "podman"',
+  );
+});
+
+Deno.test("doctor recommends crun if podman uses runc", async () => {
+  const advice = async (machine: Machine) =>
+    (await examine({ version: "5.4.2", ...machine })).filter((each) => each.includes("crun"));
+  assert.deepEqual(await advice({}), []);
+  assert.match(
+    (await advice({ runtime: "runc" })).join(),
+    /^container runtime ok runc.*: install the package crun\./,
+  );
+  assert.match(
+    (await advice({ runtime: "runc", programs: ["crun"] })).join(),
+    /: set runtime = "crun" in containers\.conf\./,
   );
 });
 
