@@ -113,7 +113,7 @@ function recommendCrun(request: Request): Finding {
   const advice = programPath(request, "crun") == ""
     ? "install the package crun"
     : 'set runtime = "crun" in containers.conf';
-  const message = `runc. Health checks take a fifth of the CPU time with crun: ${advice}. ` +
+  const message = `runc. Health checks take less CPU time with crun: ${advice}. ` +
     "Each container changes to crun at its next start";
   return new Finding("container runtime", "ok", message);
 }
