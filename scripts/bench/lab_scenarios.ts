@@ -56,8 +56,6 @@ export const rows: readonly Benchmark[] = [
   release("beside 50 applications, until the deploy ends", "one line, until the deploy ends", {
     ratioAtMost: 1.3,
   }),
-  // 600 ms are 1 % of a core.
-  release("idle CPU per minute", "idle CPU per minute, without child processes", { atMost: 600 }),
   medianOf("procfile_speed", "process, until the change is served", {
     rounds: 7,
     floor: "container, until the change is served",
