@@ -221,7 +221,7 @@ export class ReconcileQueue {
   }
 
   /** Queues a service. With `isNewer`, also aborts the running pass and resets the backoff. */
-  #enqueue(ref: ServiceRef, cause: InvalidationCause, isNewer = false): void {
+  #enqueue(ref: ServiceRef, cause: InvalidationCause, isNewer = false, generation?: number): void {
     const entry = this.#entry(ref);
     if (isNewer) {
       entry.failures = entry.unreadyPasses = 0;
@@ -229,7 +229,9 @@ export class ReconcileQueue {
     }
     this.#context.pluginResults.invalidate(cause, ref);
     this.#resume(entry);
-    if (isNewer) entry.running?.abort();
+    // A pass may find a generation before its notification arrives. An abort would then end the wait for the new replicas.
+    const isRead = generation !== undefined && generation === entry.reconciler.lastReadGeneration;
+    if (isNewer && !isRead) entry.running?.abort();
   }
 
   /** Queues a service for a reason that says nothing about this host, so that the pass need not probe settled resources. */
@@ -241,8 +243,8 @@ export class ReconcileQueue {
   }
 
   /** Queues a service that has a new graph, its child services, and the services that are or may be connected to it. */
-  #onNewGeneration(ref: ServiceRef): void {
-    this.#enqueue(ref, "generation", true);
+  #onNewGeneration(ref: ServiceRef, generation?: number): void {
+    this.#enqueue(ref, "generation", true, generation);
     for (const { ref: user, reconciler } of this.#entries.values()) {
       if (reconciler.uses(ref) || reconciler.isOpenTo(ref) || reconciler.isChildOf(ref)) {
         this.#enqueue(user, "generation");
@@ -322,7 +324,7 @@ export class ReconcileQueue {
     const isNewer = entry === undefined || generation > entry.generation;
     // Read the generation by name, because NFS listings can be stale. If the read fails, the pass reports the error.
     if (isNewer) await this.#context.store.graph(ref).at(generation).catch(() => {});
-    if (isNewer) this.#onNewGeneration(ref);
+    if (isNewer) this.#onNewGeneration(ref, generation);
     else this.#enqueue(ref, "generation");
     bus.publish({ kind: "observed", ref, host: "" });
   }

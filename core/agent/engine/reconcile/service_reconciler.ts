@@ -76,6 +76,8 @@ export class ServiceReconciler {
   #runsHere = false;
   readonly #parent: ParentWatch;
   readonly notifications = new StatusNotifications();
+  /** The generation that the running or the last pass has read. */
+  lastReadGeneration: number | undefined;
 
   constructor(context: EngineContext, ref: ServiceRef, deployer: ReconcilerDeployer) {
     this.#context = context;
@@ -213,6 +215,7 @@ export class ServiceReconciler {
       begunMs,
       (unchanged) => readLocalState(this.#context, this.#ref, { unchanged }),
     );
+    this.lastReadGeneration = state.graph?.generation;
     await hooks.run("verifyState", state);
     this.#useSlotsOf(state);
     rollouts.track(state);
