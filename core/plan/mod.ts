@@ -20,6 +20,7 @@ export {
   certificateSettingsOf,
   certificatesIn,
   isCertificate,
+  isChallengePort,
   type NamedCertificate,
 } from "./graph/certificates.ts";
 export { type Calendar, parseCalendar, zoneNamed } from "./schedules/calendar.ts";

@@ -219,6 +219,24 @@ Deno.test("a program that does not listen is no fault of the path, but doctor wa
     },
   ));
 
+Deno.test("doctor expects no listener on the port for ACME challenges", () =>
+  withShop(
+    processes({}).replace("=8090", "=1").replace(
+      "[{ port: http }]",
+      "[{ port: http }, { certificate: tls }]",
+    )
+      .replace(
+        "    server:",
+        "    tls: { type: Certificate, properties: { for_sites: true, challenge_port: 8090 } }\n    server:",
+      )
+      .replace("{ command: [witness, server", "{ serves_sites: true, command: [witness, server"),
+    async ({ world, faultsAfterLimit }) => {
+      deepEqual(await faultsAfterLimit(), []);
+      const findings = await world.cluster.clock.run(world.cluster.agent("h2").handlers.doctor());
+      deepEqual(findings.filter(({ check }) => check === "packet path"), []);
+    },
+  ));
+
 Deno.test("a host that loses power causes no fault on the other hosts", () =>
   withShop(shop, async ({ world, paths, faults }) => {
     paths.rules.push(({ to }) => to.host === h3 ? "silent" : undefined);

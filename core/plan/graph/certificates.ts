@@ -70,6 +70,14 @@ export function certificatesIn(clout: Clout | undefined): NamedCertificate[] {
     .map((vertex) => ({ node: vertex.name, wish: certificateSettingsOf(vertex) }));
 }
 
+/** Whether a program forwards ACME challenges to this port. The agent listens there only during an order. */
+export function isChallengePort({ vertexes }: Clout, port: number): boolean {
+  return port !== 80 &&
+    vertexes.values().some((each) =>
+      isCertificate(each) && Number(each.properties.get("challenge_port")) === port
+    );
+}
+
 /** Validates the Certificate nodes of a graph. */
 export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
   const all = [...vertexes.values()];

@@ -9,6 +9,7 @@ import {
 } from "../../../mesh/mod.ts";
 import {
   type Instance,
+  isChallengePort,
   isSitePort,
   outermost,
   partsOfInstanceId,
@@ -80,6 +81,7 @@ export class ServicePaths {
       return;
     }
     if (address !== this.state.addressOf?.(this.host.id)) return;
+    if (isChallengePort(this.#clout, port)) return;
     const openTo = vertex.properties.get("open_to");
     const clients: PortCheck["clients"] = Array.isArray(openTo)
       ? openTo.flatMap((each) => each === "connections" ? knownCallers(callers) : String(each))
