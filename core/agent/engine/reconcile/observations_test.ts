@@ -46,7 +46,7 @@ Deno.test("buildStatus() notifies other hosts only if more than a message text h
   ]);
 });
 
-Deno.test("buildStatus() notifies other hosts of a new drain acknowledgement, but not of its removal", () => {
+Deno.test("buildStatus() notifies only the draining host of an acknowledgement, all hosts of a teardown, and none of a removal", () => {
   const status = (before: ObservedSpec | undefined, letGo: string[]) =>
     buildStatus(before, {
       acted: 2,
@@ -58,7 +58,13 @@ Deno.test("buildStatus() notifies other hosts of a new drain acknowledgement, bu
     });
   const added = status(status(undefined, []).spec, ["web-0@1"]);
   const removed = status(added.spec, []);
-  assert.deepEqual([added.isNews, removed.changed, removed.isNews], [true, true, false]);
+  assert.deepEqual([added.hasAcknowledged, added.isNews], [true, false]);
+  assert.deepEqual([removed.changed, removed.hasAcknowledged, removed.isNews], [
+    true,
+    false,
+    false,
+  ]);
+  assert.equal(status(removed.spec, ["web-0@teardown"]).isNews, true);
 });
 
 Deno.test("buildStatus() keeps a failed item in the phase failed while it is being retried", () => {
