@@ -34,7 +34,7 @@ function hostWithClaims(clock: VirtualClock, freed: string[]): EngineContext {
       listeners: () => ({ read: nothing, write: nothing }),
       asked: () => ({ listed: nothing }),
       graph: (ref: ServiceRef) => ({ listed: () => listed(ref), newest: nothing }),
-      observers: () => Promise.resolve([]),
+      observed: () => ({ read: nothing }),
       claims: () => ({
         list: () => Promise.resolve([claimOf("broken", "80"), claimOf("gone", "81")]),
         free: (_kind: string, key: string) => Promise.resolve(void freed.push(key)),
