@@ -136,12 +136,18 @@ function drainReplaced(
   { context: { host }, drainer }: PassState,
   state: ServiceState,
 ): Pick<ObservedSpec, "ending"> | undefined {
-  const programs = [...completeUpdates(state).promoted].flatMap((node) => programsOf(state, node));
+  const { promoted } = completeUpdates(state);
+  const programs = [...promoted].flatMap((node) => programsOf(state, node));
   const replaced = programs.filter((old) =>
     old.host === host && programs.some(({ replaces }) => replaces === old.id)
   );
+  if (replaced.length === 0) return undefined;
+  // The next generation is decided from the written status, in which a draining replica counts as being updated.
+  const ending = [...drainer.entries, ...replaced.map(({ id }) => `${id}@0`)];
+  const observed = new Map(state.observed).set(host, { ...state.observed.get(host)!, ending });
+  if (!completeUpdates({ ...state, observed }).promoted.isSupersetOf(promoted)) return undefined;
   for (const { id } of replaced) drainer.begin(id);
-  return replaced.length > 0 ? { ending: drainer.entries } : undefined;
+  return { ending: drainer.entries };
 }
 
 function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {
