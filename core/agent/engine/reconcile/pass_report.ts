@@ -1,5 +1,5 @@
 import { type Problem, toProblem } from "../../../base/mod.ts";
-import { isWorkload, servesSites, type Step } from "../../../plan/mod.ts";
+import { isWorkload, type Step } from "../../../plan/mod.ts";
 import type { ObservedSpec } from "../../../store/mod.ts";
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
@@ -9,6 +9,7 @@ import { describeHold } from "../../services/state/held_update.ts";
 import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
 import { completeUpdates, programsOf } from "../../services/state/surge_progress.ts";
 import { collectFindings, exitOf } from "./findings.ts";
+import { recordLoadedSites } from "./loaded_sites.ts";
 import { buildStatus, type Findings, type PhaseChange } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
@@ -16,13 +17,9 @@ import type { Observation } from "./readiness.ts";
 import { rememberPass } from "./remember_pass.ts";
 import { markRollbacks, rollBackIfFailed } from "./rolling_update/rollback_trigger.ts";
 import { finishTombstones } from "./tombstones.ts";
-import { offeredSites } from "../../../mesh/mod.ts";
-import { awaitedSite } from "../host_plan/rendered_files.ts";
 
 /** The delay before files are rendered again after a phase change. More changes usually follow in this time. */
 const rerenderDelayMs = 1_000;
-/** No notification reports that a new front has waited long enough for a firewall. */
-const closedSitePollMs = 5_000;
 
 /**
  * Ends a pass: writes the host's status, acknowledges removals and records events. `pending` are the steps that the pass
@@ -148,24 +145,6 @@ function drainReplaced(
   if (!completeUpdates({ ...state, observed }).promoted.isSupersetOf(promoted)) return undefined;
   for (const { id } of replaced) drainer.begin(id);
   return { ending: drainer.entries };
-}
-
-function recordLoadedSites(pass: PassState, pending: readonly Step[]): void {
-  const {
-    context: { host, siteWatcher },
-    subject: { snapshot: { clout, front, instances, ref } },
-  } = pass;
-  if (front?.found === undefined) return;
-  if (awaitedSite(pass.subject.snapshot)) pass.requeueAfter(closedSitePollMs);
-  const fronts = instances.filter((each) =>
-    each.host === host && each.want === "running" && servesSites(clout.vertexes.get(each.vertex))
-  );
-  const running = fronts.filter(({ id }) => !pass.isDown(id));
-  if (fronts.length === 0) return;
-  const sites = offeredSites(front.found.sites, clout.vertexes.get(fronts[0].vertex));
-  const isStale = running.some(({ id }) => !pass.hasLoadedConfiguration(id, pending));
-  siteWatcher.recordPending(ref, isStale ? sites : []);
-  if (running.length === fronts.length && !isStale) siteWatcher.recordLoaded(ref, sites);
 }
 
 /**

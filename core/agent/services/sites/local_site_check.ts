@@ -22,8 +22,9 @@ export async function checkLocalFronts(
   context: ServicesContext,
   { service, sites }: { readonly service: string; readonly sites: readonly string[] },
 ): Promise<SiteFault | undefined> {
-  const { loaded } = context.siteWatcher;
-  for (const all of loaded.length > 0 ? loaded : [[]]) {
+  const { loaded, loading } = context.siteWatcher;
+  // A reload in progress may remove a replica that has just returned.
+  for (const all of [...loaded.length > 0 ? loaded : [[]], ...loading]) {
     const own = all.filter((each) => formatServiceRef(each) === service);
     const routes = new Map(own.map((each) => [formatSite(each), each]));
     const graph = own[0] && await context.store.graph(own[0]).newest();

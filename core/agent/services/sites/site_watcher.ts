@@ -34,6 +34,8 @@ export class SiteWatcher {
   readonly #opened = new Map<string, ServiceRef>();
   /** The sites that each local front service has loaded, by name. */
   readonly #loaded = new Map<string, readonly ServedSite[]>();
+  /** The sites that a running pass is about to load into each local front service, by name. */
+  readonly #loading = new Map<string, readonly ServedSite[]>();
   /** The sites, or their new settings, that each local front service should have loaded, by name. */
   readonly #pending = new Map<string, readonly ServedSite[]>();
   /** The files in which each local front service lists its site errors. */
@@ -64,7 +66,9 @@ export class SiteWatcher {
       this.#placedMs.getOrInsert(formatServiceRef(ref), clock.monotonicMs());
       this.#errorFiles.set(formatServiceRef(ref), here.flatMap((it) => siteErrorsFileOf(it) ?? []));
     } else {
-      for (const each of [this.#errorFiles, this.#loaded, this.#pending, this.#placedMs]) {
+      for (
+        const each of [this.#errorFiles, this.#loaded, this.#loading, this.#pending, this.#placedMs]
+      ) {
         each.delete(formatServiceRef(ref));
       }
     }
@@ -87,6 +91,16 @@ export class SiteWatcher {
   /** Records that a service's fronts on this host have loaded their configuration for these sites. */
   recordLoaded(front: ServiceRef, sites: readonly ServedSite[]): void {
     this.#loaded.set(formatServiceRef(front), sites);
+  }
+
+  /** Records the sites of a running pass, or with `undefined` that the pass has ended. */
+  recordLoading(front: ServiceRef, sites: readonly ServedSite[] | undefined): void {
+    if (sites) this.#loading.set(formatServiceRef(front), sites);
+    else this.#loading.delete(formatServiceRef(front));
+  }
+
+  get loading(): readonly (readonly ServedSite[])[] {
+    return [...this.#loading.values()];
   }
 
   /** Records the sites of a configuration that a service's running fronts have not loaded. */
