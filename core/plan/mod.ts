@@ -125,6 +125,7 @@ export {
   parseItemName,
   partsOfInstanceId,
   resourceName,
+  sliceOf,
 } from "./instances/names.ts";
 export { type DirectoryDisposal, keepData, removedDirectories } from "./steps/keep_data.ts";
 export { targetOf, targetsAllReplicas } from "./instances/links.ts";

@@ -5,9 +5,9 @@ import {
   allowList,
   type ClassifiedKind,
   ruleFor,
-} from "../../core/agent/services/confinement/allow_list.ts";
-import { valueChecks } from "../../core/agent/services/confinement/value_checks.ts";
-import { confinementProblems } from "../../core/agent/services/confinement/violations.ts";
+} from "../../core/agent/features/confinement/allow_list.ts";
+import { valueChecks } from "../../core/agent/features/confinement/value_checks.ts";
+import { confinementProblems } from "../../core/agent/features/confinement/violations.ts";
 import { PluginResolver } from "../../core/agent/services/packages/plugin_resolver.ts";
 import { jsonToValue } from "../../core/agent/services/state/values.ts";
 import type { Json, JsonObject, Problem } from "../../core/base/mod.ts";

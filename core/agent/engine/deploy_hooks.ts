@@ -66,6 +66,8 @@ export type CommitResult =
   };
 
 export interface DeployHooks {
+  /** Whether the rules of confinement bind a namespace, which changes its defaults and its placement. */
+  hasConfinement?(namespace: string): Promise<boolean>;
   /**
    * Returns the problems of a draft, and writes nothing. Called before placement, where an error keeps the graph from all plugins
    * and hosts, and again after each placement.

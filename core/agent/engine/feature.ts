@@ -7,6 +7,7 @@ import type { DoctorFinding } from "../services/overview/views.ts";
 import type { ServiceState } from "../services/state/service_state.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import type { DeployHooks } from "./deploy_hooks.ts";
+import type { SnapshotExtension } from "../services/items/snapshots.ts";
 
 /** A part of the agent that plugs into the kernel. Each `features/X/mod.ts` exports one factory that returns a `Feature`. */
 export interface Feature {
@@ -14,6 +15,7 @@ export interface Feature {
   readonly controllers?: readonly AnyController[];
   readonly hooks?: ReconcileHooks;
   readonly deployHooks?: DeployHooks;
+  readonly extendSnapshot?: SnapshotExtension;
   /** The handlers of the feature's API operations. */
   readonly handlers?: object;
   /** The feature's part of `PeerHandlers`. */

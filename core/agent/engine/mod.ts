@@ -103,5 +103,6 @@ export function createKernel(
 export function installHooks(context: EngineContext, features: readonly Feature[]): void {
   context.hooks.all.push(...features.flatMap(({ hooks }) => hooks ?? []));
   context.deployHooks.all.push(...features.flatMap(({ deployHooks }) => deployHooks ?? []));
+  context.snapshots.install(features.flatMap(({ extendSnapshot }) => extendSnapshot ?? []));
   context.freshPlanner.hooks.all.push(...features.flatMap(({ hooks }) => hooks?.onEmptyHost ?? []));
 }

@@ -1,6 +1,5 @@
 import type { AgentContext } from "../runtime/context/agent_context.ts";
 import { Listeners } from "./claims/listeners.ts";
-import { ConfinementCache } from "./confinement/confinement_cache.ts";
 import { SnapshotBuilder } from "./items/snapshots.ts";
 import type { Language } from "./packages/language.ts";
 import { PluginCatalog } from "./packages/plugin_catalog.ts";
@@ -19,7 +18,6 @@ export interface ServicesContext extends AgentContext {
   readonly catalog: PluginCatalog;
   readonly profiles: ProfileCatalog;
   readonly substitutes: SubstituteCatalog;
-  readonly confinements: ConfinementCache;
   readonly language: Language;
   readonly snapshots: SnapshotBuilder;
   readonly sites: SiteCache;
@@ -35,7 +33,6 @@ export function createServicesContext(context: AgentContext, language: Language)
   const { cluster, files, membership, options: { own, version }, processes, store } = context;
   const { isRelocated, mode } = context.options;
   const userIds = mode === "system" && !isRelocated ? new UserIds(store, processes) : undefined;
-  const confinements = new ConfinementCache(store, context.clock);
   const sites = new SiteCache(context, (instances) => snapshots.addressesOf(instances));
   const siteWatcher = new SiteWatcher(context, sites);
   const snapshots: SnapshotBuilder = new SnapshotBuilder(
@@ -43,7 +40,6 @@ export function createServicesContext(context: AgentContext, language: Language)
     language,
     membership,
     cluster.name,
-    confinements,
     {
       read: () => sites.read(),
       hasFrontJustLeft: () => siteWatcher.hasFrontJustLeft(),
@@ -55,7 +51,6 @@ export function createServicesContext(context: AgentContext, language: Language)
   return {
     ...context,
     userIds,
-    confinements,
     catalog: new PluginCatalog(
       store,
       new PluginServers(context),

@@ -39,6 +39,14 @@ export function resourceName({ namespace, service }: ServiceRef, item: string): 
   return stem.length <= stemBytesMax ? stem : shortened(stem);
 }
 
+/**
+ * Returns the systemd slice of a confined namespace. It is below `system.slice`, where the agent's unit has priority. A dash in a
+ * slice's name would nest the slice of `shop-test` inside the slice of `shop`.
+ */
+export function sliceOf(namespace: string): string {
+  return `system-khutulun.${namespace.replaceAll("-", "_")}.slice`;
+}
+
 /** Escapes every byte that is not a letter, a digit, `_` or `-` as systemd does: `\x2e`. */
 export function escapeName(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9_-]/gu, (character) =>

@@ -121,7 +121,7 @@ async function compileWith(
     let clout = await withAccounts(store, ref, withRebuild(packed.value, rebuilt), earlierDefaults);
     clout = await withPlatformBuilds(context, namespace, clout, deployed?.clout);
     return {
-      clout: await withIsolatedNetworks(store, namespace, clout, earlierDefaults),
+      clout: await withIsolatedNetworks(context, namespace, clout, earlierDefaults),
       problems,
     };
   };

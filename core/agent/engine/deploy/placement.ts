@@ -98,7 +98,7 @@ export async function preparePlacement(
     request,
   );
   const isConfined = [...clout.vertexes.values()].some(isElastic) &&
-    await context.confinements.of(ref.namespace, clout) !== undefined;
+    await context.deployHooks.first("hasConfinement", ref.namespace);
   const placing: PlacementInput = {
     ref,
     baseGeneration: graph?.generation ?? 0,

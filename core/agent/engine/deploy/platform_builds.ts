@@ -15,11 +15,10 @@ import {
 import { optionalReplicasKey, readPolicies, whyNotSelected } from "../../../plan/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 import type { HostSpec } from "../../../store/mod.ts";
-import { readConfinement } from "../../services/confinement/read_confinement.ts";
 import { platformOf, sourceIn } from "../../services/images/source_folders.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-type Context = Pick<EngineContext, "membership" | "store">;
+type Context = Pick<EngineContext, "deployHooks" | "membership" | "store">;
 type Candidate = HostSpec & { readonly labels: Readonly<Record<string, string>> };
 
 const processType = "org.khutulun:1.1::Process";
@@ -63,8 +62,11 @@ function sourceKeyOf({ artifacts }: Vertex): string | undefined {
 }
 
 /** Returns the hosts that accept new instances with a SourceFolder. */
-async function openHosts({ membership, store }: Context, namespace: string): Promise<Candidate[]> {
-  const isConfined = await readConfinement(store, namespace) !== undefined;
+async function openHosts(
+  { deployHooks, membership, store }: Context,
+  namespace: string,
+): Promise<Candidate[]> {
+  const isConfined = await deployHooks.first("hasConfinement", namespace);
   const alive = (await store.hosts()).filter((id) => membership.liveness(id) === "alive").sort();
   const found = await mapConcurrently(alive, hostConcurrency, async (id) => {
     const [spec, wanted] = await Promise.all([store.host(id).read(), store.wanted(id).listed()]);

@@ -1,9 +1,8 @@
 /** Adds the values to a graph that come from the request or the namespace, instead of the template. */
 import type { Clout, Vertex } from "../../../clout/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
-import type { Store } from "../../../store/mod.ts";
-import { readConfinement } from "../../services/confinement/read_confinement.ts";
 import { buildInputsOf, imageKindOf } from "../../services/images/image_need.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /** Makes `ServiceSpec.rebuilt` an input of each build, so that a rebuild has its own image and can be rolled back. */
 export function withRebuild(clout: Clout, rebuilt: number | undefined): Clout {
@@ -25,7 +24,7 @@ export function withRebuild(clout: Clout, rebuilt: number | undefined): Clout {
 
 /** In a confined namespace, networks are isolated by default. The networks that are open in `kept` stay open. */
 export async function withIsolatedNetworks(
-  store: Store,
+  { deployHooks }: Pick<EngineContext, "deployHooks">,
   namespace: string,
   clout: Clout,
   kept: Clout | undefined,
@@ -33,7 +32,9 @@ export async function withIsolatedNetworks(
   const isOpen = (vertex: Vertex): boolean =>
     hasTrait(vertex, "offersIsolation") && !vertex.properties.has("isolated") &&
     kept?.vertexes.get(vertex.id)?.properties.has("isolated") !== false;
-  if (!clout.vertexes.values().some(isOpen) || !await readConfinement(store, namespace)) {
+  if (
+    !clout.vertexes.values().some(isOpen) || !await deployHooks.first("hasConfinement", namespace)
+  ) {
     return clout;
   }
   return mapVertexes(

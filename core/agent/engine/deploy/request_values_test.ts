@@ -1,5 +1,6 @@
 import { deepEqual } from "node:assert/strict";
 import { withIsolatedNetworks } from "./request_values.ts";
+import { HookChain } from "../hook_chain.ts";
 
 const graph = (properties) => ({
   vertexes: new Map([["net", {
@@ -10,11 +11,11 @@ const graph = (properties) => ({
 });
 
 async function isolated(stage, properties, kept) {
-  const store = {
-    maintenance: { confinement: () => ({ newest: () => Promise.resolve({ spec: { stage } }) }) },
-  };
+  const deployHooks = new HookChain([{
+    hasConfinement: () => Promise.resolve(stage === "confined"),
+  }]);
   const { vertexes } = await withIsolatedNetworks(
-    store,
+    { deployHooks },
     "team",
     graph(properties),
     kept && graph(kept),

@@ -8,7 +8,7 @@ import {
   type ServiceRef,
   visibleLine,
 } from "../../../base/mod.ts";
-import type { Step } from "../../../plan/mod.ts";
+import { sliceOf, type Step } from "../../../plan/mod.ts";
 import type {
   BackgroundCommand,
   BackgroundCommands,
@@ -29,7 +29,6 @@ import {
 } from "./build_output.ts";
 import type { HostFolders } from "./host_folders.ts";
 import { reattachedScript, type ScriptCommands } from "./script_commands.ts";
-import { sliceOf } from "../../services/confinement/slices.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
 const foregroundWaitMs = 3_000;

@@ -1,8 +1,8 @@
 import type { Problem } from "../../../base/mod.ts";
 import type { Store } from "../../../store/mod.ts";
-import { readConfinement } from "../../services/confinement/read_confinement.ts";
+import { readConfinement } from "./read_confinement.ts";
 import { unenforcingHosts } from "./unenforcing_hosts.ts";
-import { confinementProblems } from "../../services/confinement/violations.ts";
+import { confinementProblems } from "./violations.ts";
 import type { ValidatedDraft } from "../../engine/deploy_hooks.ts";
 import { quotaProblems } from "./reservations.ts";
 

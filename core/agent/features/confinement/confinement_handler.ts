@@ -22,7 +22,7 @@ import { askedNow } from "../../engine/deploy/write_draft.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { unenforcingHosts } from "./unenforcing_hosts.ts";
-import { confinementProblems } from "../../services/confinement/violations.ts";
+import { confinementProblems } from "./violations.ts";
 import type { DoctorFinding } from "../../services/overview/views.ts";
 import { readServiceState, serviceProgress } from "../../services/state/service_state.ts";
 import { reconcileOnAllHosts } from "../security/reconcile_on_all_hosts.ts";
@@ -30,6 +30,7 @@ import type { ConfinementView, ConfineRequest } from "./views.ts";
 import { readReservations, total } from "./reservations.ts";
 import { sharesInState, shareWarnings } from "./share_grants.ts";
 import { overlapWarnings } from "./overlapping_grants.ts";
+import type { ConfinementCache } from "./confinement_cache.ts";
 
 const noGrants: ConfinementGrants = { backupPlaces: [], certificateNames: [] };
 
@@ -42,7 +43,11 @@ const reservedNamespaces: ReadonlyMap<string, string> = new Map([
 export type ExamineGuard = () => Promise<readonly DoctorFinding[]>;
 
 export class ConfinementHandler {
-  constructor(private readonly kernel: Kernel, private readonly examineGuard: ExamineGuard) {}
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly cache: ConfinementCache,
+    private readonly examineGuard: ExamineGuard,
+  ) {}
 
   async show(namespace: string): Promise<ConfinementView> {
     const spec = (await this.#document(namespace).newest())?.spec;
@@ -113,7 +118,7 @@ export class ConfinementHandler {
 
   /** Each host checks the services with the new rules, and adds the document to its mirror. */
   async #notifyHosts(namespace: string): Promise<void> {
-    this.kernel.confinements.invalidate(namespace);
+    this.cache.invalidate(namespace);
     for (const ref of await this.kernel.store.services(namespace)) {
       await reconcileOnAllHosts(this.kernel, ref, "confinement");
     }

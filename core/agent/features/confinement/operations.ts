@@ -4,7 +4,7 @@ import * as z from "zod";
 import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
 import { dnsLabel } from "../../runtime/api/schemas.ts";
-import { isConfined } from "../../services/confinement/read_confinement.ts";
+import { isConfined } from "./read_confinement.ts";
 import type { ConfinementHandler } from "./confinement_handler.ts";
 import { confinementView, confineRequest } from "./views.ts";
 

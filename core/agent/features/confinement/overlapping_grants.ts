@@ -2,8 +2,8 @@
 import { type Problem, problem } from "../../../base/mod.ts";
 import { sitesIn } from "../../../plan/mod.ts";
 import type { ConfinementGrants, Store } from "../../../store/mod.ts";
-import { readConfinement } from "../../services/confinement/read_confinement.ts";
-import { coversName } from "../../services/confinement/value_checks.ts";
+import { readConfinement } from "./read_confinement.ts";
+import { coversName } from "./value_checks.ts";
 
 export async function overlapWarnings(
   store: Store,

@@ -1,12 +1,11 @@
 /** Keeps the unit file of each namespace's slice equal to its quotas, on the hosts that run its services. */
 import { Mutex, type Problem, toProblem } from "../../../base/mod.ts";
-import type { Step } from "../../../plan/mod.ts";
+import { sliceOf, type Step } from "../../../plan/mod.ts";
 import { ifMissing } from "../../../ports/mod.ts";
 import type { Quotas } from "../../../store/mod.ts";
 import { runStep } from "../../engine/execute/effects.ts";
 import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { sliceOf } from "../../services/confinement/slices.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 
 const timeoutMs = 90_000;

@@ -36,7 +36,7 @@ import {
 } from "./moves/requests.ts";
 import { dataFolderOf } from "./deploy/data_folder.ts";
 import { folderMount, folderMountsOf } from "./deploy/folder_mounts.ts";
-import { readConfinement } from "../../services/confinement/read_confinement.ts";
+import { readConfinement } from "../confinement/read_confinement.ts";
 
 export function dataHandlers(context: DataContext, { data, moves, exports, backups }: {
   readonly data: DataHandler;

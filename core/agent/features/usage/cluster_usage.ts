@@ -6,13 +6,12 @@ import {
   problem,
   suggest,
 } from "../../../base/mod.ts";
-import { isProgram } from "../../../plan/mod.ts";
+import { isProgram, sliceOf } from "../../../plan/mod.ts";
 import type { Quotas } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { askHosts } from "../../runtime/members/ask_hosts.ts";
 import type { InstanceUsage, UsageView } from "../../runtime/members/usage.ts";
-import { readConfinement } from "../../services/confinement/read_confinement.ts";
-import { sliceOf } from "../../services/confinement/slices.ts";
+import { readConfinement } from "../confinement/read_confinement.ts";
 import type { LocalUsage } from "./local_usage.ts";
 import { readNamedServices } from "../../services/state/read_services.ts";
 

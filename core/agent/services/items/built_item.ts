@@ -108,7 +108,10 @@ export interface ServiceSnapshot {
   /** Absent if the graph needs no such user, or if this agent creates no accounts. */
   readonly serviceUser?: ServiceUser;
   /** Set if the service's namespace is confined. */
-  readonly confinement?: ConfinementGrants;
+  readonly confinement?: Pick<ConfinementGrants, "quotas"> & {
+    /** Returns the items with their `confinement`, and with a `problem` if they break the rules. */
+    check(items: BuiltItem[], snapshot: ServiceSnapshot): BuiltItem[];
+  };
   /** See `readSecretVersions`. */
   readonly secretVersions?: ReadonlyMap<string, string>;
   /** The cluster's DNS zone. */

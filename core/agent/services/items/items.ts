@@ -11,6 +11,7 @@ import {
   ruledProperties,
   runsAtDeploy,
   scheduleOf,
+  sliceOf,
   slotOf,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
@@ -22,7 +23,6 @@ import {
   type Manifest,
   type SeenInstance,
 } from "../../../plugin/mod.ts";
-import { confineItems } from "../confinement/confined_items.ts";
 import { releasesDirectory, sourceIn } from "../images/source_folders.ts";
 import { argumentSecretsOf } from "../state/argument_secrets.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
@@ -53,7 +53,6 @@ import {
 import { previewOf } from "./module_files.ts";
 import { networkProperties } from "./overlay_members.ts";
 import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
-import { sliceOf } from "../confinement/slices.ts";
 
 /**
  * Items: the instances and relationship ends of one host, in the form that plugins receive.
@@ -74,7 +73,8 @@ export function buildItems(snapshot: ServiceSnapshot, host: HostFacts): BuiltIte
     const owned = (snapshot.owned.get(each.item.id) ?? []) as ResourceId[];
     return { ...each, item: { ...each.item, owned } };
   });
-  return confineItems(left ? [...items, ...left] : items, snapshot);
+  const all = left ? [...items, ...left] : items;
+  return snapshot.confinement?.check(all, snapshot) ?? all;
 }
 
 /** Returns the instances of a snapshot as the host function `lookup` shows them. */

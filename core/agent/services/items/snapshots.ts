@@ -4,7 +4,6 @@ import { type ServiceView, Zone } from "../../../mesh/mod.ts";
 import { hasFronts, type Instance, isOpenToServices, resourceName } from "../../../plan/mod.ts";
 import { digestOfFile, type PackageRef, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { Membership } from "../../runtime/members/membership.ts";
-import type { ConfinementCache } from "../confinement/confinement_cache.ts";
 import { folderIndexOf } from "../packages/folder_index.ts";
 import type { Language } from "../packages/language.ts";
 import { profilesWithFilesIn } from "../packages/profile_files.ts";
@@ -28,10 +27,14 @@ export type SnapshotParts =
   & Pick<ServiceSnapshot, "state" | "unstored">
   & { readonly artifacts: ArtifactIndex };
 
+/** Returns the fields that a feature adds to a service's snapshot. */
+export type SnapshotExtension = (parts: SnapshotParts) => Promise<Partial<ServiceSnapshot>>;
+
 /** Builds `ServiceSnapshot`s. Caches package indexes and host addresses. */
 export class SnapshotBuilder {
   readonly #zone: Zone;
   readonly #sources: Sources;
+  #extensions: readonly SnapshotExtension[] | undefined;
   readonly #indexes = new LruCache<ArtifactIndex>({ entriesMax: 256 });
 
   readonly #addresses = new LruCache<{ address: string; endpoint: string }>({ entriesMax: 4_096 });
@@ -41,7 +44,6 @@ export class SnapshotBuilder {
     private readonly language: Language,
     private readonly membership: Pick<Membership, "api" | "liveness">,
     cluster: string,
-    private readonly confinements: Pick<ConfinementCache, "of">,
     private readonly sites:
       & Pick<SiteCache, "read">
       & Pick<SiteWatcher, "frontHostsFor" | "hasFrontJustLeft" | "isNewFront">,
@@ -51,23 +53,32 @@ export class SnapshotBuilder {
     this.#sources = { store, presence: membership, addressesOf: (all) => this.addressesOf(all) };
   }
 
+  /** Must be called before the first `make`. */
+  install(extensions: readonly SnapshotExtension[]): void {
+    this.#extensions = extensions;
+  }
+
   /** @param userId A plan only predicts the id of a new service user, because a plan writes nothing. */
   async make(
     parts: SnapshotParts,
     userId: "predict" | "reserve" = "predict",
   ): Promise<ServiceSnapshot> {
+    // Without the features' fields, a confined service would not be checked.
+    if (this.#extensions === undefined) throw new Error("The features are not installed yet");
     const { artifacts, ...rest } = parts;
     await this.language.load();
     const { copies, openedBy, ...remote } = await this.elsewhere(parts);
     const onlyHost = parts.state?.onlyHost;
     const related = parts.instances.filter(({ host }) => !onlyHost || host === onlyHost);
+    const extended: Partial<ServiceSnapshot> = {};
+    for (const extend of this.#extensions) Object.assign(extended, await extend(parts));
     return {
       ...rest,
+      ...extended,
       zone: this.#zone,
       serviceUser: needsServiceUser(parts.clout)
         ? await this.userIds?.of(parts.ref, userId)
         : undefined,
-      confinement: await this.confinements.of(parts.ref.namespace, parts.clout),
       secretVersions: await readSecretVersions(this.store, parts.ref.namespace, parts.clout),
       addresses: await this.addressesOf(related),
       elsewhere: copies,

@@ -17,7 +17,6 @@ Deno.test("make() caches a host's address until the host's endpoint changes", as
     }),
   } as unknown as Store;
   const membership = { api: () => api, liveness: () => "alive" as const };
-  const confinements = { of: () => Promise.resolve(undefined) };
   const sites = {
     read: () => Promise.resolve({ sites: [], draining: [] }),
     hasFrontJustLeft: () => false,
@@ -29,7 +28,6 @@ Deno.test("make() caches a host's address until the host's endpoint changes", as
     modelLanguage,
     membership,
     "home",
-    confinements,
     sites,
   );
   const parts = {
@@ -42,6 +40,8 @@ Deno.test("make() caches a host's address until the host's endpoint changes", as
     artifacts: new Map(),
   } as unknown as SnapshotParts;
   const find = async () => (await snapshots.make(parts)).addresses.get("bravo");
+  await assert.rejects(find, /features are not installed/);
+  snapshots.install([]);
   api = { host: address, port: 7947 };
   assert.deepEqual([await find(), await find(), reads], ["10.0.0.2", "10.0.0.2", 1]);
   address = "10.0.0.99";

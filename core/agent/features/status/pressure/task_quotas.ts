@@ -6,11 +6,10 @@ import {
   suggest,
   withParts,
 } from "../../../../base/mod.ts";
-import { partsOfInstanceId } from "../../../../plan/mod.ts";
+import { partsOfInstanceId, sliceOf } from "../../../../plan/mod.ts";
 import { ifMissing } from "../../../../ports/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { sliceOf } from "../../../services/confinement/slices.ts";
 import { localResources } from "./local_resources.ts";
 
 const parent = "/sys/fs/cgroup/system.slice";

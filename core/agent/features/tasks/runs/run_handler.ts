@@ -20,7 +20,7 @@ import {
   type RequestedBy,
 } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
-import { refuseConfinedRun } from "../../../services/confinement/confined_items.ts";
+import { refuseConfinedRun } from "../../confinement/confined_items.ts";
 import {
   inputRedactor,
   maskInputs,

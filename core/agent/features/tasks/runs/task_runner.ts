@@ -16,7 +16,7 @@ import type { InstanceRunStateSpec, TaskResult } from "../../../../store/mod.ts"
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { runStep } from "../../../engine/execute/effects.ts";
 import { outputLines } from "../../../engine/execute/script_commands.ts";
-import { refuseConfinedRun } from "../../../services/confinement/confined_items.ts";
+import { refuseConfinedRun } from "../../confinement/confined_items.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { ItemValues } from "../../../services/items/item_values.ts";

@@ -30,12 +30,12 @@ import {
   type Vertex,
 } from "../../../clout/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
-import { fileNameOf, isFolder } from "../items/artifact_names.ts";
-import type { PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.ts";
-import { profileFile } from "../packages/profile_files.ts";
-import { substituteFile } from "../packages/substitutes.ts";
-import { jsonToValue } from "../state/values.ts";
-import { hasServiceIds } from "../users/run_as.ts";
+import { fileNameOf, isFolder } from "../../services/items/artifact_names.ts";
+import type { PinnedPlugin, PluginResolver } from "../../services/packages/plugin_resolver.ts";
+import { profileFile } from "../../services/packages/profile_files.ts";
+import { substituteFile } from "../../services/packages/substitutes.ts";
+import { jsonToValue } from "../../services/state/values.ts";
+import { hasServiceIds } from "../../services/users/run_as.ts";
 import {
   type ClassifiedKind,
   isBuiltIn,

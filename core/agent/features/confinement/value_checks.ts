@@ -7,12 +7,12 @@ import { parseSite, type ServiceRef } from "../../../base/mod.ts";
 import { Call, hasType, type Value, type ValueMap, type Vertex } from "../../../clout/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
-import { qualifiedFolderName, shareOfOwnVolume } from "../users/share_folders.ts";
+import { qualifiedFolderName, shareOfOwnVolume } from "../../services/users/share_folders.ts";
 import {
   dottedVariable,
   inheritableVariable,
   inheritableVariableText,
-} from "../state/secret_values.ts";
+} from "../../services/state/secret_values.ts";
 import { refusedArguments, safeCapabilities } from "./container_options.ts";
 
 export interface CheckContext {

@@ -1,6 +1,7 @@
 import { fail, formatServiceRef, message, suggest } from "../../../base/mod.ts";
-import type { BuiltItem, ServiceSnapshot } from "../items/built_item.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { confinementProblems, finalValueViolation } from "./violations.ts";
+import type { ConfinementGrants } from "../../../store/mod.ts";
 
 /**
  * The host's check of a confined service. It repeats the planner's check, because a graph can be written concurrently with the
@@ -8,9 +9,11 @@ import { confinementProblems, finalValueViolation } from "./violations.ts";
  *
  * An item with a violation gets a `problem`, so the host neither starts nor changes it. The item can still be removed.
  */
-export function confineItems(items: BuiltItem[], snapshot: ServiceSnapshot): BuiltItem[] {
-  const { clout, confinement: grants, ref, resolver } = snapshot;
-  if (grants === undefined) return items;
+export function confineItems(
+  items: BuiltItem[],
+  { clout, ref, resolver }: ServiceSnapshot,
+  grants: ConfinementGrants,
+): BuiltItem[] {
   const [first] = confinementProblems(clout, { ref, grants, resolver });
   return items.map((built): BuiltItem => {
     const { item, waitsFor } = built;
