@@ -39,6 +39,7 @@ import { sitesFeature } from "./features/sites/mod.ts";
 import { WriteGate } from "../store/mod.ts";
 import { stateMoveFeature } from "./features/state_move/mod.ts";
 import { usageFeature } from "./features/usage/mod.ts";
+import { createSitesContext } from "./features/sites/sites_context.ts";
 
 /** The agent's options, with the host's trust material and the server for mesh sockets. A simulation has neither. */
 type TrustedOptions = AgentOptions & {
@@ -80,7 +81,8 @@ async function assemble(
   const kernel = createKernel(createServicesContext(entered.context, language), ports, entered);
   const queue = new ReconcileQueue(kernel, kernel.deployer);
 
-  const security = await securityFeature(kernel, requested.trust, membership);
+  const sitesContext = createSitesContext(kernel);
+  const security = await securityFeature(sitesContext, requested.trust, membership);
   const data = await dataFeature(kernel, {
     openSecret: security.openSecret,
     inside: ({ ref }, instance, argv) => findExec(kernel, ref, instance, argv, { here: true }),
@@ -108,10 +110,10 @@ async function assemble(
     facts,
     imagesFeature(kernel),
     usageFeature(kernel),
-    pathFeature(kernel),
+    pathFeature(sitesContext),
   ] as const;
   const stateMove = stateMoveFeature(kernel, { gate, ports: ungated, writer: entered.writer });
-  const sites = sitesFeature(kernel);
+  const sites = sitesFeature(sitesContext);
   const sources = [sites, ...reporting].flatMap((each: Feature) => each.status ?? []);
   const features = [
     // A refused site must end a deploy before the deploy has changed a secret.
@@ -120,7 +122,7 @@ async function assemble(
     ...reporting,
     stateMove,
     confinementFeature(kernel, security.status.doctor),
-    statusFeature(kernel, { data, security, sources, loop: queue }),
+    statusFeature(sitesContext, { data, security, sources, loop: queue }),
   ] as const;
   // Accounts must exist before other features give files to them.
   installHooks(kernel, [usersFeature(kernel), ...features]);

@@ -56,6 +56,7 @@ export {
   describeOtherService,
   formatServiceRef,
   isDnsLabel,
+  isSameService,
   namespaceOfName,
   type ServiceRef,
 } from "./names.ts";

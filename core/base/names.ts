@@ -38,3 +38,7 @@ export function describeOtherService(
 export function formatServiceRef(ref: ServiceRef): string {
   return ref.namespace === defaultNamespace ? ref.service : `${ref.namespace}/${ref.service}`;
 }
+
+export function isSameService(a: ServiceRef, b: ServiceRef): boolean {
+  return a.namespace === b.namespace && a.service === b.service;
+}

@@ -11,6 +11,8 @@ import type { HeldDirectorySpec } from "../../store/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../services/items/built_item.ts";
 import type { CheckPorts } from "../services/items/health.ts";
 import type { ServiceState } from "../services/state/service_state.ts";
+import type { ServiceSummary } from "../services/state/summary_cache.ts";
+import type { FoundCause } from "../services/status/service_cause.ts";
 
 /** Problems by item id. */
 export type ItemProblems = ReadonlyMap<string, Problem>;
@@ -76,6 +78,12 @@ export interface ReconcileHooks extends PlanHooks {
   forService?(ref: ServiceRef): ServiceHooks;
   /** Called after a service was read. Throws if the host must not act on that state. */
   verifyState?(state: ServiceState): Promise<void>;
+  /** Called before each pass, after `verifyState`, even if the service has no graph. */
+  beforePass?(state: ServiceState): Promise<void>;
+  /** Returns the services that have a front, or `undefined` if a damaged document hides them. Every site depends on these services. */
+  frontServices?(): Promise<readonly ServiceRef[] | undefined>;
+  /** Returns the causes that the feature finds in the status of these services. */
+  serviceCauses?(services: readonly ServiceSummary[]): Promise<readonly FoundCause[]>;
   /** Called at the start of each pass over an existing service. */
   onService?(state: ServiceState): void;
   /** Returns instances that this pass must keep stopped. `seen` is called after the pass has reported their status. */
@@ -138,7 +146,18 @@ export interface ServiceHooks {
   requeueAfterMs?(): number | undefined;
 }
 
+/** The instances of a service on this host at the end of a pass. */
+export interface PassOutcome {
+  isDown(id: string): boolean;
+  /** Whether an instance has loaded the files that the pass has rendered. */
+  hasLoadedConfiguration(id: string): boolean;
+}
+
 export interface PassHooks {
+  /** Called first, with the snapshot from which the pass renders files. */
+  onSnapshot?(snapshot: ServiceSnapshot): void;
+  /** Called before the pass reports its status. Returns the delay until the feature needs another pass. */
+  beforeReport?(snapshot: ServiceSnapshot, outcome: PassOutcome): number | undefined;
   /** Called at the start of a pass, before items are observed. An item with `isHeld` is left unchanged for the rest of the pass. */
   beforeObserve?(
     snapshot: () => Promise<ServiceSnapshot>,

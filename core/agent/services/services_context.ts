@@ -7,8 +7,6 @@ import { PluginServers } from "./packages/plugin_servers.ts";
 import { ProfileCatalog } from "./packages/profiles.ts";
 import { SubstituteCatalog } from "./packages/substitutes.ts";
 import { PathFaults } from "./path/path_faults.ts";
-import { SiteCache } from "./sites/site_cache.ts";
-import { SiteWatcher } from "./sites/site_watcher.ts";
 import { SummaryCache } from "./state/summary_cache.ts";
 import { ServiceSummaries } from "./state/summaries.ts";
 import { UserIds } from "./users/user_ids.ts";
@@ -20,8 +18,6 @@ export interface ServicesContext extends AgentContext {
   readonly substitutes: SubstituteCatalog;
   readonly language: Language;
   readonly snapshots: SnapshotBuilder;
-  readonly sites: SiteCache;
-  readonly siteWatcher: SiteWatcher;
   readonly summaries: ServiceSummaries;
   readonly listeners: Listeners;
   readonly pathFaults: PathFaults;
@@ -33,21 +29,6 @@ export function createServicesContext(context: AgentContext, language: Language)
   const { cluster, files, membership, options: { own, version }, processes, store } = context;
   const { isRelocated, mode } = context.options;
   const userIds = mode === "system" && !isRelocated ? new UserIds(store, processes) : undefined;
-  const sites = new SiteCache(context, (instances) => snapshots.addressesOf(instances));
-  const siteWatcher = new SiteWatcher(context, sites);
-  const snapshots: SnapshotBuilder = new SnapshotBuilder(
-    store,
-    language,
-    membership,
-    cluster.name,
-    {
-      read: () => sites.read(),
-      hasFrontJustLeft: () => siteWatcher.hasFrontJustLeft(),
-      isNewFront: (ref) => siteWatcher.isNewFront(ref),
-      frontHostsFor: (clout) => siteWatcher.frontHostsFor(clout),
-    },
-    userIds,
-  );
   return {
     ...context,
     userIds,
@@ -59,9 +40,7 @@ export function createServicesContext(context: AgentContext, language: Language)
     profiles: new ProfileCatalog(store),
     substitutes: new SubstituteCatalog(store),
     language,
-    snapshots,
-    sites,
-    siteWatcher,
+    snapshots: new SnapshotBuilder(store, language, membership, cluster.name, userIds),
     summaries: new ServiceSummaries(
       store,
       membership,

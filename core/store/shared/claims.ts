@@ -1,4 +1,4 @@
-import { compareStrings, type JsonObject, LruCache, type ServiceRef } from "../../base/mod.ts";
+import { compareStrings, isSameService, type JsonObject, LruCache } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
 import { type StoreContext, uniqueName } from "../files/context.ts";
 import {
@@ -212,10 +212,6 @@ function covers(who: ClaimOwner & { readonly attempt?: string }, holder: ClaimHo
 
 function isSameInstance(a: Omit<ClaimOwner, "epoch">, b: Omit<ClaimOwner, "epoch">): boolean {
   return isSameService(a, b) && a.instance === b.instance;
-}
-
-function isSameService(a: ServiceRef, b: ServiceRef): boolean {
-  return a.namespace === b.namespace && a.service === b.service;
 }
 
 function textOf({ kind, key, holder }: ClaimFile): string {

@@ -9,7 +9,7 @@ import {
   qualifiedName,
   stopsProgram,
 } from "../../services/items/replica_clients.ts";
-import { frontName, frontsOfReplica } from "../../services/sites/fronts.ts";
+import { frontName, frontsOfReplica } from "../../services/items/draining_fronts.ts";
 
 /** Extends the description of each step that stops or restarts a replica with the clients that the step waits for. */
 export async function describeDrainWaits(

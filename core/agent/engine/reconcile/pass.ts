@@ -9,7 +9,6 @@ import { withEarlySteps } from "./early_steps.ts";
 import { isPartOf, isUnknown, type ItemRecord, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
 import { InterimStatus } from "./interim_status.ts";
-import { recordLoadingSites } from "./loaded_sites.ts";
 import { planRollingUpdate, planRound, startedBy } from "./pass_planner.ts";
 import { forgetLostResources, reportPass } from "./pass_report.ts";
 import type { PassState } from "./pass_state.ts";
@@ -34,7 +33,7 @@ export async function runPass(pass: PassState): Promise<PassResult> {
   const interimStatus = new InterimStatus(pass);
   pass.hooks.all.push(...await context.hooks.run("forPass", subject.state));
   restoreFromStatus(pass);
-  recordLoadingSites(pass);
+  pass.hooks.call("onSnapshot", subject.snapshot);
   const results = await pass.hooks.run("beforeObserve", () => pass.snapshot(), pass.signal);
   for (const { item, problem, isHeld } of results.flat()) {
     if (isHeld) pass.block(item, problem);

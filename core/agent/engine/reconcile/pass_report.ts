@@ -9,7 +9,6 @@ import { describeHold } from "../../services/state/held_update.ts";
 import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
 import { completeUpdates, programsOf } from "../../services/state/surge_progress.ts";
 import { collectFindings, exitOf } from "./findings.ts";
-import { recordLoadedSites } from "./loaded_sites.ts";
 import { buildStatus, type Findings, type PhaseChange } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
@@ -51,7 +50,11 @@ export async function reportPass(
   }, (id) => records.of(id).held?.code === "WAIT_USED");
   pass.requeueAfter(requeueAfterMs);
   if (tornDown.length > 0) draining.letGo = [...draining.letGo ?? [], ...tornDown];
-  recordLoadedSites(pass, pending);
+  const delays = pass.hooks.call("beforeReport", pass.subject.snapshot, {
+    isDown: (id) => pass.isDown(id),
+    hasLoadedConfiguration: (id) => pass.hasLoadedConfiguration(id, pending),
+  });
+  for (const delayMs of delays) pass.requeueAfter(delayMs);
   const hostFacts = { boot: pass.boot, ...pass.slots.field, ...pass.builds() };
   const current = { acted, hostFacts, items, findings, removed, at, holds, draining };
   const status = buildStatus(previousStatus, current);

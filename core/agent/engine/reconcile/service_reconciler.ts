@@ -220,7 +220,7 @@ export class ServiceReconciler {
     this.#useSlotsOf(state);
     rollouts.track(state);
     await loadRedactor(this.#context, state);
-    await this.#context.siteWatcher.track(state);
+    await hooks.run("beforePass", state);
     const parentMs = await this.#parent.check(state);
     // Cancel obsolete background commands before planning, so that the plan sees any resources they leave behind.
     const isRemoved = (item: string): boolean => !isWantedOn(host, item, state.instances);

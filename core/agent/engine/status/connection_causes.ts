@@ -2,6 +2,7 @@
 import {
   formatServiceRef,
   isDnsLabel,
+  isSameService,
   mapConcurrently,
   type ServiceRef,
   suggest,
@@ -14,7 +15,6 @@ import {
   whyUnavailable,
   whyUnusable,
 } from "../../services/items/external_nodes.ts";
-import { isSameService } from "../../services/sites/site_claims.ts";
 import type { ServiceSummary } from "../../services/state/summary_cache.ts";
 import {
   causeOf,

@@ -16,7 +16,7 @@ import {
 import type { InventoryContext } from "../deploy/inventory.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { connectionCauses } from "./connection_causes.ts";
-import { frontCauses, recordedCauses } from "./path_causes.ts";
+import { recordedCauses } from "./path_causes.ts";
 import { spreadingCauses } from "./spreading_causes.ts";
 
 export type StatusContext = InventoryContext & Pick<EngineContext, "hooks">;
@@ -38,7 +38,7 @@ export async function readServiceStatuses(
   const active = services.filter(({ own }) => own.phase !== "stopped" && own.phase !== "deleting");
   const found = await Promise.all([
     recordedCauses(context, active, checkedSites),
-    frontCauses(context, active),
+    context.hooks.run("serviceCauses", active).then((causes) => causes.flat()),
     connectionCauses(context, active),
     spreadingCauses(context, active),
   ]);

@@ -2,10 +2,10 @@
 import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { externalNodesIn } from "../../../plan/mod.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
-import type { ServicesContext } from "../../services/services_context.ts";
 import { readLocalState } from "../../services/state/local_state.ts";
 import type { ClientCheck, PathCheck } from "./path_check.ts";
 import { type LocalHost, ServicePaths, type UdpPort } from "./service_paths.ts";
+import type { SitesContext } from "../sites/sites_context.ts";
 
 type Paths = Pick<ServicePaths, "checks" | "udpPorts">;
 
@@ -14,7 +14,7 @@ export class LocalPaths {
   readonly #changed = new Map<string, ServiceRef>();
   #hasListed = false;
 
-  constructor(private readonly context: ServicesContext, private readonly host: LocalHost) {}
+  constructor(private readonly context: SitesContext, private readonly host: LocalHost) {}
 
   invalidate(ref: ServiceRef): void {
     this.#changed.set(formatServiceRef(ref), ref);

@@ -1,14 +1,14 @@
 /** Probes the paths that clients take to this host's programs, and from them to their servers. */
 import type { Feature } from "../../engine/feature.ts";
-import type { Kernel } from "../../engine/mod.ts";
 import { failed, warning } from "../../services/overview/finding.ts";
 import type { DoctorFinding } from "../../services/overview/views.ts";
 import { describeClosedPorts, describeFailures } from "./fault_messages.ts";
 import { PathMonitor } from "./path_monitor.ts";
+import type { SitesContext } from "../sites/sites_context.ts";
 
 const check = "packet path";
 
-export function pathFeature(kernel: Kernel): Omit<Feature, "handlers" | "peerHandlers"> {
+export function pathFeature(kernel: SitesContext): Omit<Feature, "handlers" | "peerHandlers"> {
   const { bus, host, pathFaults, ports: { packetPath } } = kernel;
   const monitor = packetPath && new PathMonitor(kernel, packetPath);
   const doctor = (): Promise<DoctorFinding[]> => {

@@ -10,7 +10,6 @@ import type { Controller } from "../../runtime/controllers/controller.ts";
 import type { Delay } from "../../runtime/controllers/work_queue.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 import { probesMax } from "../../runtime/members/maintenance_requests.ts";
-import type { ServicesContext } from "../../services/services_context.ts";
 import { judgeClients } from "./client_checks.ts";
 import { describeFailures, type FailedCheck } from "./fault_messages.ts";
 import { LocalPaths } from "./local_paths.ts";
@@ -19,6 +18,7 @@ import type { PathCheck, Verdict } from "./path_check.ts";
 import { PortJudge } from "./port_checks.ts";
 import { Prober } from "./prober.ts";
 import { StaleUdpFlows } from "./stale_udp_flows.ts";
+import type { SitesContext } from "../sites/sites_context.ts";
 
 /** A round takes at most 3.5 s, so a fault is reported within 24 s. */
 const interval = { ms: 8_000 };
@@ -42,7 +42,7 @@ export class PathMonitor {
   #cursor = 0;
   #round = 0;
 
-  constructor(private readonly context: ServicesContext, path: PacketPath) {
+  constructor(private readonly context: SitesContext, path: PacketPath) {
     const { isRelocated, systemd } = context.options;
     const host = { id: context.host, isRoot: systemd === "system" && !isRelocated };
     this.paths = new LocalPaths(context, host);

@@ -26,7 +26,7 @@ import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { notifyMaintenanceChange } from "../../runtime/members/peer_requests.ts";
 import { invalidateIndex } from "../../services/references/find_referrers.ts";
-import { trySettleSites } from "../../services/sites/site_claims.ts";
+import { trySettleSites } from "../sites/site_claims.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { damagedMirrorFiles } from "./examine_mirror.ts";
 import type { Mirror } from "./mirror.ts";

@@ -9,7 +9,6 @@ import type { SecretRef } from "../../../store/mod.ts";
 import { runStep } from "../../engine/execute/effects.ts";
 import type { Feature } from "../../engine/feature.ts";
 import type { ReconcileHooks } from "../../engine/hooks.ts";
-import type { Kernel } from "../../engine/mod.ts";
 import type { GossipMembership } from "../../runtime/members/gossip_membership.ts";
 import { CertificateController } from "./certificates/certificate_controller.ts";
 import { ChallengeServer } from "./certificates/challenge_server.ts";
@@ -32,12 +31,13 @@ import { TrustedFiles } from "./trust/trusted_files.ts";
 import { secretDeployHooks } from "./deploy_hooks.ts";
 import { frontCredentials } from "./site_secrets/front_credentials.ts";
 import { viewServiceSites } from "./certificates/service_sites.ts";
+import type { SitesContext } from "../sites/sites_context.ts";
 
 export type SecurityFeature = Awaited<ReturnType<typeof securityFeature>>;
 
 /** @param hostTrust The host's keys and certificates. A simulated host has none. */
 export async function securityFeature(
-  kernel: Kernel,
+  kernel: SitesContext,
   hostTrust: HostTrust | undefined,
   gossip: Pick<GossipMembership, "onRefusal">,
 ) {
@@ -95,7 +95,7 @@ export async function securityFeature(
 }
 
 async function securityHooks(
-  kernel: Kernel,
+  kernel: SitesContext,
   trust: TrustHandler,
   certificates: CertificateController,
 ): Promise<ReconcileHooks> {

@@ -11,7 +11,6 @@ import {
 } from "../../../base/mod.ts";
 import type { AuditFilter, SecretRef } from "../../../store/mod.ts";
 import { ringCharactersMax } from "../../../trust/mod.ts";
-import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
 import {
   namespaceQuery,
@@ -48,8 +47,9 @@ import {
   tokenView,
 } from "./trust/views.ts";
 import { viewServiceSites } from "./certificates/service_sites.ts";
+import type { SitesContext } from "../sites/sites_context.ts";
 
-export function securityHandlers(kernel: Kernel, { trust, certificates, keys }: {
+export function securityHandlers(kernel: SitesContext, { trust, certificates, keys }: {
   readonly trust: TrustHandler;
   readonly certificates: CertificateController;
   readonly keys: SealedKeys;

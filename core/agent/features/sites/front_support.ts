@@ -4,6 +4,7 @@ import {
   formatSite,
   hasCapability,
   isOptionalFeature,
+  isSameService,
   isWildcard,
   message,
   missingFeatures,
@@ -25,10 +26,9 @@ import {
 } from "../../../plan/mod.ts";
 import { skipDamaged } from "../../../store/mod.ts";
 import { expectedHosts } from "../../services/packages/host_versions.ts";
-import type { ServicesContext } from "../../services/services_context.ts";
-import { listSites } from "../../services/sites/cluster_sites.ts";
-import { readFronts } from "../../services/sites/fronts.ts";
-import { isSameService } from "../../services/sites/site_claims.ts";
+import { listSites } from "./cluster_sites.ts";
+import { readFronts } from "./fronts.ts";
+import type { SitesContext } from "./sites_context.ts";
 
 /** Every front has an entry for each replica of each site, so this limit bounds one service's share of a front. */
 const serviceRoutesMax = 20_000;
@@ -41,7 +41,7 @@ const upgradeFront = message(
 
 /** Reports the settings and wildcard names that a front or an agent would ignore. */
 export async function unsupportedSites(
-  context: ServicesContext,
+  context: SitesContext,
   ref: ServiceRef,
   clout: Clout,
 ): Promise<Problem[]> {
@@ -115,7 +115,7 @@ function wildcardWarnings(sites: readonly ServiceSite[], front: Clout): Problem[
 
 /** Warns if a planned front gets no replicas for existing sites. */
 export async function withheldSiteWarnings(
-  context: ServicesContext,
+  context: SitesContext,
   clout: Clout,
 ): Promise<Problem[]> {
   if (!hasFronts(clout)) return [];

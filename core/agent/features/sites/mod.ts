@@ -1,14 +1,14 @@
-/** Claims the sites of a deploy, and checks that they work. `services/sites/` has the claims and the lists from which fronts are configured. */
+/** Sites: claims their names for a deploy, lists them for the fronts, and checks that they work. */
 import type { Feature } from "../../engine/feature.ts";
-import type { Kernel } from "../../engine/mod.ts";
-import { answerSiteCheck } from "../../services/sites/check_sites.ts";
-import { missingFrontWarnings } from "../../services/sites/fronts.ts";
+import { answerSiteCheck } from "./check_sites.ts";
+import { missingFrontWarnings } from "./fronts.ts";
 import {
   hasOtherSiteClaims,
+  readFrontServices,
   siteConflicts,
   takeSites,
   trySettleSites,
-} from "../../services/sites/site_claims.ts";
+} from "./site_claims.ts";
 import { SiteMonitor } from "./site_monitor.ts";
 import {
   routeCount,
@@ -18,11 +18,23 @@ import {
 } from "./front_support.ts";
 import { bypassWarnings } from "./restriction_warnings.ts";
 import { siteFacts } from "./site_facts.ts";
+import type { SitesContext } from "./sites_context.ts";
+import { siteSnapshot } from "./site_snapshot.ts";
+import { loadedSitesHooks } from "./loaded_sites.ts";
+import { frontCauses } from "./front_causes.ts";
+import { skipDamaged } from "../../../store/mod.ts";
 
-export function sitesFeature(kernel: Kernel) {
+export function sitesFeature(kernel: SitesContext) {
   const { membership, store } = kernel;
   return {
     controllers: [kernel.siteWatcher.controller(), new SiteMonitor(kernel).controller()],
+    extendSnapshot: (parts) => siteSnapshot(kernel, parts),
+    hooks: {
+      beforePass: (state) => kernel.siteWatcher.track(state),
+      forPass: () => Promise.resolve(loadedSitesHooks(kernel)),
+      frontServices: () => readFrontServices(store).catch(skipDamaged),
+      serviceCauses: (services) => frontCauses(kernel, services),
+    },
     peerRequests: {
       sites: (request) => answerSiteCheck(kernel, request),
     },

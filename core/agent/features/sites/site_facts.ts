@@ -12,8 +12,8 @@ import {
 } from "../../../plan/mod.ts";
 import { isDamaged, type SiteHolderSpec, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { AssessedChange, PlacedGraph } from "../../engine/deploy_hooks.ts";
-import { readFronts } from "../../services/sites/fronts.ts";
-import { liveGraphOf, readSiteHolders } from "../../services/sites/site_claims.ts";
+import { readFronts } from "./fronts.ts";
+import { liveGraphOf, readSiteHolders } from "./site_claims.ts";
 import { reservesType } from "../../services/state/open_ports.ts";
 import { allAlive, readServiceState } from "../../services/state/service_state.ts";
 

@@ -10,9 +10,9 @@ import {
   clearMaintenanceFailures,
   recordMaintenanceFailure,
 } from "../../services/overview/failures.ts";
-import type { ServicesContext } from "../../services/services_context.ts";
-import { checkReplicas, siteProblem } from "../../services/sites/local_site_check.ts";
-import { siteErrorProblem, siteErrorsByBackend } from "../../services/sites/site_errors.ts";
+import { checkReplicas, siteProblem } from "./local_site_check.ts";
+import { siteErrorProblem, siteErrorsByBackend } from "./site_errors.ts";
+import type { SitesContext } from "./sites_context.ts";
 
 const beats = 5;
 /** Together with `beats`, this gives a program 40 seconds to listen. */
@@ -26,7 +26,7 @@ export class SiteMonitor {
   #failures = new Map<string, number>();
   #round = 0;
 
-  constructor(private readonly context: ServicesContext) {}
+  constructor(private readonly context: SitesContext) {}
 
   controller(): Controller {
     const { heartbeat, siteWatcher } = this.context;

@@ -4,14 +4,14 @@
  */
 
 import type { Feature } from "../../engine/feature.ts";
-import type { Kernel } from "../../engine/mod.ts";
 import { withoutRebooting } from "../hosts/reboots/round.ts";
 import { AlertController } from "./alerts/alert_controller.ts";
 import { type StatusDependencies, statusHandlers } from "./operations.ts";
 import { OverviewHandler } from "./overview/overview_handler.ts";
 import { PressureController } from "./pressure/pressure_controller.ts";
+import type { SitesContext } from "../sites/sites_context.ts";
 
-export function statusFeature(kernel: Kernel, dependencies: StatusDependencies) {
+export function statusFeature(kernel: SitesContext, dependencies: StatusDependencies) {
   const { deployer, heartbeat, isolation } = kernel;
   const pressure = new PressureController(
     kernel,

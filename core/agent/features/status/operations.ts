@@ -83,6 +83,7 @@ import { findBuildLogs } from "./inspect/build_logs.ts";
 import { findSiteLogs } from "./inspect/site_logs.ts";
 import { findForward, type ForwardRequest } from "./inspect/forward_target.ts";
 import { pressureNotes } from "./pressure/pressure_notes.ts";
+import type { SitesContext } from "../sites/sites_context.ts";
 
 export interface StatusDependencies {
   readonly data: DataFeature;
@@ -93,7 +94,7 @@ export interface StatusDependencies {
 
 /** Handlers outside `guardAll` also work while shared storage is unreachable. */
 export function statusHandlers(
-  kernel: Kernel,
+  kernel: SitesContext,
   { data, security, sources, loop }: StatusDependencies,
   overview: OverviewHandler,
   alertController: AlertController,

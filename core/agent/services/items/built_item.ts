@@ -11,7 +11,6 @@ import type { Instance } from "../../../plan/mod.ts";
 import type { Item, SeenInstance } from "../../../plugin/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
 import type { PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.ts";
-import type { DrainingFronts } from "../sites/fronts.ts";
 import type { Evaluate } from "../state/evaluation.ts";
 import type { OpenedPorts } from "../state/external_ports.ts";
 import type { Callers, ExternalCaller, FrontHosts } from "../state/open_ports.ts";
@@ -20,6 +19,7 @@ import type { TrustedNeeds } from "../state/trusted_ends.ts";
 import type { KnownValues } from "../state/values.ts";
 import type { ServiceUser } from "../users/service_user.ts";
 import type { MeshSocket } from "./mesh_socket.ts";
+import type { DrainingFronts } from "./draining_fronts.ts";
 
 /** An item that is sent to a plugin, with the facts about it that only the agent needs. */
 export interface BuiltItem {

@@ -1,7 +1,7 @@
-import { fetchedPath, formatEndpoint, LruCache, ProblemError } from "../../../base/mod.ts";
+import { fetchedPath, formatEndpoint, LruCache } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { type ServiceView, Zone } from "../../../mesh/mod.ts";
-import { hasFronts, type Instance, isOpenToServices, resourceName } from "../../../plan/mod.ts";
+import { type Instance, isOpenToServices, resourceName } from "../../../plan/mod.ts";
 import { digestOfFile, type PackageRef, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { Membership } from "../../runtime/members/membership.ts";
 import { folderIndexOf } from "../packages/folder_index.ts";
@@ -9,9 +9,6 @@ import type { Language } from "../packages/language.ts";
 import { profilesWithFilesIn } from "../packages/profile_files.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
 import type { PackageFiles } from "../packages/upload.ts";
-import { type DrainingFronts, readDrainingFronts } from "../sites/fronts.ts";
-import type { SiteCache } from "../sites/site_cache.ts";
-import type { SiteWatcher } from "../sites/site_watcher.ts";
 import { readSecretVersions } from "../state/script_secrets.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { needsServiceUser } from "../users/run_as.ts";
@@ -44,9 +41,6 @@ export class SnapshotBuilder {
     private readonly language: Language,
     private readonly membership: Pick<Membership, "api" | "liveness">,
     cluster: string,
-    private readonly sites:
-      & Pick<SiteCache, "read">
-      & Pick<SiteWatcher, "frontHostsFor" | "hasFrontJustLeft" | "isNewFront">,
     private readonly userIds?: UserIds,
   ) {
     this.#zone = new Zone(cluster);
@@ -84,11 +78,6 @@ export class SnapshotBuilder {
       elsewhere: copies,
       remote,
       consumers: this.#consumersOf(parts),
-      drainingFronts: this.#drainingFrontsOf(parts),
-      frontHosts: await this.sites.frontHostsFor(parts.clout),
-      front: hasFronts(parts.clout) ? await this.#readSites() : undefined,
-      isFrontNew: this.sites.isNewFront(parts.ref),
-      hasFrontJustLeft: this.sites.hasFrontJustLeft(),
       openedBy,
       callers: await findCallers(parts.ref, parts.clout, this.#sources),
       artifact: (file) => artifacts.get(file) ?? artifacts.get(fetchedPath(file)),
@@ -103,21 +92,6 @@ export class SnapshotBuilder {
     const sources = { ...this.#sources, onError: skipDamaged };
     let consumers: Promise<readonly ServiceState[]> | undefined;
     return () => consumers ??= readConsumerServices(ref, clout, sources);
-  }
-
-  #drainingFrontsOf({ state, clout }: SnapshotParts): ServiceSnapshot["drainingFronts"] {
-    let fronts: Promise<DrainingFronts> | undefined;
-    return state && (() => fronts ??= readDrainingFronts(state, clout, this.#sources));
-  }
-
-  /** An error only holds back the front's files, so that the rest of its service can still be changed. */
-  async #readSites(): Promise<ServiceSnapshot["front"]> {
-    try {
-      return { found: await this.sites.read() };
-    } catch (error) {
-      if (!(error instanceof ProblemError)) throw error;
-      return { problem: error.problem };
-    }
   }
 
   elsewhere(

@@ -17,18 +17,11 @@ Deno.test("make() caches a host's address until the host's endpoint changes", as
     }),
   } as unknown as Store;
   const membership = { api: () => api, liveness: () => "alive" as const };
-  const sites = {
-    read: () => Promise.resolve({ sites: [], draining: [] }),
-    hasFrontJustLeft: () => false,
-    isNewFront: () => false,
-    frontHostsFor: () => Promise.resolve(undefined),
-  };
   const snapshots = new SnapshotBuilder(
     store,
     modelLanguage,
     membership,
     "home",
-    sites,
   );
   const parts = {
     ref: { namespace: "default", service: "shop" },

@@ -9,8 +9,8 @@ import {
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import { type Availability, type ExternalUse, externalUsesIn } from "../items/external_nodes.ts";
-import { runningSites, updateFailureOf } from "../sites/fronts.ts";
 import { type ServiceState, servingPhaseOf } from "../state/service_state.ts";
+import { runningSites, updateFailureOf } from "./front_status.ts";
 
 export interface Dependencies {
   /** The nodes and accounts of other services that running instances use. */

@@ -32,12 +32,6 @@ import {
   rereadsFiles,
   stopsProgram,
 } from "../../../services/items/replica_clients.ts";
-import {
-  type DrainingFronts,
-  frontAcknowledgement,
-  frontName,
-  frontsOfReplica,
-} from "../../../services/sites/fronts.ts";
 import { podOf } from "../../../services/state/pods.ts";
 import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
@@ -49,6 +43,12 @@ import {
 } from "./drain_acknowledgements.ts";
 import { type Client, quietPeriodMs, waitForConnectionsToClose } from "./idle_ports.ts";
 import { replicaPorts } from "./replica_ports.ts";
+import {
+  type DrainingFronts,
+  frontAcknowledgement,
+  frontName,
+  frontsOfReplica,
+} from "../../../services/items/draining_fronts.ts";
 
 const defaultDrainTimeoutMs = 10_000;
 

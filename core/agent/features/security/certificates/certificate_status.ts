@@ -9,7 +9,7 @@ import {
   servicesMax,
 } from "../../../runtime/context/metric_family.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
-import { listSites } from "../../../services/sites/cluster_sites.ts";
+import { listSites } from "../../sites/cluster_sites.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { KeyListing } from "./key_listing.ts";
 import {
@@ -20,6 +20,7 @@ import {
   orderDueMs,
   siteCertificate,
 } from "./renewal.ts";
+import type { SitesContext } from "../../sites/sites_context.ts";
 
 export const certificateView = z.strictObject({
   ref: serviceRef,
@@ -51,7 +52,7 @@ export function certificateNodes({ ref, graph }: ServiceState): CertificateNode[
 
 /** Replaces each node with `for_sites` by the certificates of the cluster's host names that have no own certificate. */
 export async function expandSites(
-  context: ServicesContext,
+  context: SitesContext,
   nodes: readonly CertificateNode[],
 ): Promise<CertificateNode[]> {
   const sites = nodes.some(({ wish }) => wish.forSites) ? await listSites(context) : [];
@@ -65,7 +66,7 @@ export async function expandSites(
 }
 
 export async function viewCertificates(
-  context: ServicesContext,
+  context: SitesContext,
   state: ServiceState,
 ): Promise<CertificateView[]> {
   return await viewEach(context, await expandSites(context, certificateNodes(state)));
@@ -74,7 +75,7 @@ export async function viewCertificates(
 const readsMax = 16;
 
 export function viewEach(
-  context: ServicesContext,
+  context: SitesContext,
   certificates: readonly CertificateNode[],
 ): Promise<CertificateView[]> {
   const listing = new KeyListing(context.store);
@@ -112,7 +113,7 @@ const siteNotesMax = 10;
 
 /** Returns the lines that `why` prints about a service's certificates. The valid certificates of sites are only counted. */
 export async function certificateNotes(
-  context: ServicesContext,
+  context: SitesContext,
   state: ServiceState,
   ofOwnSites: readonly CertificateView[],
 ): Promise<string[]> {
@@ -141,7 +142,7 @@ export async function certificateNotes(
 
 /** Returns the earliest expiry of the certificates in use, and with `perService` the earliest expiry of each node. */
 export async function certificateMetrics(
-  context: ServicesContext,
+  context: SitesContext,
   perService: boolean,
 ): Promise<MetricFamily[]> {
   const nodes = (await context.summaries.all()).flatMap(({ view: { ref }, certificates = [] }) =>

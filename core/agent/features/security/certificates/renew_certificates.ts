@@ -7,7 +7,6 @@ import {
   type ServiceRef,
   suggest,
 } from "../../../../base/mod.ts";
-import type { ServicesContext } from "../../../services/services_context.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
 import type { CertificateController } from "./certificate_controller.ts";
@@ -20,6 +19,7 @@ import {
 import { frontCertificatesOf } from "./service_sites.ts";
 import { setCommand } from "../site_secrets/secret_value.ts";
 import { sitesIn } from "../../../../plan/mod.ts";
+import type { SitesContext } from "../../sites/sites_context.ts";
 
 const writesMax = 8;
 
@@ -28,7 +28,7 @@ const writesMax = 8;
  * certificates of the service.
  */
 export async function renewCertificates(
-  context: ServicesContext,
+  context: SitesContext,
   controller: Pick<CertificateController, "requestRenewal">,
   ref: ServiceRef,
   name: string | undefined,

@@ -1,23 +1,23 @@
 /** The certificates of one service's sites. They belong to a front or come from secrets, but the service's team sees and renews them. */
-import { type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import { isSameService, type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import { sitesIn } from "../../../../plan/mod.ts";
 import type { OwnCertificate } from "../../../../trust/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
-import type { ServicesContext } from "../../../services/services_context.ts";
-import { listSites } from "../../../services/sites/cluster_sites.ts";
-import { readFronts } from "../../../services/sites/fronts.ts";
-import { isSameService, readSiteHolders } from "../../../services/sites/site_claims.ts";
-import { siteSecretUses } from "../../../services/sites/site_secret_uses.ts";
+import { listSites } from "../../sites/cluster_sites.ts";
+import { readFronts } from "../../sites/fronts.ts";
+import { readSiteHolders } from "../../sites/site_claims.ts";
+import { siteSecretUses } from "../../sites/site_secret_uses.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { type OpenSecret, parseSiteSecret } from "../site_secrets/secret_value.ts";
 import { certificateNodes, type CertificateView, viewEach } from "./certificate_status.ts";
 import { type CertificateNode, siteCertificate } from "./renewal.ts";
+import type { SitesContext } from "../../sites/sites_context.ts";
 
 type IsListed = (front: ServiceRef) => boolean;
 
 /** Returns the certificates that other services' fronts have for a service's sites. Omits the fronts that are listed anyway. */
 export async function frontCertificatesOf(
-  context: ServicesContext,
+  context: SitesContext,
   { ref, graph }: ServiceState,
   isListed: IsListed = () => false,
 ): Promise<CertificateNode[]> {
@@ -43,7 +43,7 @@ export async function frontCertificatesOf(
 }
 
 export async function viewServiceSites(
-  context: ServicesContext,
+  context: SitesContext,
   open: OpenSecret,
   state: ServiceState,
   isListed?: IsListed,

@@ -15,8 +15,8 @@ import {
   clearMaintenanceFailures,
   recordMaintenanceFailure,
 } from "../../../services/overview/failures.ts";
-import type { ClusterSite } from "../../../services/sites/cluster_sites.ts";
-import { type SiteSecretUse, siteSecretUses } from "../../../services/sites/site_secret_uses.ts";
+import type { ClusterSite } from "../../sites/cluster_sites.ts";
+import { type SiteSecretUse, siteSecretUses } from "../../sites/site_secret_uses.ts";
 import type { FrontSecrets } from "../trust/site_files.ts";
 import { type OpenSecret, parseSiteSecret, setCommand } from "./secret_value.ts";
 

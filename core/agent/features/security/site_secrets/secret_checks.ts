@@ -6,7 +6,7 @@ import { type SecretRef, skipDamaged, type Store } from "../../../../store/mod.t
 import type { ValidatedDraft } from "../../../engine/deploy_hooks.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { possibleReferrers, secretKey } from "../../../services/references/find_referrers.ts";
-import { type SiteSecretUse, siteSecretUses } from "../../../services/sites/site_secret_uses.ts";
+import { type SiteSecretUse, siteSecretUses } from "../../sites/site_secret_uses.ts";
 import { type OpenSecret, parseSiteSecret, unusableSecret } from "./secret_value.ts";
 
 /** Allows for the clock of the machine that has just issued a certificate. */

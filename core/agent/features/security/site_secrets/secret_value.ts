@@ -11,7 +11,7 @@ import {
 } from "../../../../base/mod.ts";
 import type { SecretRef } from "../../../../store/mod.ts";
 import { type OwnCertificate, parseOwnCertificate } from "../../../../trust/mod.ts";
-import type { SiteSecretUse } from "../../../services/sites/site_secret_uses.ts";
+import type { SiteSecretUse } from "../../sites/site_secret_uses.ts";
 
 export type OpenSecret = (ref: SecretRef) => Promise<Uint8Array>;
 

@@ -44,7 +44,7 @@ import { TargetAuthorities } from "./target_authorities.ts";
 import { TokenHandler } from "./token_handler.ts";
 import type { AuthorityView, JoinAnswer, JoinRequest, SecretView } from "./views.ts";
 import { checkValue, siteUsesOf } from "../site_secrets/secret_checks.ts";
-import { readSiteHolders } from "../../../services/sites/site_claims.ts";
+import { readSiteHolders } from "../../sites/site_claims.ts";
 
 /** The handlers that need the host's credentials. */
 interface Handlers {

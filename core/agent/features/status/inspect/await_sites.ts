@@ -2,16 +2,17 @@
 import { sitesIn } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
-import { checkSites } from "../../../services/sites/check_sites.ts";
+import { checkSites } from "../../sites/check_sites.ts";
 import {
   instancesOf,
   readServiceState,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import { frontWarnings } from "../../../services/sites/front_warnings.ts";
-import { reloadAllowanceMs } from "../../../services/sites/fronts.ts";
-import { readSiteHolders } from "../../../services/sites/site_claims.ts";
+import { frontWarnings } from "../../sites/front_warnings.ts";
+import { reloadAllowanceMs } from "../../sites/fronts.ts";
+import { readSiteHolders } from "../../sites/site_claims.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
+import type { SitesContext } from "../../sites/sites_context.ts";
 
 /** The same time that a health check allows for a start by default. */
 const waitMsMax = 60_000;
@@ -23,7 +24,7 @@ const pollMsMax = 2_000;
 
 /** Yields the causes of the wait. Returns `settled`, or a failure. */
 export async function* awaitSites(
-  context: EngineContext,
+  context: SitesContext,
   state: ServiceState,
   settled: Progress,
   signal: AbortSignal,

@@ -8,14 +8,13 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { isAbout, resolvePart } from "../../../../plan/mod.ts";
-import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
 import { readServiceStatus } from "../../../engine/status/service_status.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import type { ExternalNodes } from "../../../services/items/built_item.ts";
-import { checkSites } from "../../../services/sites/check_sites.ts";
-import { frontWarnings } from "../../../services/sites/front_warnings.ts";
+import { checkSites } from "../../sites/check_sites.ts";
+import { frontWarnings } from "../../sites/front_warnings.ts";
 import { explainOutdatedSecrets } from "../../../services/state/outdated_secrets.ts";
 import { readServices } from "../../../services/state/read_services.ts";
 import { readSecretInputs } from "../../../services/state/secret_inputs.ts";
@@ -40,6 +39,7 @@ import { findSubject, type Subject } from "./find_subject.ts";
 import { mergeDuplicateEvents } from "./merge_events.ts";
 import { renderExplanation } from "./render_explanation.ts";
 import type { Explanation } from "./views.ts";
+import type { SitesContext } from "../../sites/sites_context.ts";
 
 const eventsShown = 10;
 /** More events are read than shown, because duplicates are merged. */
@@ -56,7 +56,7 @@ interface Sources {
 
 /** Implements `why`: explains the service, instance or connection with the given name. */
 export async function explainByName(
-  context: EngineContext,
+  context: SitesContext,
   name: string,
   namespace: string,
   sources: Sources,
@@ -67,7 +67,7 @@ export async function explainByName(
 }
 
 async function explainAmong(
-  context: EngineContext,
+  context: SitesContext,
   name: string,
   states: readonly ServiceState[],
   { placementFailures, data, externalNodes, features }: Sources,
@@ -137,7 +137,7 @@ async function explainAmong(
 
 /** Returns a service's status after a current check of its sites, with the lines about checks that had no result. */
 async function checkedStatus(
-  context: EngineContext,
+  context: SitesContext,
   state: ServiceState,
 ): Promise<{ readonly status: ServiceStatus; readonly lines: readonly Message[] }> {
   const { failure, unknown } = await checkSites(context, state);

@@ -36,6 +36,7 @@ import { awaitSites } from "./await_sites.ts";
 import { ReleaseRows } from "./release_rows.ts";
 import { remoteFingerprints, remoteProgress } from "./remote_progress.ts";
 import { supersededProblem } from "./superseded.ts";
+import type { SitesContext } from "../../sites/sites_context.ts";
 
 /** Progress on other hosts is polled from shared storage. Local progress arrives immediately through the bus. */
 const pollIntervalMs = 2_000;
@@ -51,7 +52,7 @@ interface Reconciler {
  * generation, unless it is another release.
  */
 export async function* follow(
-  context: EngineContext,
+  context: SitesContext,
   loop: Reconciler,
   { ref, generation, withRows }: {
     readonly ref: ServiceRef;
@@ -98,7 +99,7 @@ export async function* follow(
 
 /** Waits for the sites, and adds the service's status to the last event. No other cause fails a change, because the change is complete. */
 async function* settle(
-  context: EngineContext,
+  context: SitesContext,
   state: ServiceState,
   settled: Progress,
   signal: AbortSignal,

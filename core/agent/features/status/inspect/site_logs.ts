@@ -3,6 +3,7 @@ import {
   didYouMean,
   fail,
   formatServiceRef,
+  isSameService,
   message,
   type ServiceRef,
   suggest,
@@ -10,8 +11,8 @@ import {
 import { siteFeaturesOf } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { AttachCommand, LogOptions } from "../../../runtime/members/attach.ts";
-import { readFronts } from "../../../services/sites/fronts.ts";
-import { isSameService, readSiteHolders } from "../../../services/sites/site_claims.ts";
+import { readFronts } from "../../sites/fronts.ts";
+import { readSiteHolders } from "../../sites/site_claims.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import { findProgramLogs } from "./find_logs.ts";
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { fail, problem } from "../../../../base/mod.ts";
 import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
 import { OverviewHandler, type OverviewOptions } from "./overview_handler.ts";
+import { HookChain } from "../../../engine/hook_chain.ts";
 
 const summary = (service: string) =>
   ({
@@ -30,6 +31,7 @@ function open(parts: Partial<OverviewOptions> = {}) {
       heartbeat: () => Promise.resolve("boot 7 cpu=0.10 2026-01-02T03:04:05.000Z\n"),
     },
     membership: { liveness: () => cluster.liveness, isRestarting: () => false },
+    hooks: new HookChain(),
     loads: { of: () => Promise.resolve(new Map()) },
     summaries: { all: () => Promise.resolve((cluster.lists++, [...cluster.services])) },
   };

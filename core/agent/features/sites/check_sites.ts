@@ -3,11 +3,13 @@ import { formatServiceRef, message, type Problem, problem, suggest } from "../..
 import { sitesIn } from "../../../plan/mod.ts";
 import { askHosts, isOlderAgent, unknownHostWarning } from "../../runtime/members/ask_hosts.ts";
 import type { UpkeepAnswer } from "../../runtime/members/maintenance_requests.ts";
-import type { ServicesContext } from "../services_context.ts";
-import { type ServiceState, servingPhaseOf } from "../state/service_state.ts";
-import { type Front, readFronts, runningSites, updateFailureOf } from "./fronts.ts";
+import { type ServiceState, servingPhaseOf } from "../../services/state/service_state.ts";
+import { readFronts } from "./fronts.ts";
 import { checkLocalFronts, siteProblem } from "./local_site_check.ts";
 import { localSiteErrors, siteErrorProblem } from "./site_errors.ts";
+import type { Front } from "../../services/items/draining_fronts.ts";
+import { runningSites, updateFailureOf } from "../../services/status/front_status.ts";
+import type { SitesContext } from "./sites_context.ts";
 
 export const responseTimeoutMs = 5_000;
 
@@ -23,7 +25,7 @@ export interface SiteCheck {
  * sites. Only such a wait asks the fronts that are still starting.
  */
 export async function checkSites(
-  context: ServicesContext,
+  context: SitesContext,
   state: ServiceState,
   confirmed?: Set<string>,
 ): Promise<SiteCheck> {
@@ -75,7 +77,7 @@ function hasStarted(front: Front): boolean {
 
 /** Returns this host's part of a check. */
 export async function answerSiteCheck(
-  context: ServicesContext,
+  context: SitesContext,
   request: { readonly service: string; readonly sites: readonly string[] },
 ): Promise<UpkeepAnswer> {
   return {

@@ -1,7 +1,7 @@
 /** Finds the fronts, which are clients of every replica that has sites: for connection draining, `open_to` and a deploy's warning. */
 import {
   formatServiceRef,
-  formatSite,
+  isSameService,
   message,
   type Problem,
   problem,
@@ -9,40 +9,23 @@ import {
   suggest,
 } from "../../../base/mod.ts";
 import type { Clout, Vertex } from "../../../clout/mod.ts";
-import { hasFronts, hasSites, type Instance, servesSites, sitesIn } from "../../../plan/mod.ts";
+import { hasFronts, hasSites, servesSites, sitesIn } from "../../../plan/mod.ts";
 import { isDamaged, skipDamaged, type Store } from "../../../store/mod.ts";
 import {
   isAsWanted,
-  observedHere,
-  phaseOf,
   type Presence,
   readServiceState,
   type ServiceState,
-  servingPhaseOf,
-} from "../state/service_state.ts";
-import { isSameService, readSiteHolders } from "./site_claims.ts";
+} from "../../services/state/service_state.ts";
+import { readSiteHolders } from "./site_claims.ts";
+import type { DrainingFronts, Front } from "../../services/items/draining_fronts.ts";
 
 const sitesPerSecond = 50;
-
-/** An instance of a node with `serves_sites`. */
-export interface Front {
-  readonly instance: Instance;
-  readonly service: ServiceState;
-}
 
 export interface Fronts {
   readonly all: readonly Front[];
   /** False if a damaged document may hide a front. */
   readonly isComplete: boolean;
-}
-
-/** The fronts that must acknowledge the drains of a service's replicas. */
-export interface DrainingFronts {
-  readonly fronts: readonly Front[];
-  /** The vertexes that had sites in the previous graph, and have none now. */
-  readonly former: ReadonlySet<string>;
-  /** See `reloadAllowanceMs`. */
-  readonly reloadMs?: number;
 }
 
 interface Sources {
@@ -124,39 +107,6 @@ export function reloadAllowanceMs(
   ) * 1_000;
 }
 
-/**
- * Returns the fronts that must drop a replica before the replica stops. No front has to if the site would then have no replica, which
- * `hasOthers` rules out.
- */
-export function frontsOfReplica(
-  replica: Instance,
-  { ref, clout }: { readonly ref: ServiceRef; readonly clout: Clout },
-  { fronts, former }: DrainingFronts,
-  hasOthers: boolean,
-): readonly Front[] {
-  const vertex = clout.vertexes.get(replica.vertex);
-  const isUsed = replica.handover?.ports.some(({ sites }) => sites.length > 0)
-    ? hasOthers
-    : former.has(replica.vertex) || hasOthers && vertex && hasSites(clout, vertex);
-  // The replicas of a front that has sites itself would wait for each other.
-  return isUsed
-    ? fronts.filter(({ instance, service }) =>
-      !isSameService(service.ref, ref) || instance.vertex !== replica.vertex
-    )
-    : [];
-}
-
-/** Returns the entry of `ObservedSpec.letGo` by which fronts acknowledge an entry of another status's `ending`. */
-export function frontAcknowledgement({ namespace, service }: ServiceRef, entry: string): string {
-  return `sites:${namespace}/${service}/${entry}`;
-}
-
-/** Names a front in a message about the service `viewer`. A front of another namespace stays anonymous. */
-export function frontName({ instance, service: { ref } }: Front, viewer: ServiceRef): string {
-  if (ref.namespace !== viewer.namespace) return `the front on ${instance.host}`;
-  return ref.service === viewer.service ? instance.id : `${ref.service}/${instance.id}`;
-}
-
 /** Warns if a graph has sites that no front would serve. */
 export async function missingFrontWarnings(
   ref: ServiceRef,
@@ -185,30 +135,6 @@ export function noFrontProblem(ref: ServiceRef, stoppedFronts: readonly ServiceR
         suggest("service deploy front library/front", "defaultNamespace"),
       ),
   });
-}
-
-/** Returns the sites that have a ready replica. The status of the replicas explains the other sites. */
-export function runningSites(state: ServiceState): string[] {
-  const clout = state.graph?.spec.clout;
-  const sites = sitesIn(clout);
-  if (sites.length === 0) return [];
-  const used = new Set(
-    state.instances.filter((each) =>
-      each.want === "running" && servingPhaseOf(state, each) === "ready"
-    )
-      .flatMap(({ vertex }) =>
-        clout!.vertexes.get(vertex)?.edges.map(({ target }) => target) ?? []
-      ),
-  );
-  return sites.filter(({ ports }) => ports.some((each) => used.has(each))).map(formatSite);
-}
-
-/** Returns why a front still runs with its previous configuration, as after a rejected file or a failed reload. */
-export function updateFailureOf({ instance, service }: Front): string | undefined {
-  const status = observedHere(service, instance);
-  const isStale = phaseOf(service, instance) === "failed" && status?.code === "AGENT_STEP_FAILED" &&
-    status.attributes.pid !== undefined;
-  return isStale ? status.why : undefined;
 }
 
 function vertexesWithSites(clout: Clout): Set<string> {

@@ -11,15 +11,15 @@ import {
 } from "../../../base/mod.ts";
 import type { ServedSite } from "../../../mesh/mod.ts";
 import type { SiteFault } from "../../runtime/members/maintenance_requests.ts";
-import type { ServicesContext } from "../services_context.ts";
 import { sitesIn } from "../../../plan/mod.ts";
+import type { SitesContext } from "./sites_context.ts";
 
 const connectTimeoutMs = 2_000;
 const replicasTriedMax = 4;
 
 /** Returns the first of a service's sites that a front on this host has not loaded with its current settings, or cannot forward to any replica. */
 export async function checkLocalFronts(
-  context: ServicesContext,
+  context: SitesContext,
   { service, sites }: { readonly service: string; readonly sites: readonly string[] },
 ): Promise<SiteFault | undefined> {
   const { loaded, loading } = context.siteWatcher;
@@ -46,7 +46,7 @@ export async function checkLocalFronts(
 
 /** Returns `undefined` if a replica of the site accepts a connection. */
 export async function checkReplicas(
-  { probes }: Pick<ServicesContext, "probes">,
+  { probes }: Pick<SitesContext, "probes">,
   route: ServedSite,
 ): Promise<SiteFault | undefined> {
   const site = formatSite(route);

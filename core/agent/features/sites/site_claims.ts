@@ -12,6 +12,7 @@ import {
   fail,
   formatServiceRef,
   formatSite,
+  isSameService,
   isWildcard,
   type Problem,
   problem,
@@ -29,8 +30,8 @@ import {
   type Store,
 } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
-import { isBeingDeleted } from "../state/being_deleted.ts";
-import { readServiceState, type ServiceState } from "../state/service_state.ts";
+import { isBeingDeleted } from "../../services/state/being_deleted.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 
 export const clusterSitesMax = 10_000;
 
@@ -52,8 +53,10 @@ export async function readSiteHolders(store: Store): Promise<readonly SiteHolder
   return (await store.maintenance.sites().newest())?.spec.services ?? [];
 }
 
-export function isSameService(a: ServiceRef, b: ServiceRef): boolean {
-  return a.namespace === b.namespace && a.service === b.service;
+export async function readFrontServices(store: Store): Promise<ServiceRef[]> {
+  return (await readSiteHolders(store)).filter(({ isFront }) => isFront).map((
+    { namespace, service },
+  ) => ({ namespace, service }));
 }
 
 /** Whether a graph has sites or a front, and the service's claims differ from the claims that the graph needs. */

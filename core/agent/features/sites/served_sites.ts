@@ -11,9 +11,9 @@ import {
   servingTombstones,
 } from "../../../mesh/mod.ts";
 import { type ServiceSite, sitesIn } from "../../../plan/mod.ts";
-import { succeeds } from "../state/handovers.ts";
-import { isOpenToConnections, reservesType } from "../state/open_ports.ts";
-import type { ServiceState } from "../state/service_state.ts";
+import { succeeds } from "../../services/state/handovers.ts";
+import { isOpenToConnections, reservesType } from "../../services/state/open_ports.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
 
 /**
  * Returns a service's sites with their replicas, as a front on `frontHost` sees them. `to` is the first of these lists that is not empty:

@@ -1,14 +1,14 @@
 /** Reports the site errors of a front's own service, for its deploy and for `why`. One site must not fail the whole front. */
 import { formatServiceRef, type Problem } from "../../../base/mod.ts";
 import { askHosts, isOlderAgent, unknownHostWarning } from "../../runtime/members/ask_hosts.ts";
-import type { ServicesContext } from "../services_context.ts";
-import { type ServiceState, servingPhaseOf } from "../state/service_state.ts";
+import { type ServiceState, servingPhaseOf } from "../../services/state/service_state.ts";
 import { responseTimeoutMs } from "./check_sites.ts";
 import { siteErrorsFileOf } from "./fronts.ts";
 import { localSiteErrors, siteErrorProblem, siteErrorsMax } from "./site_errors.ts";
+import type { SitesContext } from "./sites_context.ts";
 
 export async function frontWarnings(
-  context: ServicesContext,
+  context: SitesContext,
   state: ServiceState,
 ): Promise<Problem[]> {
   const hosts = state.instances.filter((each) =>

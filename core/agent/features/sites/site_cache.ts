@@ -21,15 +21,19 @@ import { FlapDamper, type ServedSite } from "../../../mesh/mod.ts";
 import { type Instance, sitesIn } from "../../../plan/mod.ts";
 import { isDamaged, sha256, type SiteHolderSpec } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
-import type { ClusterSites } from "../items/built_item.ts";
-import { observedService } from "../items/known_service.ts";
-import { observedAttributes } from "../items/observed_attributes.ts";
-import { isDraining, readServiceState, servingPhaseOf } from "../state/service_state.ts";
-import { frontAcknowledgement } from "./fronts.ts";
+import type { ClusterSites } from "../../services/items/built_item.ts";
+import { observedService } from "../../services/items/known_service.ts";
+import { observedAttributes } from "../../services/items/observed_attributes.ts";
+import {
+  isDraining,
+  readServiceState,
+  servingPhaseOf,
+} from "../../services/state/service_state.ts";
 import { backendName, closedSite, servedSitesOf } from "./served_sites.ts";
 import { liveGraphOf, readSiteHolders } from "./site_claims.ts";
-import { isOpenToConnections } from "../state/open_ports.ts";
-import { statusDelayMs } from "../state/local_state.ts";
+import { isOpenToConnections } from "../../services/state/open_ports.ts";
+import { statusDelayMs } from "../../services/state/local_state.ts";
+import { frontAcknowledgement } from "../../services/items/draining_fronts.ts";
 
 const readsMax = 16;
 

@@ -5,7 +5,7 @@
  */
 import { formatSite, type Problem, problem } from "../../../base/mod.ts";
 import { FileError, type Files } from "../../../ports/mod.ts";
-import type { ServicesContext } from "../services_context.ts";
+import type { SitesContext } from "./sites_context.ts";
 
 const fileBytesMax = 1024 * 1024;
 const messageLengthMax = 500;
@@ -13,7 +13,7 @@ export const siteErrorsMax = 10;
 
 /** Returns the errors of a service's sites in this host's fronts, as `SITE MESSAGE`. Without `sites`, the service is a front, and gets all of its errors. */
 export async function localSiteErrors(
-  { files, siteWatcher }: ServicesContext,
+  { files, siteWatcher }: SitesContext,
   { service, sites }: { readonly service: string; readonly sites: readonly string[] },
 ): Promise<string[]> {
   const isOfFront = sites.length === 0;
@@ -29,7 +29,7 @@ export async function localSiteErrors(
 
 /** Returns one error for each backend that has one in this host's fronts, as `SITE MESSAGE`. */
 export async function siteErrorsByBackend(
-  { files, siteWatcher }: ServicesContext,
+  { files, siteWatcher }: SitesContext,
 ): Promise<ReadonlyMap<string, string>> {
   const errors = await readSiteErrors(files, siteWatcher.errorFiles(undefined));
   return new Map(

@@ -14,8 +14,8 @@ import {
   type ControllerTrigger,
   onHeartbeat,
 } from "../../runtime/controllers/controller.ts";
-import { type FrontHosts, isOpenToConnections } from "../state/open_ports.ts";
-import type { ServiceState } from "../state/service_state.ts";
+import { type FrontHosts, isOpenToConnections } from "../../services/state/open_ports.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
 import { hostsOfFronts, readFronts, siteErrorsFileOf } from "./fronts.ts";
 import type { SiteCache } from "./site_cache.ts";
 import { hasUnsettledSites, trySettleSites } from "./site_claims.ts";
