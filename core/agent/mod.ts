@@ -75,7 +75,7 @@ export type * from "./features/status/alerts/views.ts";
 export type * from "./features/data/backups/views.ts";
 export type { CertificateView } from "./features/security/certificates/certificate_status.ts";
 export type * from "./services/overview/views.ts";
-export { listLocalBackups } from "./features/recovery/local_backups.ts";
+export { listLocalBackups } from "./features/recovery/state_archive.ts";
 export { type OtherHosts, requireStateUnused } from "./features/recovery/state_users.ts";
 export { type RestoredState, restoreState } from "./features/recovery/restore_state.ts";
 export type * from "./features/confinement/views.ts";

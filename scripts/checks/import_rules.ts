@@ -135,7 +135,7 @@ export const packageUsers: ImportTable = {
   "zod": ["agent", "api"],
   "re2js": ["tosca"],
   "fflate": ["tosca"],
-  "modern-tar": ["tosca"],
+  "modern-tar": ["tosca", "agent"],
   "@noble/ciphers": ["gossip"],
   "@peculiar/x509": ["trust"],
   "reflect-metadata": ["trust"],

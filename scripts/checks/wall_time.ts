@@ -18,11 +18,8 @@ export const wallTimeUses: readonly WallTimeUse[] = [
   },
   {
     why:
-      "Names the automatic backups of the state. A wrong clock can only make a host keep more or fewer of its older backups",
-    files: [
-      "core/agent/features/recovery/automatic_backups.ts",
-      "core/agent/features/recovery/local_backups.ts",
-    ],
+      "Dates the files in a backup of the state, and is compared for equality to recognise hard links",
+    files: ["core/agent/features/recovery/state_snapshot.ts"],
   },
   {
     why:
@@ -174,7 +171,8 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/features/data/backups/series.ts",
       "core/agent/features/data/backups/backup_status.ts",
       "core/agent/features/recovery/state_archive.ts",
-      "core/agent/features/recovery/state_backup_controller.ts",
+      "core/agent/features/recovery/backup_runner.ts",
+      "core/agent/features/recovery/configured_schedule.ts",
     ],
   },
   {

@@ -5,7 +5,7 @@
 
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { AutomaticBackups } from "./automatic_backups.ts";
+import { AutomaticSchedule } from "./automatic_schedule.ts";
 import { CopyFence } from "./copy_fence.ts";
 import { copyPollController } from "./copy_poll.ts";
 import { examineStateBackups } from "./examine_backups.ts";
@@ -14,14 +14,14 @@ import { Mirror } from "./mirror.ts";
 import { examineFolders } from "./missing_folders.ts";
 import { recoveryHandlers } from "./operations.ts";
 import { RestoreController } from "./restore_controller.ts";
-import { StateBackupController } from "./state_backup_controller.ts";
+import { ConfiguredSchedule } from "./configured_schedule.ts";
 
 /** @param publishHost Writes this host's own documents. */
 export async function recoveryFeature(kernel: Kernel, publishHost: () => Promise<void>) {
   const { isolation, options: { stateBackups: directory } } = kernel;
   const mirror = await Mirror.open(kernel);
   const restore = new RestoreController(kernel, mirror, publishHost);
-  const stateBackups = new StateBackupController(kernel);
+  const stateBackups = new ConfiguredSchedule(kernel);
   const copies = new CopyFence(kernel, await kernel.own.agent.read() ?? {}, () => restore.check());
   const checkRestore = () => copies.check();
   isolation.beforeReconnect(checkRestore);
@@ -33,7 +33,7 @@ export async function recoveryFeature(kernel: Kernel, publishHost: () => Promise
       mirror.controller(checkRestore),
       restore.controller(),
       stateBackups.controller(),
-      ...directory ? [new AutomaticBackups(kernel, directory).controller()] : [],
+      ...directory ? [new AutomaticSchedule(kernel, directory).controller()] : [],
     ],
     hooks: { verifyState: (state) => restore.verify(state, checkRestore) },
     handlers: recoveryHandlers(stateBackups),

@@ -2,7 +2,7 @@
 
 import * as z from "zod";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
-import type { StateBackupController } from "./state_backup_controller.ts";
+import type { ConfiguredSchedule } from "./configured_schedule.ts";
 import {
   stateBackupOutcome,
   stateBackupRequest,
@@ -10,7 +10,7 @@ import {
   stateBackupView,
 } from "./views.ts";
 
-export function recoveryHandlers(backups: StateBackupController) {
+export function recoveryHandlers(backups: ConfiguredSchedule) {
   return { stateBackups: bindMethods(backups, "list", "create", "schedule", "unschedule") };
 }
 

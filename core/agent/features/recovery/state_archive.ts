@@ -1,50 +1,67 @@
-/** Backups of the shared state as archives: `DIRECTORY/CLUSTER.HOST.20261227T013000Z.tar.gz`. gzip adds a checksum. */
-import { isShared, mountAt } from "../../../store/mod.ts";
-import type { AgentContext } from "../../runtime/context/agent_context.ts";
+/**
+ * A directory with backups of the shared state. A backup is a `.tar.gz` file that is named after its time. gzip adds a checksum.
+ *
+ * - In a user's directory: `CLUSTER.HOST.20261227T013000Z.tar.gz`
+ * - The automatic backups on this host's disk: `state-backups/CLUSTER_ID/20261227T013000Z.tar.gz`
+ */
 import {
   backupNamed,
   checkMounted,
   isBackupName,
   RepositoryCommands,
 } from "../../../backup/mod.ts";
+import { fail, formatBytes, joinBytes, message, suggest } from "../../../base/mod.ts";
+import { FileError, type Files, ifMissing } from "../../../ports/mod.ts";
+import { isShared, mountAt } from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { FileChangedError, StateSnapshot, StateTooLargeError } from "./state_snapshot.ts";
 
 const ending = ".tar.gz";
-
-/** On NFS, tar fails with "Stale file handle" if another host replaces the file that it is reading. */
 const attemptsMax = 3;
 
-/**
- * A heartbeat is useless in a backup, and reading it would make its host wait for this host's NFS delegation. Stored images
- * are large, and their hosts publish them again after a restore. The other entries belong to the file server.
- */
-const excluded = [
-  "./hosts/*/heartbeat",
-  "./namespaces/*/service/*/images",
-  "./.?*",
-  "./lost+found",
-  "./#*",
-  "./@*",
-];
+/** Each block of the tar stream is appended as one gzip member, so a backup needs neither a temporary copy nor much memory. */
+const blockBytes = 8 * 1024 * 1024;
+
+/** The limit for all automatic backups of a host, and for the state in one of them. */
+const automaticBytesMax = 500_000_000;
+/** The limit is lower on a small disk. */
+const freeFractionMax = 0.1;
+
+export interface CreatedBackup {
+  readonly path: string;
+  readonly omitsFolders: boolean;
+}
+
+/** Returns the paths of the automatic backups in a directory, newest first. */
+export async function listLocalBackups(files: Files, directory: string): Promise<string[]> {
+  return backupPaths(directory, "", await files.list(directory).catch(ifMissing([]))).reverse();
+}
 
 export class StateArchives {
-  readonly #prefix: string;
+  readonly #commands: RepositoryCommands;
+  #bytesMax = Infinity;
 
+  /** @param prefix Empty for the automatic backups. */
   private constructor(
     private readonly context: AgentContext,
-    private readonly commands: RepositoryCommands,
+    readonly directory: string,
+    private readonly prefix: string,
   ) {
-    this.#prefix = `${context.cluster.name}.${context.host}.`.replaceAll(/[^\w.-]/g, "_");
+    const { options, processes, shutdown: { signal } } = context;
+    this.#commands = new RepositoryCommands(directory, {
+      processes,
+      env: {},
+      caches: options.own,
+      signal,
+    });
   }
 
-  /** Fails unless the directory can hold backups that survive the loss of the state. */
-  static async open(
-    context: AgentContext,
-    directory: string,
-    signal: AbortSignal,
-  ): Promise<StateArchives> {
-    const { files, host, options, processes } = context;
-    const parts = { processes, env: {}, caches: options.own, signal };
-    const commands: RepositoryCommands = new RepositoryCommands(directory, parts);
+  /** Opens a user's directory. Fails unless the directory can hold backups that survive the loss of the state. */
+  static async open(context: AgentContext, directory: string): Promise<StateArchives> {
+    const { cluster, files, host, options } = context;
+    const prefix = `${cluster.name}.${host}.`.replaceAll(/[^\w.-]/g, "_");
+    const archives = new StateArchives(context, directory, prefix);
+    const commands: RepositoryCommands = archives.#commands;
     const { exit } = await commands.attempt(["test", "-d", `${directory}/.`]);
     await checkMounted(commands);
     if (exit !== 0) commands.refuse(`Host "${host}" has no such directory`, "Create or mount it");
@@ -55,60 +72,115 @@ export class StateArchives {
       const fix = "Choose a directory on this host's disk, or on another server";
       commands.refuse("The backups would be lost together with the state", fix);
     }
-    return new StateArchives(context, commands);
+    return archives;
   }
 
-  /** Returns the path of the new backup. */
-  async create(): Promise<string> {
-    const { clock, options } = this.context;
-    const commands = this.commands;
+  /** Opens or creates the directory of the automatic backups, which has a size limit. */
+  static async openAutomatic(context: AgentContext, directory: string): Promise<StateArchives> {
+    await context.files.makeDirectory(directory, { mode: 0o700, parents: true });
+    const archives = new StateArchives(context, directory, "");
+    const report = await archives.#commands.run(["df", "-B1", "--output=avail", directory]);
+    archives.#bytesMax = Math.min(
+      automaticBytesMax,
+      Number(report.split("\n")[1]) * freeFractionMax,
+    );
+    return archives;
+  }
+
+  async create(): Promise<CreatedBackup> {
+    const { context: { clock }, prefix } = this;
+    const commands = this.#commands;
     const taken = await this.#list();
-    const nextPath = (): string =>
-      `${commands.to}/${this.#prefix}${backupNamed(clock.nowMs())}${ending}`;
+    const nextPath = (): string => `${commands.to}/${prefix}${backupNamed(clock.nowMs())}${ending}`;
     while (taken.includes(nextPath())) await clock.sleep(1_000, commands.parts.signal);
-    const [path, partial] = [nextPath(), `${commands.to}/${this.#prefix}partial`];
-    // In this order, the hosts' sequence numbers are read before the services that they refer to.
-    const tar = [
-      ...["tar", "--create", `--file=${partial}`, `--directory=${options.state}`, "--sort=name"],
-      ...["--gzip", "--anchored", "--no-wildcards-match-slash"],
-      ...[...excluded.map((each) => `--exclude=${each}`), "."],
-    ];
+    const [path, partial] = [nextPath(), `${commands.to}/${prefix || "."}partial`];
     try {
-      await commands.run(["install", "-m", "0600", "--", "/dev/null", partial]);
-      const run = { isLong: true, changedExit: 1 };
-      let result = await commands.attempt(tar, run);
-      for (let attempt = 1; result.exit === 2 && attempt < attemptsMax; attempt++) {
-        result = await commands.attempt(tar, run);
-      }
-      commands.outputOf("tar", result, run);
-      // This fails if the share was unmounted, and tar has read the empty mount point.
-      await commands.run(["tar", "--list", `--file=${partial}`, "./cluster.yaml"], {
-        isLong: true,
-      });
+      const { omitsFolders } = await this.#write(partial);
       await commands.run(["sync", "--", partial], { isLong: true });
       await commands.run(["mv", "--", partial, path]);
+      await commands.run(["sync", "--", commands.to]);
+      return { path, omitsFolders };
     } catch (error) {
-      await commands.attempt(["rm", "-f", "--", partial]).catch(() => {});
+      await commands.attempt(["rm", "-f", "--", partial]).catch(() => {}); // The next backup replaces the file.
       throw error;
     }
-    await commands.run(["sync", "--", commands.to]);
-    return path;
   }
 
-  /** Deletes this host's oldest backups. Backups dated after `newest` come from a wrong clock, and count as oldest. */
+  /**
+   * Deletes this host's oldest backups, beyond `keep` or the size limit. Backups dated after `newest` come from a wrong clock, and
+   * count as oldest. Such automatic backups are always deleted, because a restore would prefer them.
+   */
   async prune(newest: string, keep: number): Promise<void> {
-    const all = await this.#list();
-    const byAge = [...all.filter((each) => each > newest), ...all.filter((each) => each <= newest)];
-    const surplus = byAge.slice(0, -keep);
-    if (surplus.length > 0) await this.commands.run(["rm", "-f", "--", ...surplus]);
+    const all = (await this.#list()).reverse();
+    const future = this.prefix === "" ? [] : all.filter((each) => each > newest);
+    const candidates = [...all.filter((each) => each <= newest), ...future].slice(0, keep);
+    const sizes = await this.#commands.run(["stat", "--format=%s", "--", ...candidates]);
+    let bytes = 0;
+    const count =
+      sizes.trim().split("\n").filter((size) => (bytes += Number(size)) <= this.#bytesMax).length;
+    const kept = new Set([newest, ...candidates.slice(0, count)]);
+    const surplus = all.filter((each) => !kept.has(each));
+    if (surplus.length > 0) await this.#commands.run(["rm", "-f", "--", ...surplus]);
   }
 
-  async #list(): Promise<string[]> {
-    const { to } = this.commands;
-    const names = (await this.commands.run(["ls", "-A", "--", `${to}/`])).split("\n");
-    return names.filter((name) =>
-      name.startsWith(this.#prefix) && name.endsWith(ending) &&
-      isBackupName(name.slice(this.#prefix.length, -ending.length))
-    ).sort().map((name) => `${to}/${name}`);
+  async #write(path: string, attempt = 1): Promise<StateSnapshot> {
+    const commands: RepositoryCommands = this.#commands;
+    const snapshot = new StateSnapshot(this.context, this.#bytesMax);
+    // An earlier release may have left a directory with this name.
+    await commands.run(["rm", "-rf", "--", path]);
+    await commands.run(["install", "-m", "0600", "--", "/dev/null", path]);
+    try {
+      for await (const stdin of inBlocks(snapshot.bytes())) {
+        const append = ["sh", "-c", 'exec nice gzip >> "$0"', path];
+        commands.outputOf("gzip", await commands.attempt(append, { stdin }));
+      }
+      return snapshot;
+    } catch (error) {
+      if (error instanceof StateTooLargeError) {
+        commands.refuse(
+          `The state is larger than ${formatBytes(this.#bytesMax)}, the limit on this disk`,
+          message(
+            "Free disk space, or choose a directory: ",
+            suggest("cluster backup schedule DIR"),
+          ),
+        );
+      }
+      if (error instanceof FileChangedError && attempt < attemptsMax) {
+        return await this.#write(path, attempt + 1);
+      }
+      if (!(error instanceof FileChangedError || error instanceof FileError)) throw error;
+      fail("AGENT_BACKUP_FAILED", {
+        what: "Cannot read the shared state",
+        why: error.message,
+        fix: message("Check the shared storage, and repeat the backup: ", suggest("doctor")),
+      });
+    }
   }
+
+  /** Returns this host's backups, oldest first. */
+  async #list(): Promise<string[]> {
+    const { to } = this.#commands;
+    const names = (await this.#commands.run(["ls", "-A", "--", `${to}/`])).split("\n");
+    return backupPaths(to, this.prefix, names);
+  }
+}
+
+function backupPaths(directory: string, prefix: string, names: readonly string[]): string[] {
+  return names.filter((name) =>
+    name.startsWith(prefix) && name.endsWith(ending) &&
+    isBackupName(name.slice(prefix.length, -ending.length))
+  ).sort().map((name) => `${directory}/${name}`);
+}
+
+async function* inBlocks(stream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const part of stream) {
+    parts.push(part);
+    bytes += part.length;
+    if (bytes < blockBytes) continue;
+    bytes = 0;
+    yield joinBytes(parts.splice(0));
+  }
+  if (bytes > 0) yield joinBytes(parts);
 }

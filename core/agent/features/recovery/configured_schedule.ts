@@ -1,7 +1,7 @@
-/** Backs up the shared state on request and on this host's schedule. A failed scheduled backup becomes an alert. */
-import { didYouMean, fail, message, Mutex, suggest, toProblem } from "../../../base/mod.ts";
+/** The schedule that a user has configured for this host's backups of the state, and backups on request. */
+import { didYouMean, fail, message, Mutex, suggest } from "../../../base/mod.ts";
 import { isEverDue, parseCalendar } from "../../../plan/mod.ts";
-import { changeDocument, type StateBackupSpec } from "../../../store/mod.ts";
+import type { StateBackupSpec } from "../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../runtime/context/long_tasks.ts";
 import {
@@ -11,29 +11,31 @@ import {
   onTimeZone,
 } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
-import { recordMaintenanceFailure } from "../../services/overview/failures.ts";
 import { dueMs } from "../data/backups/series.ts";
 import { StateArchives } from "./state_archive.ts";
 import type { StateBackupOutcome, StateBackupSchedule, StateBackupView } from "./views.ts";
+import { BackupRunner } from "./backup_runner.ts";
 
 const retryMs = 5 * 60_000;
 
 /** The controller wakes up this often to notice a change of the wall clock. */
 const sleepMsMax = 15 * 60_000;
 
-export class StateBackupController {
+export class ConfiguredSchedule {
+  readonly #runner: BackupRunner;
   readonly #tasks: LongTasks<string>;
   readonly #queue: WorkQueue;
   readonly #mutex = new Mutex();
 
   constructor(private readonly context: AgentContext) {
+    this.#runner = new BackupRunner(context);
     this.#queue = new WorkQueue(context.clock);
     this.#tasks = new LongTasks(context.clock);
   }
 
   list(): Promise<StateBackupView[]> {
     return this.context.isolation.guard(async () =>
-      Object.entries(await this.#schedules()).map(([host, spec]) => this.#view(host, spec))
+      Object.entries(await this.#runner.schedules()).map(([host, spec]) => this.#view(host, spec))
     );
   }
 
@@ -53,10 +55,10 @@ export class StateBackupController {
           fix: 'Use the syntax of systemd timers, such as "hourly" or "*-*-* 01:30"',
         });
       }
-      await StateArchives.open(this.context, schedule.to, this.context.shutdown.signal);
+      await StateArchives.open(this.context, schedule.to);
       const spec = { ...schedule, since: formatRfc3339(clock.nowMs()) };
-      await this.#update(host, () => spec);
-      await recordMaintenanceFailure(this.context, failureKey(host), undefined);
+      await this.#runner.update(host, () => spec);
+      await this.#runner.clearAlert(host);
       this.#queue.add();
       return this.#view(host, spec);
     });
@@ -64,15 +66,15 @@ export class StateBackupController {
 
   unschedule(host: string): Promise<void> {
     return this.context.isolation.guard(async () => {
-      const hosts = Object.keys(await this.#schedules());
+      const hosts = Object.keys(await this.#runner.schedules());
       if (!hosts.includes(host)) {
         fail("AGENT_HOST_UNKNOWN", {
           what: `Host "${host}" has no schedule for backups of the state`,
           fix: didYouMean(host, hosts) ?? message("See: ", suggest("cluster backup list")),
         });
       }
-      await this.#update(host, () => undefined);
-      await recordMaintenanceFailure(this.context, failureKey(host), undefined);
+      await this.#runner.update(host, () => undefined);
+      await this.#runner.clearAlert(host);
     });
   }
 
@@ -95,7 +97,7 @@ export class StateBackupController {
   /** Returns the delay until the next check, or `undefined` if this host has no schedule. */
   async #runIfDue(): Promise<number | undefined> {
     const { clock, host } = this.context;
-    const spec = (await this.#schedules())[host];
+    const spec = (await this.#runner.schedules())[host];
     if (spec === undefined) return undefined;
     const leftMs = (dueMs(spec, spec.since, clock.nowMs()) ?? Infinity) - clock.nowMs();
     if (leftMs > 0) return Math.min(leftMs, sleepMsMax);
@@ -103,60 +105,21 @@ export class StateBackupController {
       await this.#backUp(spec.to);
       return 0;
     } catch (error) {
-      if (this.context.shutdown.signal.aborted) throw error;
-      const { what, why: cause, fix } = toProblem(error, "back up the state");
-      const why = cause ? `${what}: ${cause}` : what;
-      await this.#update(host, (before) => before && { ...before, why });
-      const title = `The backup of the cluster's state has failed on ${host}`;
-      await recordMaintenanceFailure(this.context, failureKey(host), {
-        kind: "backup",
-        title,
-        why,
-        fix,
-      });
+      if (!this.context.shutdown.signal.aborted) await this.#runner.recordFailure(error);
       throw error;
     }
   }
 
-  /** A backup into the directory of this host's schedule counts for that schedule, even if a person has requested it. */
   #backUp(to: string): Promise<string> {
-    const { clock, host } = this.context;
-    const backUp = async (): Promise<string> => {
-      const archives = await StateArchives.open(this.context, to, this.context.shutdown.signal);
-      const at = formatRfc3339(clock.nowMs());
-      const path = await archives.create();
-      const spec = (await this.#schedules())[host];
-      if (spec?.to !== to) return path;
-      await archives.prune(path, spec.keep);
-      const done = { since: at, last: { path, at }, why: undefined };
-      await this.#update(host, (before) => before && { ...before, ...done });
-      await recordMaintenanceFailure(this.context, failureKey(host), undefined);
-      return path;
-    };
-    return this.#mutex.run(() => this.context.isolation.guard(backUp));
-  }
-
-  async #schedules(): Promise<Readonly<Record<string, StateBackupSpec>>> {
-    return (await this.context.store.maintenance.stateBackups().newest())?.spec.hosts ?? {};
-  }
-
-  async #update(
-    host: string,
-    change: (before: StateBackupSpec | undefined) => StateBackupSpec | undefined,
-  ): Promise<void> {
-    await changeDocument(this.context.store.maintenance.stateBackups(), (before) => {
-      const { [host]: current, ...others } = before?.hosts ?? {};
-      const changed = change(current);
-      return { hosts: { ...others, ...(changed && { [host]: changed }) } };
-    });
+    return this.#mutex.run(() =>
+      this.context.isolation.guard(async () =>
+        this.#runner.run(await StateArchives.open(this.context, to))
+      )
+    );
   }
 
   #view(host: string, { since, ...spec }: StateBackupSpec): StateBackupView {
     const nextMs = dueMs(spec, since, this.context.clock.nowMs());
     return { host, ...spec, ...(nextMs !== undefined && { next: formatRfc3339(nextMs) }) };
   }
-}
-
-function failureKey(host: string): string {
-  return `state backup ${host}`;
 }

@@ -1,14 +1,15 @@
-/** Backs up the state to the disks of up to three hosts, without any configuration: soon after a change, and every hour. */
-import { hasCapability, toProblem } from "../../../base/mod.ts";
-import { changeDocument, skipDamaged, type StateBackupSpec } from "../../../store/mod.ts";
-import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
+/** The built-in schedule for backups of the state: to the disks of up to three hosts, soon after a change, and every hour. */
+import { hasCapability } from "../../../base/mod.ts";
+import { removeTree, skipDamaged } from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
-import { recordMaintenanceFailure } from "../../services/overview/failures.ts";
-import { LocalBackups, localBackupsMax } from "./local_backups.ts";
+import { BackupRunner } from "./backup_runner.ts";
+import { StateArchives } from "./state_archive.ts";
 
 const holdersMax = 3;
+const backupsMax = 12;
 const intervalMs = 3_600_000;
 /** Changes are collected for this long. */
 const batchMs = 10_000;
@@ -18,14 +19,16 @@ const retryMs = 60_000;
 /** A short outage of the state raises no second alert. */
 const failuresMin = 3;
 
-export class AutomaticBackups {
-  readonly #local: LocalBackups;
+export class AutomaticSchedule {
+  readonly #directory: string;
+  readonly #runner: BackupRunner;
   #notBeforeMs = -Infinity;
   #failures = 0;
   #isHolder = true;
 
   constructor(private readonly context: AgentContext, directory: string) {
-    this.#local = new LocalBackups(context, `${directory}/${context.cluster.id}`);
+    const to = this.#directory = `${directory}/${context.cluster.id}`;
+    this.#runner = new BackupRunner(context, { to, schedule: "hourly", keep: backupsMax });
   }
 
   controller(): Controller {
@@ -82,31 +85,18 @@ export class AutomaticBackups {
   }
 
   async #backUp(): Promise<void> {
-    const { clock, host, shutdown, stateBackupLock, store } = this.context;
-    const [beganMs, at] = [clock.monotonicMs(), formatRfc3339(clock.nowMs())];
+    const { clock, shutdown, stateBackupLock } = this.context;
+    const beganMs = clock.monotonicMs();
     try {
-      const { path, isComplete } = await stateBackupLock.run(() => {
+      await stateBackupLock.run(async () => {
         shutdown.signal.throwIfAborted();
-        return this.#local.create();
+        await this.#runner.run(await StateArchives.openAutomatic(this.context, this.#directory));
       });
       this.#failures = 0;
-      const why = isComplete
-        ? undefined
-        : "The uploaded folders exceed the size limit, and are left out";
-      await this.#record({ since: at, last: { path, at }, why });
-      await recordMaintenanceFailure(this.context, failureKey(host), undefined);
     } catch (error) {
-      if (shutdown.signal.aborted || ++this.#failures < failuresMin) throw error;
-      const { what, why = what, fix } = toProblem(error, "back up the state");
-      await this.#record({ since: at, why });
-      const schedules = (await store.maintenance.stateBackups().newest())?.spec.hosts ?? {};
-      const title = `The automatic backup of the cluster's state has failed on ${host}`;
-      const failure = { kind: "backup", host, title, why, fix } as const;
-      await recordMaintenanceFailure(
-        this.context,
-        failureKey(host),
-        Object.keys(schedules).length > 0 ? undefined : failure,
-      );
+      if (!shutdown.signal.aborted && ++this.#failures >= failuresMin) {
+        await this.#runner.recordFailure(error);
+      }
       throw error;
     } finally {
       const pauseMs = (clock.monotonicMs() - beganMs) * pauseFactor;
@@ -116,37 +106,14 @@ export class AutomaticBackups {
 
   /** Deletes this host's backups once each holder has a newer one. Returns false until then. */
   async #retire(holders: readonly string[]): Promise<boolean> {
-    const { files, host, store } = this.context;
-    if (!await files.stat(this.#local.directory)) return true;
-    await recordMaintenanceFailure(this.context, failureKey(host), undefined);
-    const hosts = (await store.maintenance.automaticBackups().newest())?.spec.hosts ?? {};
-    const lastOf = (id: string): string => hosts[id]?.last?.at ?? "";
+    const { files, host, stateBackupLock } = this.context;
+    if (!await files.stat(this.#directory)) return true;
+    await this.#runner.clearAlert(host);
+    const schedules = await this.#runner.schedules();
+    const lastOf = (id: string): string => schedules[id]?.last?.at ?? "";
     if (holders.some((id) => lastOf(id) <= lastOf(host))) return false;
-    await this.#record(undefined);
-    if (holders.length > 0) await this.context.stateBackupLock.run(() => this.#local.removeAll());
+    await this.#runner.update(host, () => undefined);
+    if (holders.length > 0) await stateBackupLock.run(() => removeTree({ files }, this.#directory));
     return true;
   }
-
-  async #record(
-    change: Pick<StateBackupSpec, "last" | "since" | "why"> | undefined,
-  ): Promise<void> {
-    const { host, store } = this.context;
-    const members = await store.hosts();
-    const fixed = { to: this.#local.directory, schedule: "hourly", keep: localBackupsMax };
-    await changeDocument(store.maintenance.automaticBackups(), (before) => {
-      const { [host]: own, ...others } = before?.hosts ?? {};
-      if (!own && !change) return undefined;
-      const kept = Object.entries(others).filter(([id]) => members.includes(id));
-      return {
-        hosts: {
-          ...Object.fromEntries(kept),
-          ...(change && { [host]: { ...own, ...fixed, ...change } }),
-        },
-      };
-    });
-  }
-}
-
-function failureKey(host: string): string {
-  return `automatic state backup ${host}`;
 }
