@@ -49,7 +49,7 @@ export abstract class Provider {
   abstract logs(item: Item, options: LogOptions): Answer;
 
   /** Starts a step, and records its key for the calling plugin. */
-  protected step(item: Item, key: string, why: string): Step {
+  step(item: Item, key: string, why: string): Step {
     this.keys.push(key);
     // The plugin that supplies a unit can name steps that must precede every change of the unit.
     return new Step(key, item.id, why)
@@ -58,12 +58,12 @@ export abstract class Provider {
   }
 
   /** Records the keys of steps that another class appended. */
-  protected recordKeys(keys: string[]): void {
+  recordKeys(keys: string[]): void {
     this.keys = this.keys.concat(keys);
   }
 
   /** Delegates a unit file change to the calling plugin, because only that plugin may write the file. */
-  protected delegateToCaller(file: UnitFileChange): void {
+  delegateToCaller(file: UnitFileChange): void {
     this.keys.push(file.key);
     this.delegated.push(file.toJson());
   }
@@ -72,7 +72,7 @@ export abstract class Provider {
    * Adds the item's step keys and delegated file changes to the answer, so that the calling plugin can order its own
    * steps.
    */
-  protected withKeys(answer: Answer, data: Json = Json.object()): Answer {
+  withKeys(answer: Answer, data: Json = Json.object()): Answer {
     answer.data(data.set("steps", Json.texts(this.keys)).set("files", this.delegated));
     this.delegated = Json.list();
     this.keys = [];
