@@ -4,6 +4,7 @@ import { findCommandLines, whyInvalid } from "../docs/command_lines.ts";
 import { walkFiles } from "../lib/walk_files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
+const pages = ["README.md", "CONTRIBUTING.md", "docs", "plugins-wasm/README.md"];
 /** Matches a repository path in backticks. */
 const repositoryPath = /`((?:core|docs|plugins-wasm|profiles|scripts|tests)\/[\w./-]+)`/g;
 /** Matches a relative Markdown link, `[text](path#heading)`. Links with a URL scheme are external and do not match. */
@@ -11,7 +12,7 @@ const link = /\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]*))?\)/g;
 
 Deno.test("the README and docs refer only to files and headings that exist", async () => {
   const wrong: string[] = [];
-  const found = [...walkFiles(root, ["README.md", "CONTRIBUTING.md", "docs"], ".md")];
+  const found = [...walkFiles(root, pages, ".md")];
   for (const page of found) {
     const text = await Deno.readTextFile(root + page);
     for (const [, path] of text.matchAll(repositoryPath)) {
@@ -31,7 +32,7 @@ Deno.test("the README and docs refer only to files and headings that exist", asy
 Deno.test("every khutulun command line in the README and docs parses", async () => {
   const wrong: string[] = [];
   let count = 0;
-  for (const page of walkFiles(root, ["README.md", "CONTRIBUTING.md", "docs"], ".md")) {
+  for (const page of walkFiles(root, pages, ".md")) {
     for (const { line, words } of findCommandLines(await Deno.readTextFile(root + page))) {
       const why = await whyInvalid(words);
       if (why) wrong.push(`${page}:${line}: khutulun ${words.join(" ")}\n  ${why}`);
