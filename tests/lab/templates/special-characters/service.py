@@ -5,7 +5,11 @@
   service.py check FOLDER   compares each program's report with the values in the template
   service.py name NODE      prints the name of a node
 """
-import json, os, shutil, string, sys
+import json
+import os
+import shutil
+import string
+import sys
 
 expansions = "%% %i $$ ${HOME} $HOME \\x2e \\n [a-z]"
 line = f" {string.punctuation} {expansions} é漢🦊\t\\"
@@ -104,7 +108,7 @@ def check(folder):
         except FileNotFoundError:
             found = []
         if found != wanted:
-            print(node, "differs:", [pair for pair in zip(found, wanted) if pair[0] != pair[1]] if found else "no report")
+            print(node, "differs:", [pair for pair in zip(found, wanted, strict=False) if pair[0] != pair[1]] if found else "no report")
 
 
 verb, argument = sys.argv[1:]
