@@ -5,19 +5,19 @@ const tasks = JSON.parse(await Deno.readTextFile(`${root}deno.json`)).tasks as R
   string,
   string
 >;
-/** The tasks that run a script of this repository, each with its script. */
+/** The tasks that run a script of this repository, each with its script and its fixed arguments. */
 const scripts = Object.entries(tasks).flatMap(([name, command]) => {
-  const [, script] = command.match(/^deno run -A (\S+\.ts)$/) ?? [];
-  return script === undefined ? [] : [{ name, script }];
+  const [, script, word] = command.match(/^deno run -A (\S+\.ts)(?: (\w+))?$/) ?? [];
+  return script === undefined ? [] : [{ name, script, args: word ? [word] : [] }];
 });
 
 Deno.test("every script task prints its usage with --help", async () => {
   assert.deepEqual(
     Object.keys(tasks).filter((task) => !scripts.some(({ name }) => name === task)),
-    ["check", "check:python"],
+    ["check"],
   );
-  for (const { name, script } of scripts) {
-    const { code, stdout, stderr } = await runScript(script, "--help");
+  for (const { name, script, args } of scripts) {
+    const { code, stdout, stderr } = await runScript(script, ...args, "--help");
     assert.match(stdout, new RegExp(`^Usage: deno task ${name}( |\n)`), name);
     assert.match(stdout, /--help +prints this/, name);
     assert.deepEqual({ code, stderr }, { code: 0, stderr: "" }, name);
@@ -25,8 +25,8 @@ Deno.test("every script task prints its usage with --help", async () => {
 });
 
 Deno.test("every script task rejects an unknown option before doing any work", async () => {
-  for (const { name, script } of scripts) {
-    assert.deepEqual(await runScript(script, "--hlep"), {
+  for (const { name, script, args } of scripts) {
+    assert.deepEqual(await runScript(script, ...args, "--hlep"), {
       code: 2,
       stdout: "",
       stderr: `deno task ${name}: unknown option "--hlep" (did you mean "--help"?); ` +
