@@ -1,4 +1,4 @@
-import { type Application, type ApplicationText, buildApplication } from "@stricli/core";
+import { type Application, type ApplicationText, buildApplication, text_en } from "@stricli/core";
 import {
   type CliContext,
   command,
@@ -8,6 +8,7 @@ import {
 } from "./parser/command.ts";
 import type { VersionFlags } from "./commands/about.ts";
 import { outputFlag, switchFlag } from "./parser/flags.ts";
+import { helpFlags } from "./parser/help_flags.ts";
 
 const adopt = () => import("./commands/migrate/adopt_routes.ts");
 const agent = () => import("./commands/agent/agent_routes.ts");
@@ -91,7 +92,7 @@ export function buildKhutulun(root: CommandGroup, text?: ApplicationText): Appli
     scanner: { caseStyle: "allow-kebab-for-camel", allowArgumentEscapeSequence: true },
     documentation: { onlyRequiredInUsageLine: true, disableAnsiColor: true },
     ...(text && { localization: { text } }),
-  });
+  }, helpFlags(text ?? text_en));
 }
 
 async function clusterRoutes(): Promise<RoutingTarget> {

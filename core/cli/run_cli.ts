@@ -6,7 +6,6 @@ import { describeArgumentError } from "./parser/argument_errors.ts";
 import type { CliContext, CommandGroup } from "./parser/command.ts";
 import { exitCodes } from "./exit_codes.ts";
 import { findCommand } from "./parser/find_command.ts";
-import { wrapHelp } from "./parser/help.ts";
 import { painter } from "./render/terminal/style.ts";
 import { guardedOutput } from "./render/terminal/guarded_output.ts";
 import { formatProblem } from "./render/problems.ts";
@@ -21,8 +20,7 @@ export async function runCli(words: readonly string[], baseEnv: CliEnvironment):
   const root = await loadRoutes(inputs[0]);
   const application = buildKhutulun(root, parserMessages(env, root, args));
   const process = {
-    // The parser writes only help text here. Commands write to the environment's stdout directly.
-    stdout: { write: (text: string) => env.stdout.write(wrapHelp(env, text)) },
+    stdout: env.stdout,
     stderr: env.stderr,
     exitCode: undefined as number | undefined,
   };

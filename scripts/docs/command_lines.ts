@@ -1,6 +1,6 @@
 /** Finds the `khutulun` command lines in a Markdown page, and checks them with the program's argument parser. */
 import { buildApplication, run } from "@stricli/core";
-import { type CommandTarget, loadRoutes, subcommandsOf } from "../../core/cli/help/mod.ts";
+import { loadRoutes, type RoutingTarget, subcommandsOf } from "../../core/cli/help/mod.ts";
 
 export interface CommandLine {
   /** The line number in the page. */
@@ -56,7 +56,7 @@ export async function whyInvalid(words: readonly string[]): Promise<string | und
   const rest = words.slice(
     words[0] === "--context" ? 2 : words[0]?.startsWith("--context=") ? 1 : 0,
   );
-  let target: CommandTarget = routes;
+  let target: RoutingTarget = routes;
   while ("getAllEntries" in target) {
     const word = rest.shift();
     if (word === undefined || ["--help", "-h", "--version"].includes(word)) return undefined;

@@ -5,17 +5,17 @@ import { exitCodeMeanings } from "../exit_codes.ts";
 import type { Action, CommandGroup } from "../parser/command.ts";
 import { findTarget, subcommandsOf } from "../parser/command_tree.ts";
 import type { OutputFlags } from "../parser/flags.ts";
-import { formatHelp, wrapHelp } from "../parser/help.ts";
 import { type OutputFormat, printData, printRows } from "../render/output.ts";
 import { painter } from "../render/terminal/style.ts";
 import type { CodeExplanation } from "./code_texts.ts";
+import { formatHelp, helpPage, wrapHelp } from "./help_page.ts";
 
 /** Returns the action that prints the help for a topic. */
 export function printHelp(root: CommandGroup): Action<OutputFlags, string[]> {
   return async (env, { output }, ...words) => {
     const target = findTarget(root, words);
     if (target) {
-      const page = target.helpPage(words);
+      const page = helpPage(target, words);
       if (isData(output)) return await printData(env, output, page);
       return env.stdout.write(wrapHelp(env, formatHelp(page)));
     }

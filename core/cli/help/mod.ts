@@ -7,8 +7,8 @@ export {
   withRealisticExample,
 } from "../commands/packages/type_examples.ts";
 export { exitCodeMeanings } from "../exit_codes.ts";
-export type { CommandTarget } from "../parser/command.ts";
+export type { RoutingTarget } from "../parser/command.ts";
 export { subcommandsOf } from "../parser/command_tree.ts";
-export type { HelpPage } from "../parser/help.ts";
 export { loadRoutes } from "../routes.ts";
 export { type CodeExplanation, codeExplanations } from "./code_texts.ts";
+export { type HelpPage, helpPage } from "./help_page.ts";

@@ -13,7 +13,6 @@ import { Interrupted } from "../client/with_agent.ts";
 import { exitCodes } from "../exit_codes.ts";
 import { printProblems } from "../render/problems.ts";
 import type { CliEnvironment } from "../environment.ts";
-import { commandHelp, formatHelp, type HelpPage } from "./help.ts";
 import { usageOf, type UsageParameters } from "./usage.ts";
 
 /** The context that the argument parser passes to a command. */
@@ -32,13 +31,8 @@ export interface ScopeFlags {
   readonly namespace?: string;
 }
 
-/** Gives access to a command's help as data. `words` is the command's name, such as `["service", "show"]`. */
-interface Documented {
-  helpPage(words: readonly string[]): HelpPage;
-}
-
-export type CommandGroup = RouteMap<CliContext> & Documented;
-export type CommandTarget = CommandGroup | Command<CliContext> & Documented;
+export type CommandGroup = RouteMap<CliContext>;
+export type RoutingTarget = Command<CliContext> | CommandGroup;
 
 /** A command's implementation. It returns the exit code, which defaults to 0. Thrown problems are printed. */
 export type Action<Flags, Args extends BaseArgs> = (
@@ -60,10 +54,10 @@ export function command<
   readonly usage?: readonly string[];
   readonly load: () => Promise<Action<Flags, Args>>;
   readonly parameters: TypedCommandParameters<Flags, Args, CliContext>;
-}): Command<CliContext> & Documented {
+}): Command<CliContext> {
   const usage = parts.usage ?? [usageOf(parts.parameters as UsageParameters)];
   const built = buildCommand<Flags, Args, CliContext>({
-    docs: { brief: parts.brief },
+    docs: { brief: parts.brief, fullDescription: parts.details },
     parameters: parts.parameters,
     loader: async () => {
       const action = await parts.load();
@@ -87,15 +81,10 @@ export function command<
       };
     },
   });
-  const usagesOf = (prefix: readonly string[]) =>
-    usage.map((line) => [...prefix, line].join(" ").trimEnd());
-  const helpPage = (words: readonly string[]) =>
-    commandHelp({ ...parts, usages: usagesOf(words) }, parts.parameters as UsageParameters);
   return {
     ...built,
-    helpPage,
-    formatUsageLine: ({ prefix }) => usagesOf(prefix).join("\n"),
-    formatHelp: ({ prefix }) => formatHelp(helpPage(prefix.slice(1))),
+    formatUsageLine: ({ prefix }) =>
+      usage.map((line) => [...prefix, line].join(" ").trimEnd()).join("\n"),
   };
 }
 
@@ -111,28 +100,8 @@ export function group<const Routes extends Record<string, RoutingTarget>>(parts:
     docs: { brief, fullDescription: details, hideRoute: hidden },
     routes,
   });
-  const helpPage = (words: readonly string[]): HelpPage => {
-    const shown = built.getAllEntries().filter((each) => !each.hidden).map((each) => ({
-      name: each.name["convert-camel-to-kebab"],
-      target: each.target,
-    }));
-    // The `formatUsageLine` of commands and groups reads only `prefix`.
-    const usages = words.length === 0 ? ["[--context NAME] COMMAND"] : shown.flatMap(
-      ({ name, target }) =>
-        target.formatUsageLine({ prefix: [...words, name] } as never).split("\n"),
-    );
-    const commands = shown.map(({ name, target }) => [name, target.brief] as const);
-    return { usages, brief, details, commands, arguments: [], options: [] };
-  };
-  return {
-    ...built,
-    helpPage,
-    formatUsageLine: ({ prefix }) => `${prefix.join(" ")} COMMAND`,
-    formatHelp: ({ prefix }) => formatHelp(helpPage(prefix.slice(1))),
-  };
+  return { ...built, formatUsageLine: ({ prefix }) => `${prefix.join(" ")} COMMAND` };
 }
-
-export type RoutingTarget = Command<CliContext> | RouteMap<CliContext>;
 
 /** Gives `--namespace` the default of the context in use, unless the first argument has the form `NAMESPACE/NAME`. */
 async function withContextNamespace(

@@ -1,8 +1,9 @@
 /** The reference of commands, made from the same data as `--help`. */
 import {
-  type CommandTarget,
   exitCodeMeanings,
+  helpPage,
   loadRoutes,
+  type RoutingTarget,
   subcommandsOf,
 } from "../../../core/cli/help/mod.ts";
 import { type Block, code, heading, type Page, paragraphs, terms } from "./page.ts";
@@ -11,7 +12,7 @@ const routes = await loadRoutes();
 
 /** Returns the page that lists all top-level commands and the exit codes. */
 export function commandIndex(): Page {
-  const { brief, details, usages, commands } = routes.helpPage([]);
+  const { brief, details, usages, commands } = helpPage(routes, []);
   return {
     path: "commands/index",
     title: "Commands",
@@ -43,8 +44,8 @@ export function commandPages(): CommandPage[] {
   }));
 }
 
-function commandBlocks(target: CommandTarget, words: readonly string[]): Block[] {
-  const help = target.helpPage(words);
+function commandBlocks(target: RoutingTarget, words: readonly string[]): Block[] {
+  const help = helpPage(target, words);
   const intro = paragraphs(`${help.brief}.`);
   if (help.commands.length === 0) {
     return [

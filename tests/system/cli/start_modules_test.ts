@@ -35,3 +35,7 @@ Deno.test("command startup loads no module that only the agent needs", async () 
     /^core\/(agent|api\/server|copy|gossip|plan|store|tosca|trust|yaml)\/|^npm:.*\b(x509|yaml|zod)\b|^node:/;
   assert.deepEqual(modules.filter((each) => late.test(each)), []);
 });
+
+Deno.test("command startup loads no help code", async () => {
+  assert.deepEqual((await startModules()).filter((each) => each.startsWith("core/cli/help/")), []);
+});

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { Command, RouteMap } from "@stricli/core";
 import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
-import type { CliContext } from "./command.ts";
+import type { CliContext } from "../parser/command.ts";
 import { loadRoutes } from "../routes.ts";
-import type { UsageParameters } from "./usage.ts";
+import type { UsageParameters } from "../parser/usage.ts";
 
 const routes = await loadRoutes();
 

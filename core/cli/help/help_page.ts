@@ -1,10 +1,13 @@
+/** Builds and formats the help of a command or group. Only `--help` and `khutulun help` load this file. */
 import type { CliEnvironment } from "../environment.ts";
+import type { RoutingTarget } from "../parser/command.ts";
+import { subcommandsOf } from "../parser/command_tree.ts";
+import type { UsageFlag, UsageParameters } from "../parser/usage.ts";
 import { lineWidth } from "../render/terminal/style.ts";
 import { wrapText } from "../render/terminal/wrap.ts";
-import type { UsageFlag, UsageParameters } from "./usage.ts";
 
 /** The text of a command's or group's help. Lines are not wrapped yet; `wrapHelp` does that. */
-export interface HelpParts {
+interface HelpParts {
   /** Usage lines without the program name, such as `service show NAME`. */
   readonly usages: readonly string[];
   readonly brief: string;
@@ -25,7 +28,27 @@ const helpColumnsMax = 100;
 /** Options that nearly every command takes. The help lists them last. */
 const commonOptions = ["namespace", "output", "root"];
 
-export function commandHelp(
+/** Returns the help of `target`. `words` is its name, such as `["service", "show"]`. */
+export function helpPage(target: RoutingTarget, words: readonly string[]): HelpPage {
+  const { brief, fullDescription: details } = target;
+  if ("parameters" in target) {
+    const usages = usagesOf(target, words);
+    return commandHelp({ usages, brief, details }, target.parameters as UsageParameters);
+  }
+  const shown = subcommandsOf(target);
+  const usages = words.length === 0
+    ? ["[--context NAME] COMMAND"]
+    : shown.flatMap(({ name, target }) => usagesOf(target, [...words, name]));
+  const commands = shown.map(({ name, target }): Row => [name, target.brief]);
+  return { usages, brief, details, commands, arguments: [], options: [] };
+}
+
+function usagesOf(target: RoutingTarget, words: readonly string[]): string[] {
+  // The `formatUsageLine` of commands and groups reads only `prefix`.
+  return target.formatUsageLine({ prefix: words } as never).split("\n");
+}
+
+function commandHelp(
   { usages, brief, details }: HelpParts,
   { flags = {}, aliases = {}, positional }: UsageParameters,
 ): HelpPage {
