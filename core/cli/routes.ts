@@ -16,7 +16,7 @@ const packages = () => import("./commands/packages/package_routes.ts");
 const security = () => import("./commands/security/security_routes.ts");
 const status = () => import("./commands/status/status_routes.ts");
 
-/** The top-level commands, in the order of the help. Loading all declarations would slow down every command. */
+/** The top-level commands; `help/groups.ts` orders them for the help. Loading all declarations would slow down every command. */
 const topics: Readonly<Record<string, () => RoutingTarget | Promise<RoutingTarget>>> = {
   seed: async () => (await agent()).seedCommand,
   join: async () => (await agent()).joinCommand,

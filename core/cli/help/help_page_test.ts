@@ -43,7 +43,7 @@ Deno.test("help wraps to any terminal width without breaking or losing a word", 
 Deno.test("help paragraphs use the full line width", async () => {
   for (const { words } of all()) {
     const [, , ...blocks] = (await helpOf(words, 80)).trim().split("\n\n");
-    const paragraphs = blocks.filter((each) => !/^[A-Z]+\n/.test(each));
+    const paragraphs = blocks.filter((each) => !/^[A-Z ]+\n/.test(each));
     for (const lines of paragraphs.map((each) => each.split("\n"))) {
       const short = lines.slice(0, -1).filter((line, at) =>
         `${line} ${lines[at + 1].split(" ")[0]}`.length <= 80

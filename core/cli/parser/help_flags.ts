@@ -5,15 +5,21 @@ import type { CliContext } from "./command.ts";
 export function helpFlags(
   { briefs }: ApplicationText,
 ): Record<string, StricliIntegration<CliContext>> {
-  const flag = { global: true, run: printPage };
+  const short = { global: true, brief: briefs.help, run: printPage({ isComplete: false }) };
+  const complete = { global: true, brief: briefs.helpAll, run: printPage({ isComplete: true }) };
   return {
-    help: { flag: { ...flag, brief: briefs.help, aliases: ["h"], defaultForRouteMap: true } },
-    helpAll: { flag: { ...flag, brief: briefs.helpAll, aliases: ["H"], hidden: true } },
+    help: { flag: { ...short, aliases: ["h"], defaultForRouteMap: true } },
+    helpAll: { flag: { ...complete, aliases: ["H"], hidden: true } },
   };
 }
 
-const printPage: ApplicationFlagFunction<CliContext> = async function (_application, { result }) {
-  const { formatHelp, helpPage, wrapHelp } = await import("../help/help_page.ts");
-  const { env } = this as CliContext;
-  env.stdout.write(wrapHelp(env, formatHelp(helpPage(result.target, result.prefix.slice(1)))));
-};
+function printPage(
+  { isComplete }: { readonly isComplete: boolean },
+): ApplicationFlagFunction<CliContext> {
+  return async function (_application, { result }) {
+    const { formatHelp, helpPage, wrapHelp } = await import("../help/help_page.ts");
+    const { env } = this as CliContext;
+    const page = helpPage(result.target, result.prefix.slice(1));
+    env.stdout.write(wrapHelp(env, formatHelp(page, isComplete)));
+  };
+}

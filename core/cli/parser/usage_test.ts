@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import { usageOf, type UsageParameters } from "./usage.ts";
 
-Deno.test("a group's help shows the same usage lines as the help of its commands", async () => {
-  for (const group of ["service", "host", "cluster token"]) {
+Deno.test("a flat command list shows the same usage lines as the help of its commands", async () => {
+  for (const group of ["data", "host", "cluster token"]) {
     const usageLines = async (words: string) => {
       const { stdout } = await runInMemory([...words.split(" "), "--help"]);
       return stdout.split("\n\n")[0].split("\n").slice(1).filter((line) =>
