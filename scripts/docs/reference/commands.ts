@@ -1,6 +1,7 @@
 /** The reference of commands, made from the same data as `--help`. */
 import {
   exitCodeMeanings,
+  type HelpPage,
   helpPage,
   loadRoutes,
   type RoutingTarget,
@@ -12,7 +13,7 @@ const routes = await loadRoutes();
 
 /** Returns the page that lists all top-level commands and the exit codes. */
 export function commandIndex(): Page {
-  const { brief, details, usages, commands } = helpPage(routes, []);
+  const { brief, details, usages, groups } = helpPage(routes, []);
   return {
     path: "commands/index",
     title: "Commands",
@@ -20,12 +21,20 @@ export function commandIndex(): Page {
       ...paragraphs(`${brief}.`),
       usageBlock(usages),
       ...paragraphs(details),
-      heading("All commands"),
-      ...terms("Command", commands.map(([name, text]) => [name, text, `${name}.md`])),
+      ...groups.flatMap(({ title, rows }) => [
+        heading(title),
+        ...terms("Command", rows.map(([name, text]) => [name, text, linkTo(name)])),
+      ]),
       heading("Exit codes"),
       ...terms("Code", exitCodeMeanings.map(([code, meaning]) => [String(code), meaning])),
     ],
   };
+}
+
+/** Returns the link to a top-level command's page, or to a subcommand's heading on that page. */
+function linkTo(command: string): string {
+  const words = command.split(" ");
+  return `${words[0]}.md${words.length > 1 ? `#${words.join("-")}` : ""}`;
 }
 
 /** The page of a top-level command, or of a group with all its commands. */
@@ -53,19 +62,31 @@ function commandBlocks(target: RoutingTarget, words: readonly string[]): Block[]
       usageBlock(help.usages),
       ...paragraphs(help.details),
       ...terms("Argument", help.arguments),
-      ...terms("Option", help.options),
+      ...groupedBlocks(help, help.options, (rows) => terms("Option", rows)),
     ];
   }
   const anchorOf = (name: string) => `#${[...words, name].join("-")}`;
   return [
     ...intro,
     ...paragraphs(help.details),
-    ...terms("Command", help.commands.map(([name, text]) => [name, text, anchorOf(name)])),
+    ...groupedBlocks(
+      help,
+      help.commands,
+      (rows) => terms("Command", rows.map(([name, text]) => [name, text, anchorOf(name)])),
+    ),
     ...subcommandsOf(target).flatMap(({ name, target }) => [
       heading([...words, name].join(" "), words.length === 1 ? 2 : 3),
       ...commandBlocks(target, [...words, name]),
     ]),
   ];
+}
+
+type Rows = HelpPage["options"];
+
+/** Returns a labelled list for each group of the page, or one list of `all` rows if the page is flat. */
+function groupedBlocks({ groups }: HelpPage, all: Rows, toList: (rows: Rows) => Block[]): Block[] {
+  if (groups.length === 0) return toList(all);
+  return groups.flatMap(({ title, rows }) => [...paragraphs(`${title}:`), ...toList(rows)]);
 }
 
 function usageBlock(usages: readonly string[]): Block {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { operations } from "../../../core/api/mod.ts";
 import { problemCodes } from "../../../core/base/mod.ts";
+import { helpPage, loadRoutes, subcommandsOf } from "../../../core/cli/help/mod.ts";
 import { walkFiles } from "../../lib/walk_files.ts";
 import { manPages } from "../man_pages.ts";
 import { readReference, toMarkdown } from "./mod.ts";
@@ -19,6 +20,23 @@ Deno.test("the reference covers commands, types, problem codes, API routes and m
     assert.equal(new Set(types.map(({ path }) => path)).size, types.length, "paths are unique");
     const container = toMarkdown(types.find(({ title }) => title === "Container")!);
     assert.match(container, /```yaml\n[^]*`registry_login`[^]*`memory_limit`/);
+  });
+
+  await test.step("grouped lists have the help's groups, with every command and option", async () => {
+    const routes = await loadRoutes();
+    const index = toMarkdown(reference.commands.index);
+    assert.match(index, /^## Deploy and run\n[^#]*\(service\.md#service-deploy\)/m);
+    for (const { name } of subcommandsOf(routes)) assert.ok(index.includes(`(${name}.md)`), name);
+    const page = toMarkdown(reference.commands.pages.find(({ name }) => name === "service")!);
+    assert.match(page, /^## service deploy\n[^#]*^Rolling update:\n[^#]*`--hold`/m);
+    const service = subcommandsOf(routes).find(({ name }) => name === "service")!;
+    for (const { name, target } of subcommandsOf(service.target)) {
+      assert.ok(page.includes(`(#service-${name})`), name);
+      const section = page.split("\n## ").find((each) => each.startsWith(`service ${name}\n`))!;
+      for (const [option] of helpPage(target, ["service", name]).options) {
+        assert.ok(section.includes(`| \`${option.trim()}\` |`), `${name} ${option}`);
+      }
+    }
   });
 
   await test.step("every problem code and API route has a heading", () => {
