@@ -11,13 +11,16 @@ import {
 import { dryRunFlag } from "../../parser/service_flags.ts";
 
 export const applyCommand = command<ApplyFlags, [string]>({
-  brief: "Create and update services to match the services.yaml files in a folder",
+  brief: "Make the cluster match the services.yaml files in a folder",
   details: [
-    "Shows one plan for all services and asks for confirmation. Changes made by other commands since the last",
-    "apply are reported and reverted. A service that was removed from the folder is reported, but deleted only with",
-    "--prune; its data is set aside. Deleting all services of a file, or most of the folder, also needs",
-    "--confirm. The template of a service may be a compose file, or a folder with one.",
-  ].join(" "),
+    "Use this command if a folder, such as a Git repository, lists your services with their " +
+    "templates, inputs and instance counts. For one service without a services.yaml, use service deploy.",
+    "Shows one plan for all services and asks for confirmation. Changes made by other commands since " +
+    "the last apply are reported and reverted. A service that was removed from the folder is " +
+    "reported, but deleted only with --prune; its data is set aside. Deleting all services of a " +
+    "file, or most of the folder, also needs --confirm. Services that the folder never listed stay " +
+    "unchanged. The template of a service may be a compose file, or a folder with one.",
+  ].join("\n\n"),
   load: async () => (await import("./apply.ts")).apply,
   parameters: {
     flags: {

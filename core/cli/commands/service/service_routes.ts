@@ -76,19 +76,23 @@ const plan = command<PlanFlags, [string, string?]>({
 });
 
 const deploy = command<DeployFlags, [string, string?]>({
-  brief: "Deploy a new service, or change an existing one",
+  brief: "Create or change a service from a file, folder or template",
   usage: ["NAME [TEMPLATE] [--input NAME=VALUE]..."],
   details: [
-    "TEMPLATE is the name of a registered template, or a path. From a path, only the files that the",
-    "template needs are uploaded: the template, its imports and its artifacts. Without TEMPLATE, the",
-    "service keeps its template, and inputs that you do not set keep their values. With TEMPLATE,",
-    "they get their defaults.",
-    "TEMPLATE may be a compose file, or a folder with one. Its variables come from --input, the shell and .env,",
-    "and its passwords are stored as secrets. A setting that is not supported stops the deploy, unless --ignore names it.",
-    "For a template, --env-file stores each variable, such as API_KEY, for which the template uses the secret NAME--api-key.",
-    "New instances start at once. Running instances get a rolling update; if one fails or does not stay up,",
-    "the service rolls back automatically. Options override the Update policies of the template.",
-  ].join(" "),
+    "Use this command for the first deploy, and after each edit of the service's files. To change " +
+    "single inputs, or to switch templates and keep the inputs, use service update. To make " +
+    "several services match a folder, use apply.",
+    "TEMPLATE is the name of a registered template, or a path. From a path, only the files that the " +
+    "template needs are uploaded: the template, its imports and its artifacts. With TEMPLATE, " +
+    "inputs that you do not set and instance counts return to the template's values. Without " +
+    "TEMPLATE, the service keeps its template, its counts and the inputs that you do not set.",
+    "TEMPLATE may be a compose file, or a folder with one. Its variables come from --input, the shell " +
+    "and .env, and its passwords are stored as secrets. A setting that is not supported stops the " +
+    "deploy, unless --ignore names it. For a template, --env-file stores each variable, such as " +
+    "API_KEY, for which the template uses the secret NAME--api-key.",
+    "New instances start at once. Running instances get a rolling update; if one fails or does not " +
+    "stay up, the service rolls back automatically. Options override the Update policies of the template.",
+  ].join("\n\n"),
   load: async () => (await import("./deploy.ts")).deployService,
   parameters: {
     flags: {
@@ -111,14 +115,18 @@ const deploy = command<DeployFlags, [string, string?]>({
 });
 
 const update = command<UpdateFlags, [string, string?]>({
-  brief: "Update a service to a newer template or other inputs, instance by instance",
+  brief: "Change single inputs or the template, and keep the other inputs",
   usage: ["NAME [TEMPLATE] [--input NAME=VALUE]..."],
   details: [
-    "Without TEMPLATE, the service updates to the newest version of its registered template. Inputs",
-    "and counts that you do not set stay the same. If an instance fails or is not ready in time, the",
-    "update rolls back automatically. Options override the Update policies of the template.",
+    "Use this command to change single inputs of an existing service, or to switch the service to " +
+    "another registered or library template. Instance counts and the inputs that you do not set " +
+    "stay the same. To deploy an edited file or folder, use service deploy.",
+    "Without TEMPLATE, the service gets the newest registered or uploaded version of its template, " +
+    "even after a rollback. To keep the running version, use service deploy NAME --input NAME=VALUE. " +
     "With a compose file, the variables and counts come from its files, as with service deploy.",
-  ].join(" "),
+    "The rolling update is the same as for service deploy: if an instance fails or is not ready in " +
+    "time, the service rolls back automatically. Options override the Update policies of the template.",
+  ].join("\n\n"),
   load: async () => (await import("./deploy.ts")).updateService,
   parameters: {
     flags: {
