@@ -15,7 +15,7 @@
     # GlusterFS stops working when a certificate expires.
     certificate_days: 18250
     authority: /etc/glusterfs/authority.pem
-    # docs/operate/shared-storage.md gives the reasons. The client options let an idle mount notice a dead host before a failover needs it.
+    # docs/reference/shared-storage.md gives the reasons. The client options let an idle mount notice a dead host before a failover needs it.
     options: >-
       client.ssl on server.ssl on auth.ssl-allow {{ servers | join(',') }}
       network.ping-timeout 5 server.tcp-user-timeout 5 server.keepalive-time 2 server.keepalive-interval 1

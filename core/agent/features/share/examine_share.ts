@@ -12,7 +12,7 @@ import {
 import { ok, orUnknown, warning } from "../../services/overview/finding.ts";
 import type { DoctorFinding } from "../../services/overview/views.ts";
 
-/** `docs/operate/shared-storage.md` gives the reasons. A number is a maximum. */
+/** `docs/reference/shared-storage.md` gives the reasons. A number is a maximum. */
 const requiredOptions = {
   "network.ping-timeout": 5,
   "server.tcp-user-timeout": 5,
