@@ -77,6 +77,9 @@ Deno.test("the manual states a correct limit for the number of series", async ()
   const families = await allMetrics();
   const few = families.filter(({ name }) => !name.startsWith("khutulun_service"));
   const values = few.flatMap(({ samples }) => samples).length;
-  const [, most] = /fewer than (\d+) series/.exec(page)!;
+  const reference = await Deno.readTextFile(
+    new URL("../../../docs/reference/monitoring.md", import.meta.url),
+  );
+  const [, most] = /fewer than (\d+) series/.exec(reference)!;
   assert.ok(values < Number(most) - 20, `${values} values, and three more for each plugin`);
 });

@@ -69,11 +69,11 @@ Deno.test("formatEvent() describes changes to a host", () => {
   );
 });
 
-Deno.test("docs/operate/monitor.md lists the types of events", async () => {
+Deno.test("docs/reference/monitoring.md lists the types of events", async () => {
   const page = await Deno.readTextFile(
-    new URL("../../../../docs/operate/monitor.md", import.meta.url),
+    new URL("../../../../docs/reference/monitoring.md", import.meta.url),
   );
-  const [, section] = page.split("\n## Events\n");
+  const [, section] = page.split("\n## Event types\n");
   const rows = section.split("\n## ")[0].split("\n").filter((line) => line.startsWith("| "));
   const listed = rows.flatMap((row) => [...row.matchAll(/`([a-z-]+)`/g)].map(([, type]) => type));
   assert.deepEqual(listed.sort(), eventTypes.toSorted());
