@@ -1,4 +1,4 @@
-/** The services that a confined namespace accepts, from the rules in `docs/operate/share-cluster.md`. */
+/** The services that a confined namespace accepts, from the rules in `docs/reference/confinement.md`. */
 import type { Case, Node, Nodes, Packaging } from "./model.ts";
 import { enclosingOf } from "./queries.ts";
 import { backupFolder, shareFolder } from "./values.ts";
