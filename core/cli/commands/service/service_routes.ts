@@ -80,8 +80,8 @@ const deploy = command<DeployFlags, [string, string?]>({
   usage: ["NAME [TEMPLATE] [--input NAME=VALUE]..."],
   details: [
     "Use this command for the first deploy, and after each edit of the service's files. To change " +
-    "single inputs, or to switch templates and keep the inputs, use service update. To make " +
-    "several services match a folder, use apply.",
+    "one input, omit TEMPLATE. To take a new version of a library or registered template and keep " +
+    "the inputs, use service update. To make several services match a folder, use apply.",
     "TEMPLATE is the name of a registered template, or a path. From a path, only the files that the " +
     "template needs are uploaded: the template, its imports and its artifacts. With TEMPLATE, " +
     "inputs that you do not set and instance counts return to the template's values. Without " +
@@ -115,12 +115,12 @@ const deploy = command<DeployFlags, [string, string?]>({
 });
 
 const update = command<UpdateFlags, [string, string?]>({
-  brief: "Change single inputs or the template, and keep the other inputs",
+  brief: "Take a new version of a template, and keep the inputs",
   usage: ["NAME [TEMPLATE] [--input NAME=VALUE]..."],
   details: [
-    "Use this command to change single inputs of an existing service, or to switch the service to " +
-    "another registered or library template. Instance counts and the inputs that you do not set " +
-    "stay the same. To deploy an edited file or folder, use service deploy.",
+    "Use this command to give an existing service a new version of a library or registered " +
+    "template. Instance counts and the inputs that you do not set stay the same. To deploy an " +
+    "edited file or folder, or to change one input, use service deploy.",
     "Without TEMPLATE, the service gets the newest registered or uploaded version of its template, " +
     "even after a rollback. To keep the running version, use service deploy NAME --input NAME=VALUE. " +
     "With a compose file, the variables and counts come from its files, as with service deploy.",

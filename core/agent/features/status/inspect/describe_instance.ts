@@ -217,7 +217,7 @@ function suggestFix(
     const update = state.graph?.spec.clout.service.inputs.size
       ? message(
         "If an input is wrong: ",
-        suggest(`service update ${service} --input NAME=VALUE`),
+        suggest(`service deploy ${service} --input NAME=VALUE`),
         ". ",
       )
       : "";
