@@ -405,7 +405,7 @@ AGENT_GENERATION_UNKNOWN:
     The service has no earlier version that differs from the current version, or the requested
     generation never existed, was a deletion, or was pruned from the history. Nothing was changed.
   fix: >-
-    Choose a generation from `khutulun service history SERVICE`. If the version is not listed,
+    Choose a request from `khutulun service history SERVICE`. If the version is not listed,
     deploy the old template again. See deploy/rolling-updates.md in the manual.
 
 AGENT_GENERATION_INCOMPLETE:
@@ -414,7 +414,7 @@ AGENT_GENERATION_INCOMPLETE:
     needs has been removed from the cluster. The rollback did not start.
   fix: >-
     Register the same version again with `khutulun template register` or `khutulun plugin register`,
-    and repeat the rollback. Alternatively, choose another generation from `khutulun service history
+    and repeat the rollback. Alternatively, choose another request from `khutulun service history
     SERVICE`.
 
 AGENT_INSTANCE_UNKNOWN:
@@ -558,8 +558,9 @@ AGENT_DATA_MISSING:
     its host was reinstalled, or the template changed its path or source. The agent does not start
     the instances that use the directory, so that they cannot run with empty data.
   fix: >-
-    Run `khutulun why SERVICE` for the path, then mount the disk or put the files there, and the
-    instances start automatically. If the data is lost, restore a backup, or start without data:
+    Run `khutulun why SERVICE` for the path, then mount the disk or move the directory back, and the
+    instances start automatically. On a reinstalled host, use `khutulun data restore --from` instead
+    of copying files into place. If the data is lost, restore a backup, or start without data:
     `khutulun data restore SERVICE DIRECTORY --empty --confirm`. See operate/disks.md in the manual.
 
 AGENT_DATA_SEVERAL:
@@ -635,7 +636,7 @@ AGENT_DATA_PURGED:
     `service delete --volumes` also deletes the data that was set aside or kept earlier under the
     service's name, for example after a move or a restore. This is a warning of a dry run.
   fix: >-
-    To keep that data, use `--purge` instead of `--volumes`. See concepts/data.md in the manual.
+    To keep that data, use `--purge` instead of `--volumes`. See reference/data.md in the manual.
 
 AGENT_DATA_UNKEPT:
   cause: >-

@@ -12,10 +12,11 @@ TRUST_CERTIFICATE_INVALID:
 TRUST_CERTIFICATE_FOREIGN:
   cause: >-
     The certificate was not issued by this cluster's current certificate authority (CA), or was
-    issued for another purpose. Certificates from before a CA rotation are also rejected.
+    issued for another purpose. Certificates from before a CA rotation are also rejected. An agent
+    also rejects a context whose role it does not know yet.
   fix: >-
     For remote access, create a new context on a host with `khutulun context create NAME`. A host
-    with such a certificate must join the cluster again. See operate/remote-access.md in the manual.
+    with such a certificate must join the cluster again. Upgrade an older agent. See operate/remote-access.md in the manual.
 
 TRUST_CERTIFICATE_EXPIRED:
   cause: >-
