@@ -286,6 +286,7 @@ export const auditCommand = command<AuditFlags, []>({
       outcome: {
         kind: "enum",
         values: ["done", "failed", "refused"],
+        placeholder: "OUTCOME",
         optional: true,
         brief: "Show only the requests with this outcome",
       },
