@@ -79,7 +79,7 @@ export {
   parseMounts,
 } from "./mount/mount_table.ts";
 export { type MountFinding, probeMount, type ProbeOptions } from "./mount/probe_mount.ts";
-export { openHostRecords, openStore } from "./shared/open_store.ts";
+export { openHostRecords, openStore, restrictRoot } from "./shared/open_store.ts";
 export { type LocalStoreOptions, openLocalStore } from "./local/local_store.ts";
 export { fileClock } from "./files/file_time.ts";
 export { FileDigests, partBytes, readPieces } from "./files/file_digests.ts";

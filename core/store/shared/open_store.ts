@@ -63,7 +63,7 @@ const groupAndOthers = 0o077;
  * agents run as the same user. If the root belongs to another user, as the top of a share may, its subdirectories are
  * restricted instead.
  */
-export async function restrictRoot(context: StoreContext): Promise<void> {
+export async function restrictRoot(context: Pick<StoreContext, "files" | "root">): Promise<void> {
   if (await restrict(context, await context.files.realPath(context.root))) return;
   for (const name of await listNames(context, context.root)) {
     await restrict(context, `${context.root}/${name}`);
@@ -71,7 +71,7 @@ export async function restrictRoot(context: StoreContext): Promise<void> {
 }
 
 /** Returns false if the file system refuses the change. */
-async function restrict({ files }: StoreContext, path: string): Promise<boolean> {
+async function restrict({ files }: Pick<StoreContext, "files">, path: string): Promise<boolean> {
   const found = await files.stat(path);
   if (found?.kind !== "directory" || (found.mode & groupAndOthers) === 0) return true;
   try {

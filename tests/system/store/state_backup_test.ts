@@ -52,6 +52,8 @@ Deno.test("a restored state regains the host, the service and the secret that we
     }
     assert.match(await alpha.must("cluster", "restore", path), /^Restored the state of cluster/);
 
+    assert.equal((await Deno.stat(cluster.state)).mode & 0o777, 0o700);
+
     await eventually(async () => {
       const { stdout } = await alpha.run(["event", "list"]);
       return stdout.includes('Host "beta" uses the restored state, and added its changes to shop');

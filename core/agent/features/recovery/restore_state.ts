@@ -5,7 +5,13 @@
  * ignore the state until that file exists.
  */
 import { fail, message, suggest } from "../../../base/mod.ts";
-import { type AgentSpec, changeDocument, openStore, type Store } from "../../../store/mod.ts";
+import {
+  type AgentSpec,
+  changeDocument,
+  openStore,
+  restrictRoot,
+  type Store,
+} from "../../../store/mod.ts";
 import { checkMounted, RepositoryCommands, whyFailed } from "../../../backup/mod.ts";
 import type { SharePorts } from "../hosts/enrollment/check_share.ts";
 
@@ -83,10 +89,14 @@ export async function restoreState(
   await commands.run(["sync", "--file-system", "--", staging], { isLong: true });
   const entries = (await stateFiles.list(staging))
     .filter((name) => !isForeign(name) && name !== "cluster.yaml");
+  const root = { files: stateFiles, root: state };
+  await restrictRoot(root);
   for (const name of [...entries, "cluster.yaml"]) {
     await stateFiles.rename(`${staging}/${name}`, `${state}/${name}`);
     await stateFiles.syncDirectory(state);
   }
+  // If the root belongs to another user, only this call finds the subdirectories to restrict.
+  await restrictRoot(root);
   await commands.run(["rm", "-rf", "--", staging]);
   return restored;
 }
