@@ -72,7 +72,7 @@ for (const [kind, open] of Object.entries(kinds)) {
       );
       await it.sh('mkdir out; tar -xpf "$0" -C out', path);
       await it.sh("cd state; rm -r hosts/h1/heartbeat namespaces/*/*/*/images sent .snapshot");
-      await it.sh("diff -r state out");
+      equal(await it.sh("diff -r state out; stat -c %a out"), "700\n");
       const list = (name) =>
         it.sh('cd "$0"; find . -mindepth 1 -printf "%p %m %n\\n" | sort', name);
       equal(await list("out"), await list("state"));
@@ -85,7 +85,7 @@ for (const [kind, open] of Object.entries(kinds)) {
       stateFiles.readPart = (path, offset, length) =>
         readPart(path, offset, length).finally(() => offset === 0 && Deno.remove(path));
       const { path } = await (await open(it)).create();
-      equal(await it.sh('tar -tf "$0"', path), "./cluster.yaml\n./packages/\n./z.yaml\n");
+      equal(await it.sh('tar -tf "$0"', path), "./\n./cluster.yaml\n./packages/\n./z.yaml\n");
 
       const stat = stateFiles.stat.bind(stateFiles);
       stateFiles.stat = async (path) => {

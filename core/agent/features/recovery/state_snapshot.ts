@@ -53,6 +53,7 @@ export class StateSnapshot {
     await checkMounted();
     // In this order, the hosts' sequence numbers are read before the services that they refer to, and the services before their folders.
     const names = (await stateFiles.list(options.state)).filter((name) => name !== "chunks");
+    await tar.add({ name: "./", type: "directory", size: 0, mode: 0o700 }).close();
     for await (const entry of this.#walk(names)) {
       await this.#add(tar, entry);
       if (this.leftBytes < 0) throw new StateTooLargeError();
