@@ -142,6 +142,8 @@ export interface StateBackupSpec {
   /** The next backup is due at the first scheduled time after this one. */
   readonly since: string;
   readonly last?: { readonly path: string; readonly at: string };
+  /** The mount point of the file system that has the last backup. */
+  readonly mount?: string;
   /** The reason for the failure of the last attempt. */
   readonly why?: string;
 }

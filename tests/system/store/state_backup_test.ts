@@ -110,3 +110,22 @@ Deno.test("scheduled state backups keep only the newest files, and cluster statu
     assert.doesNotMatch(await causes(), /has failed/);
   });
 });
+
+Deno.test("a schedule's backup fails while its disk is unmounted, even if fstab does not list the disk", async () => {
+  await RealAgent.withRunning(async (agent) => {
+    const to = `${agent.directory}/backups`;
+    const run = (command, ...args) =>
+      assert.ok(new Deno.Command(command, { args }).outputSync().success, command);
+    await Deno.mkdir(to);
+    await agent.must("cluster", "backup", "schedule", to, "--at", "yearly");
+    run("mount", "-t", "tmpfs", "backups", to);
+    try {
+      await agent.must("cluster", "backup", "create", to);
+    } finally {
+      run("umount", to);
+    }
+    assert.match(await failure(agent, "cluster", "backup", "create", to), /no longer mounted/);
+    assert.equal([...Deno.readDirSync(to)].length, 1);
+    await agent.must("cluster", "backup", "schedule", to, "--at", "yearly");
+  });
+});

@@ -29,14 +29,15 @@ export class BackupRunner {
   async run(archives: StateArchives): Promise<string> {
     const { clock, host } = this.context;
     const at = formatRfc3339(clock.nowMs());
+    archives.requireMount((await this.#scheduleFor(archives))?.mount);
     const { omitsFolders, path } = await archives.create();
-    const schedule = this.builtIn ?? (await this.schedules())[host];
-    if (schedule?.to !== archives.directory) return path;
+    const schedule = await this.#scheduleFor(archives);
+    if (schedule === undefined) return path;
     await archives.prune(path, schedule.keep);
     const why = omitsFolders
       ? "The uploaded folders exceed the size limit, and are left out"
       : undefined;
-    await this.#record({ since: at, last: { path, at }, why });
+    await this.#record({ since: at, last: { path, at }, mount: archives.mount, why });
     await this.clearAlert(host);
     return path;
   }
@@ -78,6 +79,13 @@ export class BackupRunner {
       const kept = Object.entries(others).filter(([id]) => members?.includes(id) ?? true);
       return { hosts: { ...Object.fromEntries(kept), ...(changed && { [host]: changed }) } };
     });
+  }
+
+  async #scheduleFor(
+    { directory }: StateArchives,
+  ): Promise<Pick<StateBackupSpec, "keep" | "mount"> | undefined> {
+    const schedule = this.builtIn ?? (await this.schedules())[this.context.host];
+    return schedule?.to === directory ? schedule : undefined;
   }
 
   #record(result: Partial<StateBackupSpec>): Promise<void> {

@@ -118,7 +118,7 @@ export class ConfiguredSchedule {
     );
   }
 
-  #view(host: string, { since, ...spec }: StateBackupSpec): StateBackupView {
+  #view(host: string, { mount: _, since, ...spec }: StateBackupSpec): StateBackupView {
     const nextMs = dueMs(spec, since, this.context.clock.nowMs());
     return { host, ...spec, ...(nextMs !== undefined && { next: formatRfc3339(nextMs) }) };
   }

@@ -10,7 +10,7 @@ import {
   isBackupName,
   RepositoryCommands,
 } from "../../../backup/mod.ts";
-import { fail, formatBytes, joinBytes, message, suggest } from "../../../base/mod.ts";
+import { fail, formatBytes, joinBytes, message, shellLine, suggest } from "../../../base/mod.ts";
 import { FileError, type Files, ifMissing } from "../../../ports/mod.ts";
 import { isShared, mountAt } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
@@ -40,6 +40,8 @@ export async function listLocalBackups(files: Files, directory: string): Promise
 export class StateArchives {
   readonly #commands: RepositoryCommands;
   #bytesMax = Infinity;
+  /** The mount point of a user's directory. */
+  mount?: string;
 
   /** @param prefix Empty for the automatic backups. */
   private constructor(
@@ -72,6 +74,7 @@ export class StateArchives {
       const fix = "Choose a directory on this host's disk, or on another server";
       commands.refuse("The backups would be lost together with the state", fix);
     }
+    archives.mount = mount?.at;
     return archives;
   }
 
@@ -85,6 +88,20 @@ export class StateArchives {
       Number(report.split("\n")[1]) * freeFractionMax,
     );
     return archives;
+  }
+
+  /** Fails if the file system that was mounted at `earlier` is gone, so that the directory is now on the file system below. */
+  requireMount(earlier: string | undefined): void {
+    const { directory, mount } = this;
+    if (earlier === undefined || mount === undefined || mount === earlier) return;
+    if (mount !== "/" && !earlier.startsWith(`${mount}/`)) return;
+    this.#commands.refuse(
+      `The earlier backups are on "${earlier}", which is no longer mounted`,
+      message(
+        "Mount the file system. To use the directory without it: ",
+        suggest(shellLine(["cluster", "backup", "schedule", directory])),
+      ),
+    );
   }
 
   async create(): Promise<CreatedBackup> {
