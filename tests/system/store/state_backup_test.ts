@@ -102,6 +102,7 @@ Deno.test("scheduled state backups keep only the newest files, and cluster statu
     await eventually(async () => /backup of the cluster's state has failed/.test(await causes()));
     const [{ host, why }] = await agent.ask("cluster", "backup", "list");
     assert.ok(why);
+    assert.match((await agent.run(["doctor"])).stdout, /state backups +warning/);
     assert.match(
       await failure(agent, "cluster", "backup", "unschedule", "typo"),
       /has no schedule/,
