@@ -99,7 +99,7 @@ async function clusterRoutes(): Promise<RoutingTarget> {
   const [{ clusterStatusCommand }, { authorityRoutes, keyRoutes, tokenRoutes }, backups] =
     await Promise.all([status(), security(), import("./commands/data/state_backup_routes.ts")]);
   return group({
-    brief: "Manage the cluster as a whole",
+    brief: "Show the cluster; back up and restore its state",
     routes: {
       status: clusterStatusCommand,
       backup: backups.stateBackupRoutes,

@@ -121,7 +121,7 @@ async function checkComplete(
 }
 
 function refuseBackup(what: string, why: string): never {
-  const fix = "Name an intact file that was made by: khutulun cluster backup";
+  const fix = "Name an intact file that was made by: khutulun cluster backup create DIR";
   fail("AGENT_BACKUP_FAILED", { what, why, fix });
 }
 

@@ -190,7 +190,7 @@ const purge = command<PurgeFlags, [string?, string?]>({
 });
 
 export const dataRoutes = group({
-  brief: "Manage the data of services, including data set aside",
+  brief: "Back up, restore and purge the data of services",
   routes: {
     list: command<DataFlags & WatchFlags, [string?]>({
       brief: "List the data of services with its host, state and path",

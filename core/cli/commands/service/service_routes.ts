@@ -521,7 +521,7 @@ const runs = command<RunsFlags, [string, string?]>({
 });
 
 export const serviceRoutes = group({
-  brief: "Deploy and manage services",
+  brief: "Scale, roll back, restart and delete services",
   routes: {
     list: command<AgentFlags & NamespaceFlags & OutputFlags & WatchFlags, []>({
       brief: "List services",
