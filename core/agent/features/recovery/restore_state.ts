@@ -121,7 +121,10 @@ async function checkComplete(
 }
 
 function refuseBackup(what: string, why: string): never {
-  const fix = "Name an intact file that was made by: khutulun cluster backup create DIR";
+  const fix = message(
+    "Name an intact file that was made by a schedule, or by: ",
+    suggest("cluster backup create DIR"),
+  );
   fail("AGENT_BACKUP_FAILED", { what, why, fix });
 }
 
