@@ -1,9 +1,9 @@
 /** The forms of `deno task lab` that manage hosts without playing scenarios. */
-import { exitWithUsageError, readArguments } from "../../scripts/lib/read_arguments.ts";
+import { exitWithUsageError, readArguments, type Usage } from "../../scripts/lib/read_arguments.ts";
 import { cloudImageNeed } from "./cloud_image.ts";
 import { isFetched } from "./fetched.ts";
 import { bootHosts, Host } from "./host.ts";
-import { hostsMax } from "./lab_host.ts";
+import { hostsMax, type LabHost } from "./lab_host.ts";
 import { keepLaboratory, labCache, openLaboratory, prefixOf, removeKept } from "./laboratory.ts";
 import { debians, defaultDebian, whyNoLab } from "./machine.ts";
 import { installQuadletGenerator } from "./quadlet_generator.ts";
@@ -77,21 +77,40 @@ export async function enterCommand(args: readonly string[]): Promise<void> {
   };
   const argv = args.slice(1);
   const { words: [where] } = readArguments(usage, args.slice(0, 1));
-  const [, number, host] = where?.match(/^(\d+)\/h([1-5])$/) ?? [];
-  if (!host) exitWithUsageError(usage, 'which host? RUN/HOST, as in "0/h1"');
-  const folder = `${labCache}/runs/${number}`;
-  const prefix = prefixOf(Number(number));
-  const context = { number: Number(number), folder, prefix, shared: "", root: "" };
-  const hasOwnKernel = await UmlHost.isAt(`${folder}/h${host}`);
-  if (hasOwnKernel && argv.length === 0) {
+  const existing = await keptHost(usage, where);
+  if (existing instanceof UmlHost && argv.length === 0) {
     exitWithUsageError(usage, "a host with its own kernel needs a COMMAND");
   }
-  const existing = hasOwnKernel
-    ? new UmlHost(context, Number(host), "")
-    : new Host(context, Number(host));
   const command = await existing.enterCommand(argv.length > 0 ? argv : ["bash", "--login"]);
   const { code } = await new Deno.Command(command[0], { args: command.slice(1) }).spawn().status;
   Deno.exit(code);
+}
+
+const actions = ["reboot", "kill", "start", "cut", "heal", "pause", "resume"] as const;
+
+export async function actionCommand(args: readonly string[]): Promise<void> {
+  const usage = {
+    task: `${task} --do`,
+    about: `Performs an action on a host that was left running: ${actions.join(", ")}.`,
+    words: { name: "ACTION RUN/HOST", about: 'the action and the host: "kill 0/h1"', max: 2 },
+  };
+  const { words: [name, where] } = readArguments(usage, args);
+  const action = actions.find((each) => each === name);
+  if (!action) exitWithUsageError(usage, `which action? One of ${actions.join(", ")}`);
+  const host = await keptHost(usage, where);
+  // A host that has shut itself down still has its addresses and firewall rules.
+  await (action === "start" ? host.revive(0) : host[action]());
+}
+
+async function keptHost(usage: Usage, where: string | undefined): Promise<LabHost> {
+  const [, run, host] = where?.match(/^(\d+)\/h([1-5])$/) ?? [];
+  if (!host) exitWithUsageError(usage, 'which host? RUN/HOST, as in "0/h1"');
+  const [number, folder] = [Number(run), `${labCache}/runs/${run}`];
+  const shared = `${folder}/shared`;
+  const context = { number, folder, prefix: prefixOf(number), shared, root: "" };
+  return await UmlHost.isAt(`${folder}/h${host}`)
+    ? new UmlHost(context, Number(host), "")
+    : new Host(context, Number(host));
 }
 
 export async function removeCommand(args: readonly string[]): Promise<void> {

@@ -6,11 +6,18 @@
  * (default: `/var/cache/khutulun-lab`), which must be on a disk.
  */
 import { benchInLab } from "../../scripts/bench/runner/lab.ts";
-import { bootCommand, enterCommand, prepareCommand, removeCommand } from "./host_commands.ts";
+import {
+  actionCommand,
+  bootCommand,
+  enterCommand,
+  prepareCommand,
+  removeCommand,
+} from "./host_commands.ts";
 import { playCommand } from "./play_command.ts";
 
 const [form, ...args] = Deno.args;
 if (form === "--enter") await enterCommand(args);
+else if (form === "--do") await actionCommand(args);
 else if (form === "--remove") await removeCommand(args);
 else if (form === "--prepare") await prepareCommand(args);
 else if (form === "--bench") await benchInLab(args);

@@ -38,6 +38,7 @@ const usage = {
   forms: [
     ["--boot [N] [--debian 12|13] [--with PACKAGE,…]", "boots N hosts (1) and leaves them running"],
     ["--enter RUN/HOST [COMMAND…]", "runs a shell, or a command, in a host that was left running"],
+    ["--do ACTION RUN/HOST", "reboots, kills, starts, cuts, heals, pauses or resumes such a host"],
     ["--bench [FILTER…]", 'measures rows of "deno task bench" on one systemd host, and on three'],
     ["--prepare", "builds the hosts' root file systems without booting a host"],
     ["--remove [RUN…]", "removes the hosts that earlier runs left behind"],

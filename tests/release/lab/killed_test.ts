@@ -54,7 +54,7 @@ testWith(
 
 testWith(
   ["lab"],
-  "lab --keep leaves hosts that can be entered, and --remove removes them",
+  "lab --keep leaves hosts that can be entered and restarted, and --remove removes them",
   async () => {
     const child = startLab(["--keep", ...version, "bare_host"]);
     const [number] = await numbersOf(child.stdout, 1);
@@ -62,6 +62,10 @@ testWith(
       assert.equal((await child.status).code, 0);
       const entered = await startLab(["--enter", `${number}/h2`, "hostname"]).output();
       assert.equal(new TextDecoder().decode(entered.stdout), "h2\n");
+      for (const [action, isUp] of [["kill", false], ["start", true]] as const) {
+        assert.equal((await startLab(["--do", action, `${number}/h2`]).output()).code, 0);
+        assert.equal((await startLab(["--enter", `${number}/h2`, "true"]).output()).success, isUp);
+      }
     } finally {
       await startLab(["--remove", `${number}`]).output();
     }
