@@ -6,6 +6,7 @@ import {
   isCertificate,
   partsOfInstanceId,
   servesSites,
+  siteFeaturesOf,
 } from "../plan/mod.ts";
 import { type ExternalReplicas, externalTargets } from "./external_replicas.ts";
 import {
@@ -19,6 +20,7 @@ import {
 import type { FlapDamper } from "./flap_damper.ts";
 import type { Replica, ServiceView, View } from "./view.ts";
 import { removedReplica } from "./predecessors.ts";
+import { withGuardedAliases } from "./guarded_aliases.ts";
 import { offeredSites } from "./offered_sites.ts";
 
 /** A placed service together with the status that its hosts report. */
@@ -99,7 +101,10 @@ export function viewFrom(service: KnownService, instance: Instance): View {
       attributes: attributes.get(instance.id) ?? {},
     },
     ...{ to, all },
-    ...(servesSites(vertex) && { sites: service.sites && offeredSites(service.sites, vertex) }),
+    ...(servesSites(vertex) && {
+      sites: service.sites &&
+        withGuardedAliases(offeredSites(service.sites, vertex), siteFeaturesOf(vertex)),
+    }),
   };
 }
 

@@ -117,6 +117,7 @@ export {
   sitesIn,
   siteUrlsIn,
 } from "./graph/sites.ts";
+export { siteAliases } from "./graph/site_aliases.ts";
 export { requestsOf } from "./graph/resources.ts";
 export {
   compareInstanceIds,

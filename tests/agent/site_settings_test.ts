@@ -100,7 +100,17 @@ Deno.test("a deploy warns of each way around a restriction, and its removal need
       /^warning: .* b.org\/admin is public/,
     );
     const stripped = safe.replace("site_settings: {", "$& a.org/api: { strip_prefix: true },");
-    match(await problemsOf("shop", stripped), /^warning: .* a.org\/api\/admin is public/);
+    match(
+      await problemsOf("shop", stripped.replace("a.org/api:", "b.org/api:")),
+      /^warning: .* b.org\/api\/admin is public/,
+    );
+    deepEqual(await problemsOf("shop", stripped), "");
+    deepEqual(routedHosts(web), {
+      "a.org/api/admin": [],
+      "a.org/admin": ["alpha"],
+      "a.org/api": ["alpha"],
+      "a.org": ["alpha"],
+    });
     match(
       await problemsOf("shop", siteTemplate(["a.org"])),
       /^error: The site "a.org\/admin" becomes public/,

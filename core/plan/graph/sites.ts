@@ -12,6 +12,7 @@ import {
 } from "../../base/mod.ts";
 import { type Clout, hasType, type Value, valueMapToJson, type Vertex } from "../../clout/mod.ts";
 import traits from "../../../profiles/traits.json" with { type: "json" };
+import { siteAliases } from "./site_aliases.ts";
 
 const portType = "org.khutulun:1.0::Port";
 export const reservesType = "org.khutulun:1.0::Reserves";
@@ -140,6 +141,13 @@ function settingProblems(sites: readonly ServiceSite[]): Problem[] {
       what: `The service's sites have ${networks} entries in "allow"`,
       why: `A service may have at most ${serviceNetworksMax}`,
       fix: "Combine addresses into subnets",
+    }));
+  }
+  if (!siteAliases(sites, ({ ports }) => ports.join()).drop(serviceSitesMax).next().done) {
+    problems.push(problem("PLAN_SITE", {
+      what: 'The service has too many restricted paths below sites with "strip_prefix"',
+      why: `The front guards each such pair of sites, and a service may have ${serviceSitesMax}`,
+      fix: "Use different names or ports for these sites",
     }));
   }
   for (const [name, paths] of Map.groupBy(sites, ({ name }) => name)) {

@@ -2,6 +2,7 @@
 import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
+import { withGuardedAliases } from "../../../core/mesh/guarded_aliases.ts";
 import {
   freePort,
   LocalFront,
@@ -368,5 +369,25 @@ Deno.test("each request is logged and counted once for its site, without credent
   match(
     lines.join("\n"),
     /^<30>site:team\/shop\/a.test\/api: 127.0.0.1 200 bytes=\d+ ms=\d+ end=-- POST a.test\/api\/x$/,
+  );
+});
+
+Deno.test("no spelling of a path below strip_prefix reaches a restricted path", async () => {
+  await using web = await replicas();
+  const site = (path, settings) => ({ name: "a.test", path, backend: "b", to: web.to, settings });
+  await using front = await LocalFront.start(withGuardedAliases([
+    site("/admin", { allow: ["127.0.0.9"] }),
+    site("/api", { strip_prefix: true }),
+  ], ["redirect"]));
+  const paths = ["admin", "admin/x", "Admin", "%61dmin", "/admin", "x/../admin", "admin.php"];
+  deepEqual(
+    await Promise.all(paths.map((it) => front.status(`a.test/api/${it}`, "--path-as-is"))),
+    [403, 403, 400, 400, 400, 400, 400],
+  );
+  deepEqual(web.received, []);
+  equal(await front.status("a.test/api/users"), 200);
+  equal(
+    await front.curl("a.test/api/admin/x?y", ...from(9), "-w", "%{redirect_url}"),
+    "https://a.test/admin/x?y",
   );
 });

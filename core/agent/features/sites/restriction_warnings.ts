@@ -1,7 +1,7 @@
 /** Warns if a template lets clients get past its own allow list or login. */
 import { formatSite, type Problem, problem, restrictionsOf } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { coversPath, type ServiceSite, sitesIn } from "../../../plan/mod.ts";
+import { coversPath, type ServiceSite, siteAliases, sitesIn } from "../../../plan/mod.ts";
 
 /** A service can have a thousand sites with the same mistake. */
 const warningsMax = 5;
@@ -10,7 +10,10 @@ const warningsMax = 5;
 export function bypassWarnings(clout: Clout): Problem[] {
   const sites = sitesIn(clout);
   const restricted = sites.filter(isRestricted);
-  const texts = new Set(restricted.map(formatSite));
+  const declared = new Set(sites.map(formatSite));
+  const guarded = siteAliases(sites, ({ ports }) => ports.join()).map(formatSite)
+    .filter((each) => !declared.has(each));
+  const texts = new Set([...restricted.map(formatSite), ...guarded]);
   return restricted.flatMap((site) => {
     const [subject] = site.ports;
     const warn = (why: string, fix: string): Problem =>
