@@ -33,6 +33,8 @@ export interface PacketPath {
   listeningPorts(address: string, ports: readonly number[]): Promise<ReadonlySet<number>>;
   /** Deletes the tracked UDP flows to these ports of this host: all flows, or those that were neither redirected nor answered. */
   deleteUdpFlows(ports: readonly number[], which: "all" | "unanswered"): number;
+  /** Resets the TCP connections that wait for the listeners at these endpoints of this host to accept them. Returns their number. */
+  resetUnaccepted(endpoints: readonly Endpoint[]): number;
   /** Returns a number that changes with each change of the firewall's rules, or `undefined` if the kernel has no such number. */
   rulesGeneration(): number | undefined;
   /** Releases the namespaces that no probe has used since the last call. */

@@ -270,6 +270,17 @@ Deno.test("a host whose peers are older agents probes itself from a separate nam
     match((await faultsAfterLimit()).join(), /from a separate network namespace to port 8080/);
   }));
 
+Deno.test("connections that wait at the reservation of a container's TCP port are reset", () =>
+  withShop(
+    { web: container("h2", { ports: ["5514:5514/udp", "8080:80"] }) },
+    async ({ world, paths }) => {
+      const reset = new Set();
+      paths.onReset = (ports) => reset.add(ports.join());
+      await world.sleep(limitMs);
+      deepEqual([...reset], ["8080"]);
+    },
+  ));
+
 Deno.test("all UDP flows to a port are deleted once after its container has started", () =>
   withShop(
     { web: container("h2", { ports: ["5514:5514/udp"] }) },

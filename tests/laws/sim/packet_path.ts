@@ -14,8 +14,9 @@ export class SimPacketPaths {
   rules: ((packet: Packet) => PathOutcome | undefined)[] = [];
   /** The addresses of the hosts on which podman's reservation sockets answer. */
   readonly unredirected = new Set<string>();
-  /** Receives each probe, and each deletion of UDP flows. */
+  /** Receives each probe, each reset of unaccepted connections, and each deletion of UDP flows. */
   onPacket: (packet: Packet) => void = () => {};
+  onReset: (ports: readonly number[]) => void = () => {};
   onDelete: (ports: readonly number[], which: string) => void = () => {};
 
   constructor(
@@ -39,6 +40,7 @@ export class SimPacketPaths {
           new Set(ports.filter((port) => this.network.probe(host, address, port) === "open")),
         ),
       deleteUdpFlows: (ports, which) => (this.onDelete(ports, which), 0),
+      resetUnaccepted: (endpoints) => (this.onReset(endpoints.map(({ port }) => port)), 0),
       rulesGeneration: () => undefined,
       releaseUnused: () => {},
     };

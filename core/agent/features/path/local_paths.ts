@@ -1,13 +1,14 @@
 /** The paths of all services on this host. A service is read again only after a change, so an idle host reads nothing. */
 import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { externalNodesIn } from "../../../plan/mod.ts";
+import type { Endpoint } from "../../../ports/mod.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { readLocalState } from "../../services/state/local_state.ts";
 import type { ClientCheck, PathCheck } from "./path_check.ts";
 import { type LocalHost, ServicePaths, type UdpPort } from "./service_paths.ts";
 import type { SitesContext } from "../sites/sites_context.ts";
 
-type Paths = Pick<ServicePaths, "checks" | "udpPorts">;
+type Paths = Pick<ServicePaths, "checks" | "reservations" | "udpPorts">;
 
 export class LocalPaths {
   readonly #services = new Map<string, Paths>();
@@ -36,8 +37,9 @@ export class LocalPaths {
       const paths = await this.#read(ref).catch(() => "unreadable" as const);
       if (paths === "unreadable" || paths?.awaitsServer) this.invalidate(ref);
       if (paths === "unreadable") continue;
-      if (paths && paths.checks.length + paths.udpPorts.length > 0) {
-        this.#services.set(name, { checks: paths.checks, udpPorts: paths.udpPorts });
+      const { checks = [], reservations = [], udpPorts = [] } = paths ?? {};
+      if (checks.length + reservations.length + udpPorts.length > 0) {
+        this.#services.set(name, { checks, reservations, udpPorts });
       } else this.#services.delete(name);
     }
   }
@@ -52,6 +54,10 @@ export class LocalPaths {
   isRedirected(port: number): boolean {
     return this.#services.values().flatMap(({ checks }) => checks)
       .some((each) => each.kind === "port" && each.port === port && each.isRedirected);
+  }
+
+  reservations(): Endpoint[] {
+    return [...this.#services.values()].flatMap(({ reservations }) => reservations);
   }
 
   udpPorts(): UdpPort[] {

@@ -76,6 +76,9 @@ export class PathMonitor {
     const { bus, host, membership, pathFaults } = this.context;
     await this.paths.refresh();
     this.#udpFlows.delete(this.paths.udpPorts());
+    // Podman never accepts a connection that reached its reservation while the port was not redirected.
+    const reservations = this.paths.reservations();
+    if (reservations.length > 0) this.prober.path.resetUnaccepted(reservations);
     const verdicts = await this.#judge(
       this.#select(
         this.paths.checks().filter((each) =>

@@ -17,6 +17,7 @@ import {
   subnetClaim,
 } from "../../../plan/mod.ts";
 import { isBridged, managesItsNetwork } from "../../../plugin/mod.ts";
+import type { Endpoint } from "../../../ports/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import { hasSubnet, membersOf, partsOf } from "../../services/items/network_members.ts";
 import { knownCallers, reservesType } from "../../services/state/open_ports.ts";
@@ -50,6 +51,8 @@ const networkHostsMax = 2;
 export class ServicePaths {
   readonly checks: PathCheck[] = [];
   readonly udpPorts: UdpPort[] = [];
+  /** The TCP ports that podman reserves with a listening socket, and that the kernel redirects to a container. */
+  readonly reservations: Endpoint[] = [];
   /** A server is not ready yet. No local event reports the change, so the state must be read again. */
   awaitsServer = false;
   readonly #clout: Clout;
@@ -79,6 +82,9 @@ export class ServicePaths {
     if (!hasTcpClaim(instance, port)) {
       if (isRedirected) this.udpPorts.push({ port, run: this.#pidOf(program) });
       return;
+    }
+    if (isRedirected && typeof address === "string") {
+      this.reservations.push({ host: address, port });
     }
     if (address !== this.state.addressOf?.(this.host.id)) return;
     if (isChallengePort(this.#clout, port)) return;

@@ -1,6 +1,12 @@
-/** Requests to netfilter over netlink (netlink(7)). The kernel answers during the system calls, so nothing waits. */
+/** Requests over netlink (netlink(7)). The kernel answers during the system calls, so nothing waits. */
 import { libc } from "../../libc.ts";
 import { families, socketCalls, socketTypes } from "./socket_calls.ts";
+
+export interface NetlinkRequest {
+  readonly type: number;
+  readonly isDump?: boolean;
+  readonly payload: readonly number[];
+}
 
 export interface NetfilterRequest {
   readonly type: number;
@@ -24,30 +30,42 @@ const entriesMax = 10_000;
 let receiveBuffer: Uint8Array<ArrayBuffer> | undefined;
 
 /** Returns the entries of the answer, and the `errno` of a failure or 0. */
-export function askNetfilter(request: NetfilterRequest): { entries: Attributes[]; errno: number } {
+export function askNetfilter(
+  { attributes, family, ...request }: NetfilterRequest,
+): { entries: Attributes[]; errno: number } {
+  const payload = [family, 0, 0, 0, ...attributes.flatMap((each) => [...each])];
+  const { payloads, errno } = askNetlink(netfilterProtocol, { ...request, payload });
+  return { entries: payloads.map((each) => decodeAttributes(each.subarray(familyBytes))), errno };
+}
+
+/** Returns the payload of each message of the answer, and the `errno` of a failure or 0. */
+export function askNetlink(
+  protocol: number,
+  request: NetlinkRequest,
+): { payloads: Uint8Array[]; errno: number } {
   const { recv, send, socket: open } = socketCalls();
-  const entries: Attributes[] = [];
-  const socket = open(families.netlink, socketTypes.raw, netfilterProtocol);
-  if (socket < 0) return { entries, errno: -1 };
+  const payloads: Uint8Array[] = [];
+  const socket = open(families.netlink, socketTypes.raw, protocol);
+  if (socket < 0) return { payloads, errno: -1 };
   try {
     const sent = encodeRequest(request);
     send(socket, sent, BigInt(sent.length), 0);
     const buffer = receiveBuffer ??= new Uint8Array(datagramBytesMax);
-    while (entries.length < entriesMax) {
+    while (payloads.length < entriesMax) {
       const length = recv(socket, buffer, BigInt(buffer.length), 0);
-      if (length <= 0) return { entries, errno: -1 };
+      if (length <= 0) return { payloads, errno: -1 };
       const bytes = buffer.slice(0, length);
       const view = new DataView(bytes.buffer);
       for (let at = 0; at < length; at += aligned(view.getUint32(at, true))) {
         const type = view.getUint16(at + 4, true);
         if (type === messageTypes.error || type === messageTypes.done) {
-          return { entries, errno: Math.abs(view.getInt32(at + headerBytes, true)) };
+          return { payloads, errno: Math.abs(view.getInt32(at + headerBytes, true)) };
         }
         const end = at + view.getUint32(at, true);
-        entries.push(decodeAttributes(bytes.subarray(at + headerBytes + familyBytes, end)));
+        payloads.push(bytes.subarray(at + headerBytes, end));
       }
     }
-    return { entries, errno: 0 };
+    return { payloads, errno: 0 };
   } finally {
     libc().close(socket);
   }
@@ -74,14 +92,8 @@ export function decodeAttributes(bytes: Uint8Array = new Uint8Array()): Attribut
   return found;
 }
 
-function encodeRequest(
-  { attributes, family, isDump, type }: NetfilterRequest,
-): Uint8Array<ArrayBuffer> {
-  const bytes = Uint8Array.from([
-    ...new Uint8Array(headerBytes),
-    ...[family, 0, 0, 0],
-    ...attributes.flatMap((each) => [...each]),
-  ]);
+function encodeRequest({ isDump, payload, type }: NetlinkRequest): Uint8Array<ArrayBuffer> {
+  const bytes = Uint8Array.from([...new Uint8Array(headerBytes), ...payload]);
   const view = new DataView(bytes.buffer);
   view.setUint32(0, bytes.length, true);
   view.setUint16(4, type, true);

@@ -1,6 +1,13 @@
 import { lookup } from "node:dns/promises";
 import { parseIp } from "../../../base/mod.ts";
-import type { Clock, PacketPath, PathProbe, PathResult, Processes } from "../../../ports/mod.ts";
+import type {
+  Clock,
+  Endpoint,
+  PacketPath,
+  PathProbe,
+  PathResult,
+  Processes,
+} from "../../../ports/mod.ts";
 import { libc } from "../../libc.ts";
 import { deleteUdpFlows, isRedirected } from "./conntrack.ts";
 import { listeningPorts } from "./listening_sockets.ts";
@@ -8,6 +15,7 @@ import { NetworkNamespaces } from "./network_namespaces.ts";
 import { probeKinds } from "./probe_sockets.ts";
 import { rulesGeneration } from "./rules_generation.ts";
 import { familyOf, localEndpointOf } from "./socket_calls.ts";
+import { UnacceptedConnections } from "./unaccepted_connections.ts";
 
 /** A discarded packet wakes nobody, so the sockets are polled. The longest delay is below the 200 ms of `TCP_DEFER_ACCEPT`. */
 const pollDelaysMs = { first: 10, max: 100 };
@@ -18,6 +26,7 @@ export class SystemPacketPath implements PacketPath {
   readonly listeningPorts = listeningPorts;
   readonly rulesGeneration = rulesGeneration;
   readonly #namespaces: NetworkNamespaces;
+  readonly #unaccepted = new UnacceptedConnections();
 
   constructor(private readonly clock: Clock, processes: Pick<Processes, "run">) {
     this.#namespaces = new NetworkNamespaces(processes);
@@ -57,6 +66,10 @@ export class SystemPacketPath implements PacketPath {
     const addresses = Deno.networkInterfaces().map(({ address }) => address)
       .filter((each) => each !== "::1" && !each.startsWith("fe80:"));
     return deleteUdpFlows(addresses, ports, which);
+  }
+
+  resetUnaccepted(endpoints: readonly Endpoint[]): number {
+    return this.#unaccepted.reset(endpoints);
   }
 
   releaseUnused(): void {

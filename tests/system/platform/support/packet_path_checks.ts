@@ -3,7 +3,7 @@ import { deepEqual, equal } from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { systemClock, SystemProcesses } from "../../../../core/platform/mod.ts";
 import { SystemPacketPath } from "../../../../core/platform/network/path/system_packet_path.ts";
 import type { PathProbe } from "../../../../core/ports/mod.ts";
@@ -52,6 +52,23 @@ await Promise.all(bound.map((each) => once(each, "listening")));
 deepEqual(await path.listeningPorts(host, [1, 2, 11, 12, 13, 14]), new Set([1, 11, 13]));
 deepEqual(await path.listeningPorts("::1", [1, 13, 14]), new Set([1, 14]));
 for (const each of bound) each.close();
+
+// Like podman's reservations, these listeners accept no connection. The last listener belongs to another program.
+const reserved = [["0.0.0.0", 21], ["::", 22], [host, 23], ["127.0.0.1", 23]] as const;
+const listeners = reserved.map(([hostname, port]) => Deno.listen({ hostname, port }));
+const clients = [connect(21, host), connect(22, host), connect(22, "::1"), connect(23, host)];
+const other = connect(23, "127.0.0.1");
+await Promise.all([...clients, other].map((each) => once(each, "connect")));
+const endpoints = [21, 22, 23].map((port) => ({ host, port }));
+const resets = clients.map((each) => once(each, "error"));
+equal(path.resetUnaccepted(endpoints), 4);
+for (const [{ code }] of await Promise.all(resets)) equal(code, "ECONNRESET");
+equal(path.resetUnaccepted(endpoints), 0);
+const served = await listeners[3].accept();
+await served.write(Uint8Array.of(1));
+await once(other, "data");
+for (const each of [served, ...listeners]) each.close();
+other.destroy();
 
 // The flow to port 53 was answered, and the flow to port 54 was not.
 equal(path.deleteUdpFlows([55], "all"), 0);
