@@ -168,3 +168,20 @@ Deno.test("library/postgres refuses a bucket name with a dot, unless an option o
     assert.ok(stdout.includes(`archive: s3:https://s3.example.org/${bucket}\n`), bucket);
   }
 });
+
+Deno.test("an update without a template ignores a local file or folder with the stored template's name", async () => {
+  await ComposeHost.with(async (cluster) => {
+    cluster.files["first.yaml"] = template("stored");
+    await cluster.succeed("service deploy note first.yaml");
+    const strangers = {
+      "note/service.yaml": template("local"),
+      "note/compose.yaml": "services: { web: { image: example.org/web:1 } }",
+      "note": "any text",
+    };
+    for (const [path, text] of Object.entries(strangers)) {
+      cluster.files[path] = text;
+      assert.match((await cluster.succeed("service update note")).stdout, /^No changes/, path);
+      delete cluster.files[path];
+    }
+  });
+});

@@ -184,15 +184,22 @@ export async function updateService(
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const newest = template ??
-    (await withAgent(env, flags, (client) => client.call("service", { path }))).template;
-  const request = await buildRequest(env, ref, newest, flags);
+  const request = await buildRequest(env, ref, template, flags);
   if (request.compose) {
     // An update keeps earlier inputs and counts, which would hide edits of the project. Only its check remains.
     await withAgent(env, flags, (client) => client.call("service", { path }));
     return await sendDeploy(env, flags, request);
   }
-  const body = { ...request.body, update: rolloutOptions(flags), ...holdField(flags) };
+  // Only an argument can be a local path. The service's own template is always the registered one.
+  const source = request.body.template ?? {
+    name: (await withAgent(env, flags, (client) => client.call("service", { path }))).template,
+  };
+  const body = {
+    ...request.body,
+    template: source,
+    update: rolloutOptions(flags),
+    ...holdField(flags),
+  };
   if (flags.dryRun) {
     return await printPlan(env, flags, await fetchPlan(env, flags, { ...request, body }), request);
   }
