@@ -58,23 +58,32 @@ export function grantOf({ readOnly, namespace = [], ...flags }: GrantFlags): Gra
 }
 
 /**
- * Refuses to recreate a context with wider rights because an option was left out. An explicit `--role` or
- * `--all-namespaces` may widen the rights.
+ * Returns the rights to request. An omitted option never widens the rights of an earlier context with the same name: a
+ * role for the whole cluster is kept, and any other role must be stated again. `--role` and `--all-namespaces` may widen
+ * the rights.
  */
-export async function checkNotWidened(
+export async function renewedGrant(
   env: CliEnvironment,
   client: Client,
   name: string,
   flags: GrantFlags & { readonly pem?: string },
-): Promise<void> {
-  const { role, namespaces } = grantOf(flags);
+): Promise<Grant> {
+  const grant = grantOf(flags);
+  const { role, namespaces } = grant;
   const isRoleImplied = flags.role === undefined && !flags.readOnly;
   const areAllImplied = isLimitable(role) && namespaces === undefined && !flags.allNamespaces;
-  if (!isRoleImplied && !areAllImplied) return;
+  if (!isRoleImplied && !areAllImplied) return grant;
   const earlier = await earlierGrant(env, client, name, flags.pem);
-  if (earlier === undefined) return;
-  // Released versions replace an admin or reader context without asking, and scripts may rely on that.
-  if (isRoleImplied ? !isLimitable(earlier.role) : earlier.namespaces === undefined) return;
+  if (earlier === undefined || areAllImplied && earlier.namespaces === undefined) return grant;
+  // Released versions renew an admin or reader context without options, and scripts rely on the success.
+  if (isRoleImplied && !isLimitable(earlier.role)) {
+    if (earlier.role !== role) {
+      env.stderr.write(
+        `Context "${name}" keeps the role ${earlier.role}. To change the role, add --role\n`,
+      );
+    }
+    return { role: earlier.role };
+  }
   fail("CLI_USAGE", {
     what: `Cannot create context "${name}" again with wider rights`,
     why: `The earlier context is ${formatGrant(earlier)}, and the new context would be ${role}` +

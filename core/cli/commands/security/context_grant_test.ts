@@ -9,9 +9,9 @@ const contextFile = JSON.stringify({
 });
 
 /** Runs `context create`. The cluster has issued `ci` as a deployer in `shop`, and the user has a context `ann`. */
-function create(line: string, grant?: Grant) {
+function create(line: string, grant?: Grant, files = {}) {
   const connection = serveInMemory(fakeAgent());
-  const world = { connection, grant, contextFiles: { ann: contextFile } };
+  const world = { connection, grant, files, contextFiles: { ann: contextFile } };
   return runInMemory(["context", "create", ...line.split(" ")], world);
 }
 
@@ -38,7 +38,6 @@ Deno.test("context create widens the rights of an earlier context only if an opt
     assert.match(stderr, /To keep the rights, add: --role deployer --namespace shop/);
   }
   assert.match((await create("ann", { role: "viewer" })).stderr, /add: --role viewer\./);
-  assert.equal((await create("ann", { role: "reader" })).code, 0);
   assert.equal((await create("ann", { role: "admin" })).code, 0);
   const explicit = [
     "--role deployer --namespace shop",
@@ -46,6 +45,20 @@ Deno.test("context create widens the rights of an earlier context only if an opt
     "--role admin",
   ];
   for (const options of explicit) assert.equal((await create(`ci ${options}`)).code, 0, options);
+});
+
+Deno.test("context create without a role renews a reader as a reader, and gives a new name the role admin", async () => {
+  const cases = {
+    "ann --pem ann": "reader",
+    "ann --to new.json": "reader",
+    "ann --to new.json --role admin": "admin",
+    "bob --to new.json": "admin",
+  };
+  for (const [line, role] of Object.entries(cases)) {
+    const files = { "ann/cert.pem": "" };
+    const { code, stdout } = await create(line, { role: "reader" }, files);
+    assert.deepEqual([code, /\b(read-only|reader)\b/.test(stdout)], [0, role === "reader"], line);
+  }
 });
 
 Deno.test("a context with one namespace makes that namespace the default", async () => {

@@ -8,7 +8,7 @@ import type { OutputFlags, WatchFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
 import { type Listing, printRows } from "../../render/output.ts";
 import { parseSecretPath, storeAsSecret } from "./context_secret.ts";
-import { checkNotWidened, explainUnknownRole, type GrantFlags, grantOf } from "./context_grant.ts";
+import { explainUnknownRole, type GrantFlags, grantOf, renewedGrant } from "./context_grant.ts";
 import { withScope } from "../../render/suggested_commands.ts";
 
 export type ContextCreateFlags = AgentFlags & GrantFlags & {
@@ -46,13 +46,14 @@ export async function createContext(
     });
   }
   const stored = flags.secret === undefined ? undefined : parseSecretPath(flags.secret);
-  const grant = grantOf(flags);
-  // The agent receives only a certificate signing request. The private key leaves this machine only with --secret.
-  const { request, privateKey } = await env.makeContextKey(name, grant);
-  const body = { request, ttlMs: ttl };
-  const answer = await withAgent(env, flags, async (client) => {
-    await checkNotWidened(env, client, name, flags);
-    return await client.call("createContext", { body }).catch(explainUnknownRole(grant));
+  grantOf(flags); // Rejects contradictory options before connecting.
+  const { answer, grant, privateKey } = await withAgent(env, flags, async (client) => {
+    const grant = await renewedGrant(env, client, name, flags);
+    // The agent receives only a certificate signing request. The private key leaves this machine only with --secret.
+    const { request, privateKey } = await env.makeContextKey(name, grant);
+    const body = { request, ttlMs: ttl };
+    const answer = await client.call("createContext", { body }).catch(explainUnknownRole(grant));
+    return { answer, grant, privateKey };
   });
   const context: Context = { format: 1, name, ...answer, privateKey };
   if (stored) return await storeAsSecret(env, flags, stored, context, grant);

@@ -146,7 +146,7 @@ export const contextRoutes = group({
             values: contextRoleNames,
             optional: true,
             placeholder: "ROLE",
-            brief: "Give the context this role (default: admin)",
+            brief: "Give the context this role (default for a new name: admin)",
           },
           namespace: {
             ...exactNamespaceFlag,
