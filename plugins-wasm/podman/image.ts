@@ -184,12 +184,11 @@ export class Image {
     }
     if (this.isBuilt) return [addBuild(this.item, host, this.name, this.cache)];
     const login = this.item.properties.textOr("registry_login", "");
-    const key = `pull ${this.name}`;
+    // Steps with one key are merged, so the key must contain everything that changes the command.
+    const key = `pull ${this.name}${login.length > 0 ? ` with ${login}` : ""}`;
     const options: string[] = [];
     if (login.length > 0) {
-      options.push(
-        `--authfile=${sharedSecretsFolder(key + " " + login, this.item, host)}/${login}`,
-      );
+      options.push(`--authfile=${sharedSecretsFolder(key, this.item, host)}/${login}`);
     }
     const argv = this.pullCommand(options, pulled);
     const step = new Step(key, this.item.id, `pull the image of ${this.item.id}`).lasting().whole()

@@ -239,6 +239,22 @@ Deno.test("all containers that use a pulled image share its ownership", async ()
   });
 });
 
+Deno.test("containers with the same image share a pull only if they have the same registry login", async () => {
+  const wanted = [undefined, "first", "first", "second"].map((login, index) =>
+    item({
+      id: `web-${index}`,
+      types: [type("Container")],
+      properties: { image, ...(login && { registry_login: login }) },
+    })
+  );
+  await withPodman({}, async (host) => {
+    const { steps } = await host.call("podman", "reconcile", wanted);
+    const pulls = steps.filter(({ key }) => key.startsWith("pull "));
+    const distinct = (values: unknown[]) => new Set(values.map((it) => JSON.stringify(it))).size;
+    assert.deepEqual([distinct(keys(pulls)), distinct(pulls.map((each) => each.do))], [3, 3]);
+  });
+});
+
 Deno.test("with pull: always, the image is pulled again for each revision", async () => {
   await withPodman({}, async (host) => {
     const always = (revision: number) => db({ pull: "always" }, { revision });

@@ -29,6 +29,14 @@ export const declaredCases: DirectedCases = {
     edit("property", { "n0.secretArgument": "token-a", "n2.secretArgument": "token-b" }),
   ),
 
+  "containers-pull-one-image-with-different-logins": tosca({
+    n0: node("Container", {
+      properties: { registry_login: "registry-login" },
+      policies: { Placement: { hosts: ["h2"] } },
+    }),
+    n1: node("Container", { policies: { Placement: { hosts: ["h2"] } } }),
+  }),
+
   "process-that-becomes-a-job-runs": tosca(
     { n0: node("Process") },
     edit("property", { "n0.properties.schedule": "once" }),
