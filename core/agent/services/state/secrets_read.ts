@@ -1,12 +1,14 @@
 import {
   didYouMean,
+  formatServiceRef,
+  type Message,
   message,
   type Problem,
   problem,
   type ServiceRef,
   suggest,
 } from "../../../base/mod.ts";
-import type { Clout } from "../../../clout/mod.ts";
+import type { Clout, Vertex } from "../../../clout/mod.ts";
 import { isCertificate, isWorkload, readBackups, sitesIn } from "../../../plan/mod.ts";
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
@@ -104,11 +106,12 @@ export function secretsDirectory(runtime: string, item: string): string {
 
 /** Returns a problem for each secret that a service needs and that is neither set nor `provided` by the request. */
 export async function missingSecrets(
-  { namespace }: ServiceRef,
+  ref: ServiceRef,
   clout: Clout,
   store: Pick<Store, "secrets">,
   provided: readonly string[] = [],
 ): Promise<Problem[]> {
+  const { namespace } = ref;
   const wanted = secretsNamedIn(clout);
   if (wanted.size === 0) return [];
   const names = [...provided, ...(await store.secrets(namespace)).map(({ name }) => name)];
@@ -119,9 +122,24 @@ export async function missingSecrets(
     const similar = didYouMean(name, names);
     return problem("TRUST_SECRET_UNKNOWN", {
       what: `Cannot run "${vertex}": there is no secret "${name}" in namespace "${namespace}"`,
-      fix: message(similar === undefined ? "Set it: " : `${similar} If not, set it: `, command),
+      fix: message(
+        similar === undefined ? "Set it: " : `${similar} If not, set it: `,
+        command,
+        envFileAdvice(ref, clout.vertexes.get(vertex), name),
+      ),
     });
   });
+}
+
+/** A deploy can read a secret from an env file if the secret is named after the service and its variable. */
+function envFileAdvice(ref: ServiceRef, vertex: Vertex | undefined, secret: string): Message {
+  const values = vertex?.properties.get("secret_values");
+  if (!(values instanceof Map) || !secret.startsWith(`${ref.service}--`)) return "";
+  const [variable] = values.entries().find(([, name]) => name === secret) ?? [];
+  return variable === undefined ? "" : message(
+    `\nOr, if an env file has ${variable}: `,
+    suggest(`service deploy ${formatServiceRef(ref)} TEMPLATE --env-file FILE`),
+  );
 }
 
 /**

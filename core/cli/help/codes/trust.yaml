@@ -233,7 +233,8 @@ TRUST_SECRET_UNKNOWN:
     namespace, and the secrets must exist before the deploy.
   fix: >-
     Check the name with `khutulun secret list`, or create the secret with `khutulun secret set NAME
-    --namespace NAMESPACE --file FILE`. See deploy/secrets.md in the manual.
+    --namespace NAMESPACE --file FILE`. For an imported Procfile, deploy with `--env-file FILE`. See
+    deploy/secrets.md in the manual.
 
 TRUST_MATERIAL_MISSING:
   cause: >-
