@@ -171,23 +171,25 @@ function report(env: CliEnvironment, result: ImportResult, path: string, isRefus
   );
 }
 
-/** Formats the one command that deploys an imported Procfile, with its secrets. */
+/** Formats the commands that deploy and update an imported Procfile, with its secrets. */
 function formatDeploy(env: CliEnvironment, result: ImportResult, path: string): string {
   const { project, inputs, secrets, procfile } = result;
   const hasSite = inputs.includes("site");
   const envFiles = secrets.size > 0 ? procfile!.envFiles : [];
-  const command = shellLine([
-    ...["service", "deploy", project, path],
-    ...hasSite ? ["--input", `site=${project}.example.org`] : [],
-    ...envFiles.flatMap((file) => ["--env-file", file]),
-  ]);
+  const command = (verb: string, ...options: string[]): string => {
+    const files = envFiles.flatMap((file) => ["--env-file", file]);
+    const line = shellLine(["service", verb, project, path, ...options, ...files]);
+    return `${env.program} ${withScope(env, line)}\n`;
+  };
   const stored = secrets.size > 0
     ? `\nThe deploy stores ${formatCount(secrets.size, "secret")}: ${
       [...secrets.keys()].join(", ")
     }`
     : "";
-  const label = hasSite ? "Next, with your site's name" : "Next";
-  return `${stored}\n${label}: ${env.program} ${withScope(env, command)}\n`;
+  if (!hasSite) return `${stored}\nNext: ${command("deploy")}`;
+  const first = command("deploy", "--input", `site=${project}.example.org`);
+  return `${stored}\nNext, with your site's name: ${first}` +
+    `Later releases keep the site: ${command("update")}`;
 }
 
 function summarizeNotes(notes: readonly Note[]): string {

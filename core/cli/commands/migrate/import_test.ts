@@ -206,6 +206,7 @@ Deno.test("import of a Procfile prints one command that deploys the site with it
 
 The deploy stores 1 secret: shop--token
 Next, with your site's name: khutulun service deploy shop shop.yaml --input site=shop.example.org --env-file shop/.env
+Later releases keep the site: khutulun service update shop shop.yaml --env-file shop/.env
 `,
   );
   const here = await runInMemory(["import", "."], { files: { Procfile: "worker: work\n" } });
