@@ -151,6 +151,32 @@ Deno.test("scripts get their secrets and their service's name, and only their re
     await eventually(async () => await shop.filesWith("add_source web-0: a warning") === "");
   }));
 
+Deno.test("a trigger passes a secret to its operation, and the secret must exist and cannot be removed", () =>
+  withShop(async (shop, agent) => {
+    const triggered = template.replace("service_template:", "policy_types: { Reaction: {} }\n$&") +
+      `  policies:
+  - react:
+      type: Reaction
+      targets: [ db ]
+      triggers:
+        check:
+          event: standard.ready
+          action:
+          - call_operation: { operation: admin.check, inputs: { PASSWORD: { $secret: watcher } } }
+`;
+    const deploy = await shop.argumentsFor("deploy", triggered);
+    match((await agent.run(deploy)).stderr, /TRUST_SECRET_UNKNOWN[^]*"watcher"/);
+    await shop.setSecret("watcher", "watcher-value");
+    await agent.must(...deploy);
+    const [expected] = told("watcher-value", "outputs");
+    await eventually(async () => (await Deno.readTextFile(shop.log)).includes(expected));
+    await shop.takeLog();
+    const logs = (): Promise<string> => agent.must("service", "logs", "shop", "db-0.scripts");
+    await eventually(async () => /^admin.check: password \[redacted\]$/m.test(await logs()));
+    equal(await shop.filesWith("watcher-value"), "");
+    match((await agent.run(["secret", "remove", "watcher"])).stderr, /TRUST_SECRET_IN_USE/);
+  }));
+
 Deno.test("a new value reruns setup scripts when their instance restarts, and at no other time", () =>
   withShop(async (shop, agent) => {
     await agent.must(...await shop.argumentsFor("deploy"));
