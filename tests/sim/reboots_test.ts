@@ -133,6 +133,20 @@ Deno.test("a failing command stops the rolling reboot before the host reboots, a
   await cluster.close();
 });
 
+for (const isLost of [false, true]) {
+  Deno.test(`cancelling undoes the drain of a host that is ${isLost ? "lost, which stays lost" : "down"}`, async () => {
+    const { cluster, ask, play } = await started({ gone: ["bravo"] });
+    await ask(({ reboots }) => reboots.begin({ waitMs: 60_000 }));
+    equal((await play()).state, "stopped");
+    if (isLost) await ask(({ hosts }) => hosts.lose("bravo"));
+    await ask(({ reboots }) => reboots.cancel({}));
+    await cluster.clock.advance(5_000);
+    const { cordoned, drained, lost = false } = await ask(({ hosts }) => hosts.get("bravo"));
+    deepEqual({ cordoned, drained, lost }, { cordoned: isLost, drained: false, lost: isLost });
+    await cluster.close();
+  });
+}
+
 /** Returns the status notes that the first host of the rolling reboot shows within `seconds`. */
 async function notesWithin({ cluster, ask }: Awaited<ReturnType<typeof started>>, seconds: number) {
   const notes = new Set<string | undefined>();

@@ -57,12 +57,15 @@ export class LocalTurn {
     }
   }
 
-  /** Restores the host's desired state from before the drain, and its `each_host` replicas. */
-  async undoDrain({ by }: RebootSpec, { before }: RebootTurnSpec): Promise<void> {
+  /** Restores the desired state of the turn's host from before the drain, and its `each_host` replicas. */
+  async undoDrain({ by }: RebootSpec, { before, host }: RebootTurnSpec): Promise<void> {
     if (before === undefined || before.drained) return;
-
-    const change = before.cordoned ? { drained: false } : { cordoned: false };
-    await this.parts.admin.change(this.context.host, { ...change, by });
+    const { store } = this.context;
+    if (await store.host(host).read() === undefined) return; // The host was removed.
+    // An uncordon would also clear the mark of a lost host.
+    const isLost = (await store.wanted(host).newest())?.spec.lost;
+    const change = before.cordoned || isLost ? { drained: false } : { cordoned: false };
+    await this.parts.admin.change(host, { ...change, by });
   }
 
   async #begin(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnUpdate> {

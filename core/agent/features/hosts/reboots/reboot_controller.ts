@@ -55,14 +55,16 @@ export class RebootController {
 
   /** Advances the round. Returns whether this host is next to the current turn. */
   async #advance(): Promise<boolean> {
-    const { host, store } = this.context;
+    const { host, membership, store } = this.context;
     this.#ages.sweep();
     const document = store.maintenance.reboot();
     if (await document.listed() === undefined) return false;
     const round = (await document.newest())?.spec;
     const turn = round && currentTurn(round);
     if (round === undefined || turn === undefined) return false;
-    if (round.state === "canceled" && turn.host === host && turn.before) {
+    if (round.state === "canceled" && turn.before) {
+      // A live host undoes its own drain, which may still be in progress. Any host does so for a host that is down.
+      if (turn.host !== host && membership.liveness(turn.host) === "alive") return true;
       await this.#turn.undoDrain(round, turn);
       await this.#write(round, turn, { before: undefined });
     }
