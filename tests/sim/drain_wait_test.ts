@@ -49,3 +49,17 @@ for (
       await run(`host drain ${host}`);
     }));
 }
+
+Deno.test("host drain fails for a pinned instance, and reports that the other moves continue", () =>
+  SimWorld.with(async (world) => {
+    const run = (line) => world.khutulun(line.split(" "));
+    const program = { image, command: ["witness", "web", "0"], restart: "always" };
+    const deploy = { placement: { constraints: ["node.hostname == h1"] } };
+    await world.writeFolder("p", {
+      "compose.yaml": JSON.stringify({ services: { web: { ...program, deploy } } }),
+    });
+    equal((await run("service deploy pinned p/compose.yaml")).code, 0);
+    const { code, stderr } = await run("host drain h1");
+    equal(code, 1);
+    match(stderr, /PLAN_STAYS[^]*other instances continue to move[^]*khutulun host uncordon h1/);
+  }));

@@ -16,6 +16,7 @@ import { printPreview } from "./rehearse.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
 import { painter, styleOf, tableColumnsMax } from "../../render/terminal/style.ts";
+import { commandLine } from "../../render/command_line.ts";
 import { formatWarnings } from "../../render/impact.ts";
 import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
@@ -141,7 +142,14 @@ export async function drainHost(
     const prefix = `${formatServiceRef(ref)}: `;
     env.stderr.write(formatWarnings({ impact: shown }, painter(env, env.stderr), prefix));
   }
-  if (stays.length > 0) return exitCodes.failed;
+  if (stays.length > 0) {
+    const line = (verb: string): string => commandLine(env, flags, "host", verb, host);
+    env.stderr.write(
+      `Host "${host}" stays drained, and any other instances continue to move. ` +
+        `To check them: ${line("show")}. To end the drain: ${line("uncordon")}\n`,
+    );
+    return exitCodes.failed;
+  }
   const kept = answer.services.filter(({ problems }) =>
     problems.some(({ code }) => code === "PLAN_DATA_STAYS")
   ).map(({ ref }) => formatServiceRef(ref));
