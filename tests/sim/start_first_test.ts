@@ -231,8 +231,9 @@ Deno.test("the plan says why an update is stop-first, and which updates are star
     };
     const { problems, service } = await web.run(web.handlers.services.plan(request));
     deepEqual(problems.filter(({ severity }) => severity === "error"), []);
-    return problems.find(({ code }) => code === "PLAN_STOP_FIRST")?.why ??
-      (service.instances.some(({ surge }) => surge) ? "start-first" : "stop-first");
+    const warning = problems.find(({ code }) => code === "PLAN_STOP_FIRST");
+    if (warning) return `${warning.why}. ${warning.fix}`;
+    return service.instances.some(({ surge }) => surge) ? "start-first" : "stop-first";
   };
   const data = { nodes: ["data: { type: Directory }"], requirement: "{ directory: data }" };
   const scratch = {
@@ -250,11 +251,11 @@ Deno.test("the plan says why an update is stop-first, and which updates are star
       [{ ...site, ...scratch }, /^start-first/],
       [{ ...site, ...data }, /^stop-first/],
       [{ ...site, update: "order: stop-first" }, /^stop-first/],
-      [data, /directory with data/],
+      [data, /directory with data.*single_copy.*content: scratch/],
       [{ property: "exclusive: true" }, /is exclusive/],
       [policy("Placement", "each_host: true"), /on each host/],
       [{ port: "port: 8080" }, /"web-0" loses port \d+\/tcp of "http-0"/],
-      [policy("Scattering", "mode: strict"), /keeps it apart from "web-0"/],
+      [policy("Scattering", "mode: strict"), /keeps it apart from "web-0"[^]*add a host/],
     ] as const
   ) match(await outcome(options), expected, JSON.stringify(options));
 

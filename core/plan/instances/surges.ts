@@ -48,39 +48,69 @@ function dataDirectoriesOf({ vertexes }: Clout, vertex: Vertex): Vertex[] {
   return [...used].filter(mayHoldData);
 }
 
+interface SurgeObstacle {
+  readonly why: string;
+  /** Absent if the node cannot be changed to have a surge replica. */
+  readonly fix?: Message;
+}
+
 /** Returns the reason why a node cannot have a surge replica on any host, or `undefined` if it can have one. */
 export function whyNoSurge(
   clout: Clout,
   { eachHost }: PlacementPolicies,
   node: string,
-): string | undefined {
-  if (eachHost.has(node)) return `"${node}" runs once on each host`;
+): SurgeObstacle | undefined {
+  if (eachHost.has(node)) return { why: `"${node}" runs once on each host` };
   for (const vertex of withNested(clout, node)) {
-    const why = obstacleOf(clout, vertex);
-    if (why !== undefined) return `"${vertex.name}" ${why}`;
+    const found = obstacleOf(clout, vertex);
+    if (found !== undefined) return { ...found, why: `"${vertex.name}" ${found.why}` };
   }
 }
 
-function obstacleOf(clout: Clout, vertex: Vertex): string | undefined {
+function obstacleOf(clout: Clout, vertex: Vertex): SurgeObstacle | undefined {
   const { count, properties } = vertex;
-  if (isExistingUnit(vertex) || properties.has("replaces")) return "takes over an existing unit";
-  if (!isWorkload(vertex)) return "is not a workload";
-  if (properties.get("exclusive") === true) return "is exclusive";
-  if (scheduleOf(vertex) !== undefined) return "is a job";
+  if (isExistingUnit(vertex) || properties.has("replaces")) {
+    return { why: "takes over an existing unit" };
+  }
+  if (!isWorkload(vertex)) return { why: "is not a workload" };
+  if (properties.get("exclusive") === true) return { why: "is exclusive" };
+  if (scheduleOf(vertex) !== undefined) return { why: "is a job" };
   const isReadOnly = ({ id, properties }: Vertex): boolean =>
     properties.has("path") &&
     vertex.edges.every((edge) => edge.target !== id || edge.properties.get("read_only") === true);
   const own = dataDirectoriesOf(clout, vertex).find((each) =>
     !isSingleCopy(each) && !isReadOnly(each)
   );
-  if (own) return `uses a directory with data that a second replica would not share: "${own.name}"`;
+  if (own) {
+    return {
+      why: `uses a directory with data that a second replica would not share: "${own.name}"`,
+      fix: message(
+        "If replicas may share the files, use ",
+        setting('"single_copy: true"', "a named volume"),
+        ". For disposable files, use ",
+        setting('"content: scratch"', '"tmpfs"'),
+      ),
+    };
+  }
   const isRequested = () => readUpdateRules(clout).get(vertex.name)?.order === "start-first";
   if ([vertex, ...vertex.edges].some(hasTeardown) && !isRequested()) {
-    return "has a teardown script, with which a temporary replica could undo the setup of the other replicas";
+    return {
+      why:
+        "has a teardown script, with which a temporary replica could undo the setup of the other replicas",
+      fix: message(
+        "If the script undoes only the setup of its own replica, set ",
+        orderSetting("start-first"),
+      ),
+    };
   }
-  if (count > 1) return 'has a fixed "count" instead of a Redundancy policy';
+  if (count > 1) {
+    return { why: 'has a fixed "count"', fix: 'Replace "count" with a Redundancy policy' };
+  }
   if (hasUniqueArguments(vertex)) {
-    return "gives its container a fixed name, address or port";
+    return {
+      why: "gives its container a fixed name, address or port",
+      fix: "Remove the fixed name, address or port",
+    };
   }
 }
 
@@ -96,6 +126,8 @@ export function stopFirstWarning(node: string, why: Message | undefined, fix?: M
     what: `Cannot start the new version of "${node}" first, so its replicas restart in place`,
     where: { subject: node },
     why,
-    fix: fix === undefined ? message("To accept that, ", accept) : message(fix, ", or ", accept),
+    fix: fix === undefined
+      ? message("To accept that, ", accept)
+      : message(fix, ". To accept the restart instead, ", accept),
   });
 }

@@ -33,9 +33,9 @@ export function planSurges(
     const replaced = replicas.find(({ id, stranded }) => id === replacedId && !stranded);
     const model = replaced ?? replicas.find(({ stranded }) => !stranded) ?? replicas.at(0);
     if (model === undefined) continue;
-    const why = whyNoSurge(service.clout, service.policies, node);
-    if (why !== undefined) {
-      surges.problems.push(stopFirstWarning(node, why));
+    const obstacle = whyNoSurge(service.clout, service.policies, node);
+    if (obstacle !== undefined) {
+      surges.problems.push(stopFirstWarning(node, obstacle.why, obstacle.fix));
       continue;
     }
     const indexes = new Map([[node, surgeIndex(node, service, current)]]);
@@ -67,6 +67,7 @@ export function planSurges(
         stopFirstWarning(
           node,
           message("No host can run a further replica. ", found.why),
+          "Let Khutulun choose the port, free resources, or add a host",
         ),
       );
       continue;

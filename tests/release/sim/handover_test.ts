@@ -196,6 +196,7 @@ Deno.test("a node with a teardown script gets no temporary replica, whose remova
     const { problems } = await cluster.deploy(shopTemplate("web", { more, version: "new" }));
     deepEqual(cluster.scripts.filter((each) => each.includes("delete")), []);
     deepEqual(problems.map(({ code }) => code), ["PLAN_STOP_FIRST"]);
+    match(problems[0].fix!, /order: start-first/);
   });
 });
 
