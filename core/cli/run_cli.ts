@@ -5,7 +5,7 @@ import { withCommandScope } from "./command_scope.ts";
 import { describeArgumentError } from "./parser/argument_errors.ts";
 import type { CliContext, CommandGroup } from "./parser/command.ts";
 import { exitCodes } from "./exit_codes.ts";
-import { findCommand } from "./parser/find_command.ts";
+import { commandsEndingIn, findCommand } from "./parser/find_command.ts";
 import { painter } from "./render/terminal/style.ts";
 import { guardedOutput } from "./render/terminal/guarded_output.ts";
 import { formatProblem } from "./render/problems.ts";
@@ -95,13 +95,16 @@ function parserMessages(
       help: "Print this help",
       argumentEscapeSequence: "Treat all following words as arguments",
     },
-    noCommandRegisteredForInput: ({ input, corrections }) =>
-      input.startsWith("-") ? usage(unknownOption(input), seeHelp(0)) : usage(
+    noCommandRegisteredForInput: ({ input, corrections }) => {
+      if (input.startsWith("-")) return usage(unknownOption(input), seeHelp(0));
+      const at = Math.max(0, words.indexOf(input));
+      const complete = at === 0 ? commandsEndingIn(root, input).map((each) => `"${each}"`) : [];
+      const meant = complete.length > 0 ? complete : corrections.map(quoted);
+      return usage(
         `There is no command "${input}"`,
-        corrections.length > 0
-          ? `Did you mean ${corrections.map(quoted).join(" or ")}?`
-          : seeHelp(Math.max(0, words.indexOf(input))),
-      ),
+        meant.length > 0 ? `Did you mean ${meant.join(" or ")}?` : seeHelp(at),
+      );
+    },
     exceptionWhileParsingArguments: (error) =>
       usage(
         error instanceof Error ? describeArgumentError(error) : String(error),

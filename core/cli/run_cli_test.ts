@@ -716,3 +716,9 @@ Deno.test("service scale, restart and update send the matching requests to the a
   const { stdout } = await run("service restart hello");
   assert.match(stdout, /^"hello" is ready \(generation 3, /);
 });
+
+Deno.test("a command without its group suggests the complete commands", async () => {
+  await checkUsage("status", /Did you mean "cluster status"/);
+  await checkUsage("drain h1", /Did you mean "host drain"\?/);
+  await checkUsage("servce list", /Did you mean "service"\?/);
+});

@@ -30,3 +30,13 @@ export function findCommand(
   }
   return undefined;
 }
+
+/** Returns the commands whose last word is `word`, such as `cluster status` for `status`. */
+export function commandsEndingIn(map: RouteMap<CliContext>, word: string): string[] {
+  return map.getAllEntries().flatMap(({ hidden, name, target }) => {
+    if (hidden) return [];
+    const own = name["convert-camel-to-kebab"];
+    if (!("getRoutingTargetForInput" in target)) return own === word ? [own] : [];
+    return commandsEndingIn(target, word).map((rest) => `${own} ${rest}`);
+  });
+}
