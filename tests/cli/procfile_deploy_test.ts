@@ -7,7 +7,7 @@ imports: [{ profile: "org.khutulun:1.1" }]
 service_template:
   inputs: { site: { type: string } }
   node_templates:
-    web: { type: Process, properties: { command: [/bin/serve], secret_values: { KEY: SECRET } } }
+    web: { type: Container, properties: { image: example.org/web:1, secret_values: { KEY: SECRET } } }
   outputs: { site: { type: string, value: { $get_input: site } } }
 `;
 
