@@ -167,6 +167,29 @@ Deno.test("import: passwords in .env become secrets, and appear in neither the t
   deepEqual(inline.notes.map(({ key }) => key), ["password-in-file"]);
 });
 
+Deno.test("import: only switches, counts and well-known settings of .env are copied into the template", async () => {
+  const hidden = {
+    STRIPE_SK: "sk_live_hunter2",
+    SENTRY_DSN: "https://hunter3@o1.ingest.example.org/4",
+    HOOK_URL: "https://hooks.example.org/hunter4",
+    PHRASE: "hunter",
+    DOOR_CODE: "4711",
+    CARD_PIN: "123",
+    VAULT_ENV: "hunter5/+Zq",
+  };
+  const plain = { DEBUG: "False", WEB_CONCURRENCY: "4", RAILS_ENV: "staging", TZ: "Asia/Tokyo" };
+  const lines = Object.entries({ ...hidden, ...plain }).map(([name, value]) => `${name}=${value}`);
+  const { template, secrets, notes } = await importShop({
+    ...web,
+    ".env": [...lines, "CONTROL=hunter6\x01"].join("\n"),
+  });
+  deepEqual([...secrets.values()], Object.values(hidden));
+  doesNotMatch(template + JSON.stringify(notes), /hunter|4711/);
+  for (const [name, value] of Object.entries(plain)) {
+    match(template, new RegExp(`${name}: "?${value}`));
+  }
+});
+
 Deno.test("import: a folder's compose project has priority over its Procfile", async () => {
   const compose = "services: { web: { image: nginx:1 } }\n";
   const cases: readonly Files[] = [

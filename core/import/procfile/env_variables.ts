@@ -1,6 +1,7 @@
 /**
- * The variables of a Procfile's env files. A password becomes a secret that is named after the service and the variable,
- * so that `service deploy --env-file` finds the secret's value in the same file.
+ * The variables of a Procfile's env files. Users commit the template but not these files, and no rule recognises every
+ * credential, so a value is a secret unless it is known to be harmless. The secret is named after the service and the
+ * variable, so that `service deploy --env-file` finds the secret's value in the same file.
  */
 import { fail } from "../../base/mod.ts";
 import { type EnvFiles, readEnvFiles, whyNoSecretValue } from "../compose/mod.ts";
@@ -12,10 +13,22 @@ import {
   SecretNames,
   type SourceLine,
 } from "../draft/mod.ts";
-import { escapeText } from "./shell_command.ts";
 
 /** A value from the developer's machine would replace the reserved port, or hide the installed programs. */
 const providedVariables = ["PORT", "PATH"];
+
+/** The variables whose value is a mode, a locale or the name of a module. */
+const settingName =
+  /^(\w+_ENV|ENV|ENVIRONMENT|\w*LOG_LEVEL|TZ|LANG|LC_\w+|DJANGO_SETTINGS_MODULE|FLASK_APP)$/;
+const settingValue = /^[A-Za-z][\w.:/-]{0,39}$/;
+
+/** A longer number may be a code. */
+const switchOrCount = /^(|true|false|yes|no|on|off|none|\d{1,2})$/i;
+
+function isHarmless(name: string, value: string): boolean {
+  return switchOrCount.test(value) ||
+    settingName.test(name) && settingValue.test(value) && secrecyOf(name, value) === undefined;
+}
 
 /** Gives a node the variables. `defaults` apply unless the env files have the same variable. */
 export function addVariables(
@@ -40,7 +53,6 @@ export function addVariables(
   }
   for (const [name, { value, at }] of variables) {
     const given = secrets.useFor(name);
-    const secrecy = secrecyOf(name, value);
     const obstacle = whyNoSecretValue(name, value);
     if (given) node.map(given.property).set(given.variable, given.secret);
     else if (providedVariables.includes(name)) {
@@ -49,15 +61,15 @@ export function addVariables(
     } else if (!/^[A-Za-z_]\w*$/.test(name)) {
       const what = "is left out, because a name may contain only letters, digits and underscores";
       draft.addNote("lost", { at, place, key: "variable-name", item: name, what });
-    } else if (secrecy && obstacle) {
-      const what = `${name} looks like a password, and is left out because ${obstacle}`;
+    } else if (isHarmless(name, value)) {
+      node.map("environment").set(name, value);
+      draft.hasPrivateValues = true;
+    } else if (obstacle) {
+      const what = `${name} may be a password, and is left out because ${obstacle}`;
       draft.addNote("lost", { at, place, key: "secret-value", what });
-    } else if (secrecy) {
+    } else {
       node.map("secret_values").set(name, names.get(name)!);
       secrets.values.set(names.get(name)!, value);
-    } else {
-      node.map("environment").set(name, escapeText(value));
-      draft.hasPrivateValues = true;
     }
   }
   if (secrets.values.size > 0) {

@@ -62,7 +62,7 @@ export function convertCommand(line: string): Command | { readonly error: string
 }
 
 /** Escapes text that TOSCA would read as a function call, or `auto_environment` as a reference. */
-export function escapeText(text: string): string {
+function escapeText(text: string): string {
   return literal(text.replaceAll(/\{\{(?=!* *[A-Za-z_]\w* *\}\})/g, "{{!"));
 }
 

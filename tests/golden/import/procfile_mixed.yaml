@@ -6,7 +6,6 @@ imports:
   - profile: org.khutulun:1.1
 
 service_template:
-  metadata: { khutulun.private_values: true }
   inputs:
     site: { type: string, description: The site's host name }
   # differs: "console" is left out, because it is interactive
@@ -28,8 +27,8 @@ service_template:
       # differs: PORT is left out, because Khutulun sets the value
       properties:
         command: [sh, -c, cd src && exec uv run --no-sync serve]
-        environment: { NODE_ENV: production, GREETING: "$$5 for {{!name}}" }
-        secret_values: { SECRET_KEY: shop--secret-key } # set by service deploy --env-file
+        environment: { NODE_ENV: production }
+        secret_values: { SECRET_KEY: shop--secret-key, GREETING: shop--greeting } # set by service deploy --env-file
       artifacts:
         source:
           type: SourceFolder
