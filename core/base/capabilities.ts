@@ -84,7 +84,7 @@ const table = {
   "roles": { without: "has only the roles admin and reader" },
 } satisfies Record<string, Row>;
 
-type PublishedCapability = keyof typeof published;
+export type PublishedCapability = keyof typeof published;
 type Capability = keyof typeof table;
 
 /** The fields that every agent of this version writes to its host document. */
@@ -100,6 +100,16 @@ export const ownCapabilities: CapabilityFields = {
 export function hasCapability(host: CapabilityFields, name: PublishedCapability): boolean {
   const { legacy }: Row = published[name];
   return host.capabilities?.includes(name) ?? legacy?.(host) ?? false;
+}
+
+export function missingCapabilitiesOf(host: CapabilityFields): PublishedCapability[] {
+  const names = Object.keys(published) as PublishedCapability[];
+  return names.filter((name) => !hasCapability(host, name));
+}
+
+/** Describes an agent without a capability. The result completes the sentence "The agent …". */
+export function describeMissing(name: Capability): string {
+  return table[name].without;
 }
 
 export function supportsContract({ contracts = [1] }: CapabilityFields, contract: number): boolean {
@@ -156,5 +166,5 @@ export function olderAgentProblem(
 export function describeOlderAgent(host: NamedHost | undefined, name: Capability): string {
   const agent = host ? `of host "${host.name}"` : "that received the request";
   const version = host?.version ? `version ${host.version}` : "an older version";
-  return `The agent ${agent} has ${version}, and ${table[name].without}`;
+  return `The agent ${agent} has ${version}, and ${describeMissing(name)}`;
 }

@@ -8,10 +8,13 @@ export { formatBytes, formatMemory } from "./bytes.ts";
 export { assert, InvariantError, unreachable } from "./assert.ts";
 export {
   type CapabilityFields,
+  describeMissing,
   describeOlderAgent,
   hasCapability,
+  missingCapabilitiesOf,
   olderAgentProblem,
   ownCapabilities,
+  type PublishedCapability,
   refuseOlderAgent,
   requireCapability,
   supportsContract,

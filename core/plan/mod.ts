@@ -207,6 +207,7 @@ export { withStorage } from "./graph/storage.ts";
 export { overlaps } from "./placement/subnets.ts";
 export { isElastic, subnetClaim } from "./policies/elastic_networks.ts";
 export { kernelArchitecture } from "./graph/machines.ts";
+export { packageRequirements, whyNotPackage } from "./graph/packages.ts";
 export { spansHosts } from "./policies/single_host.ts";
 export type { HostShare } from "./placement/inventory.ts";
 export { mayBeOnShare } from "./policies/shared_directories.ts";

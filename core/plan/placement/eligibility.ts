@@ -1,9 +1,15 @@
-import { message, policySetting } from "../../base/mod.ts";
+import {
+  describeMissing,
+  message,
+  policySetting,
+  type PublishedCapability,
+} from "../../base/mod.ts";
 import { hashText } from "./hash.ts";
 import type { HostState } from "./host_state.ts";
 import { type HostInventory, hostName, overlayObstacles } from "./inventory.ts";
 import { type FolderRequirements, whyNotFolder } from "../graph/folders.ts";
 import { type MachineRequirements, whyNotMachine } from "../graph/machines.ts";
+import { type PackageRequirements, whyNotPackage } from "../graph/packages.ts";
 import type { Reason } from "./reason.ts";
 import type { HostExclusion, SelectorPolicy } from "../policies/placement_policies.ts";
 
@@ -15,6 +21,8 @@ export interface HostDemand {
   readonly requirements?: readonly string[];
   readonly machines?: readonly MachineRequirements[];
   readonly folders?: readonly FolderRequirements[];
+  readonly packages?: readonly PackageRequirements[];
+  readonly capabilities?: readonly PublishedCapability[];
   /** The name of an elastic network whose overlay the host must be able to join. */
   readonly overlay?: string;
   /** The hosts that cannot provide the instance's networks or directories. */
@@ -109,8 +117,8 @@ function keepsInstances(
 ): boolean {
   if (!current.has(host.id) || host.isDraining && !demand.outlastsDrain) return false;
   if (host.liveness !== "alive" && host.liveness !== "suspect") return false;
-  return whyNotFitting({ ...host, unknownPlugin: undefined, unmet: undefined }, demand) ===
-    undefined;
+  const ignored = { unknownPlugin: undefined, missingCapabilities: undefined, unmet: undefined };
+  return whyNotFitting({ ...host, ...ignored }, demand) === undefined;
 }
 
 /** Applies a policy's `count` or `ratio` limit. Prefers the weighted hosts and the hosts in use, then chooses by hash. */
@@ -185,6 +193,18 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
   for (const requirements of demand.folders ?? []) {
     const reason = whyNotFolder(host, requirements);
     if (reason !== undefined) return reason;
+  }
+  for (const requirements of demand.packages ?? []) {
+    const reason = whyNotPackage(host.machine, requirements);
+    if (reason !== undefined) return reason;
+  }
+  const capability = demand.capabilities?.find((each) => host.missingCapabilities?.includes(each));
+  if (capability !== undefined) {
+    const { why, fix } = overlayObstacles.version;
+    return {
+      why: `its agent ${why}, and ${describeMissing(capability)}`,
+      lack: { kind: "requirement", fix },
+    };
   }
   const unmet = host.unmet?.find(({ id }) => demand.requirements?.includes(id));
   if (unmet) return { why: unmet.why, lack: { kind: "requirement", fix: unmet.fix } };

@@ -1,4 +1,4 @@
-import { message, suggest } from "../../base/mod.ts";
+import { message, type PublishedCapability, suggest } from "../../base/mod.ts";
 
 /** The planner's snapshot of one host. */
 export interface HostInventory {
@@ -36,6 +36,8 @@ export interface HostInventory {
   }[];
   /** A plugin of the service that the host's agent is too old to use. */
   readonly unknownPlugin?: string;
+  /** The capabilities of this version that the host's agent lacks. */
+  readonly missingCapabilities?: readonly PublishedCapability[];
   /** The host's agent is too old to use Folder artifacts. */
   readonly lacksFolders?: boolean;
   readonly lacksSourceFolders?: boolean;

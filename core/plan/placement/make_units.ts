@@ -17,8 +17,8 @@ import type {
 import type { Member, PlacementUnit } from "./types.ts";
 import { isExistingUnit, isWorkload } from "../graph/node_kinds.ts";
 
-/** A plugin's requirements for each instance of a vertex, from its reply to the verb `place`. */
-export interface PlacementNeeds {
+/** The requirements of each instance of a vertex, mostly from its plugin's reply to the verb `place`. */
+export interface PlacementNeeds extends Pick<HostDemand, "packages" | "capabilities"> {
   readonly claims: readonly ClaimWanted[];
   /** The commands that must be installed on the host. */
   readonly commands: readonly string[];
@@ -210,6 +210,8 @@ class UnitBuilder {
     if (known) return known;
     const machines = bundle.flatMap(({ vertex }) => machineRequirements(vertex) ?? []);
     const folders = bundle.flatMap(({ vertex }) => folderRequirements(vertex));
+    const packages = bundle.flatMap(({ vertex }) => needs.get(vertex.id)?.packages ?? []);
+    const capabilities = bundle.flatMap(({ vertex }) => needs.get(vertex.id)?.capabilities ?? []);
     const overlay = this.#overlayOf(templates);
     const exclusions = [
       ...(policies.exclusions ?? []).filter((network) =>
@@ -227,6 +229,8 @@ class UnitBuilder {
       ],
       ...(machines.length > 0 && { machines }),
       ...(folders.length > 0 && { folders }),
+      ...(packages.length > 0 && { packages }),
+      ...(capabilities.length > 0 && { capabilities }),
       ...(overlay !== undefined && { overlay }),
       ...(exclusions.length > 0 && { exclusions }),
       ...(bound.length > 0 && { dataOn: bound }),
@@ -277,6 +281,8 @@ function isSameDemand(a: HostDemand, b: HostDemand): boolean {
     a.requirements?.join("\n") === b.requirements?.join("\n") &&
     a.overlay === b.overlay && a.machines === undefined && b.machines === undefined &&
     JSON.stringify(a.folders) === JSON.stringify(b.folders) &&
+    JSON.stringify(a.packages) === JSON.stringify(b.packages) &&
+    a.capabilities?.join("\n") === b.capabilities?.join("\n") &&
     a.exclusions === undefined && b.exclusions === undefined &&
     a.selectors.length === b.selectors.length &&
     a.selectors.every((each, index) => each === b.selectors[index]);

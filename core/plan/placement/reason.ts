@@ -26,6 +26,8 @@ export type Lack =
   | { readonly kind: "overlay" | "requirement"; readonly fix: Message }
   /** The host cannot use a Folder artifact, or an image that came with the template. */
   | { readonly kind: "folder"; readonly fix: Message }
+  /** A Package has no name for the host's distribution. */
+  | { readonly kind: "package"; readonly fix: Message }
   /** The command is installed, but is not in the service manager's search path. */
   | { readonly kind: "path"; readonly command: string; readonly path: string }
   /** The host does not match a property of a Compute node. */

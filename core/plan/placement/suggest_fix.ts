@@ -75,6 +75,7 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
         text: message("run ", suggest("install", "host"), ` on host "${host}" with this version`),
       };
     case "folder":
+    case "package":
       return { rank: 3, text: lack.fix };
     case "overlay":
     case "requirement":

@@ -1,6 +1,7 @@
 import {
   hasCapability,
   mapConcurrently,
+  missingCapabilitiesOf,
   sameJson,
   type ServiceRef,
   supportsContract,
@@ -89,6 +90,7 @@ async function readHost(
     ? await context.listeners.find(claimed)
     : (written?.listeners ?? []).filter(({ key }) => !claimed.has(key));
   const unknown = plugins.find(({ manifest }) => !supportsContract(spec, manifest.contract));
+  const missingCapabilities = missingCapabilitiesOf(spec);
   const isLost = wanted?.spec.lost === true && !isLocal;
   return {
     id,
@@ -102,6 +104,7 @@ async function readHost(
     // A host that was declared lost and has returned removes its instances like any other host.
     ...(isLost && membership.liveness(id) !== "alive" && { isLost }),
     ...(unknown && { unknownPlugin: unknown.manifest.name }),
+    ...(missingCapabilities.length > 0 && { missingCapabilities }),
     ...(!hasCapability(spec, "folders") && { lacksFolders: true }),
     ...(!hasCapability(spec, "source-folders") && { lacksSourceFolders: true }),
     ...(!hasCapability(spec, "handovers") && { lacksHandovers: true }),

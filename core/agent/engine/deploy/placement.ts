@@ -8,6 +8,7 @@ import {
   instanceId,
   isElastic,
   mayBeOnShare,
+  packageRequirements,
   type PlacementNeeds,
   promoteSurges,
   requestsOf,
@@ -21,6 +22,7 @@ import { buildItems } from "../../services/items/items.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { commandRequirement } from "../../services/packages/requirement_checker.ts";
+import { secretCapabilitiesIn } from "../../services/state/secret_capabilities.ts";
 import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
@@ -216,6 +218,7 @@ async function collectPlacementNeeds(
     });
   }
   addNeedsOfFollowers(clout, needs);
+  addNeedsOfGraph(clout, needs);
   // Ignore the problems of items with unresolved values. The host plan reports them once the values are known.
   const isResolved = new Map(items.map(({ item, waitsFor }) => [item.id, waitsFor === undefined]));
   const found = [...problems].filter(([id]) => isResolved.get(id)).map(([, each]) => each);
@@ -233,6 +236,26 @@ function addNeedsOfFollowers({ vertexes }: Clout, needs: Map<string, PlacementNe
       .filter((each) => followsOf(each));
     const added = followers.flatMap((each) => needs.get(each.id)?.requirements ?? []);
     needs.set(id, { ...own, requirements: [...own.requirements ?? [], ...added] });
+  }
+}
+
+/** Adds the needs that no plugin reports: the distributions of a node's packages, and the capabilities for its secrets. */
+function addNeedsOfGraph(clout: Clout, needs: Map<string, PlacementNeeds>): void {
+  const secretCapabilities = secretCapabilitiesIn(clout);
+  for (const vertex of clout.vertexes.values()) {
+    const onHost = new Set([vertex]);
+    for (const { edges } of onHost) {
+      for (const { target } of edges) {
+        const used = clout.vertexes.get(target);
+        if (used && followsOf(used)) onHost.add(used);
+      }
+    }
+    const packages = [...onHost].flatMap((each) => packageRequirements(each) ?? []);
+    const capabilities = secretCapabilities.filter(({ isNeededBy }) => isNeededBy(vertex))
+      .map(({ capability }) => capability);
+    if (packages.length + capabilities.length === 0) continue;
+    const own = needs.get(vertex.id) ?? { claims: [], commands: [] };
+    needs.set(vertex.id, { ...own, packages, capabilities });
   }
 }
 

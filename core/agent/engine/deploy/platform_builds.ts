@@ -12,7 +12,13 @@ import {
   valueMapToJson,
   type Vertex,
 } from "../../../clout/mod.ts";
-import { optionalReplicasKey, readPolicies, whyNotSelected } from "../../../plan/mod.ts";
+import {
+  optionalReplicasKey,
+  packageRequirements,
+  readPolicies,
+  whyNotPackage,
+  whyNotSelected,
+} from "../../../plan/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
 import type { HostSpec } from "../../../store/mod.ts";
 import { platformOf, sourceIn } from "../../services/images/source_folders.ts";
@@ -96,9 +102,9 @@ function eligibleHosts(
   const isSelected = (host: Candidate, { name }: Vertex): boolean =>
     placement.every((each) => !each.templates.includes(name) || !whyNotSelected(host, each));
   const hasPackage = ({ facts }: Candidate, { target }: Edge): boolean => {
-    const names = clout.vertexes.get(target)!.properties.get("names");
-    return names instanceof Map &&
-      String(facts.distribution).split(" ").some((id) => names.has(id));
+    const wanted = packageRequirements(clout.vertexes.get(target)!);
+    const distributions = String(facts.distribution).split(" ");
+    return wanted !== undefined && !whyNotPackage({ distributions }, wanted);
   };
   return hosts.filter((host) =>
     nodes.some((node) => isSelected(host, node)) && packages.every((edge) => hasPackage(host, edge))

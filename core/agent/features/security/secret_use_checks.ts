@@ -1,6 +1,6 @@
 /** Checks the places in which a service uses secrets. */
 import { hasCapability, olderAgentProblem, type Problem, problem } from "../../../base/mod.ts";
-import type { Clout, Vertex } from "../../../clout/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import type { ValidatedDraft } from "../../engine/deploy_hooks.ts";
 import {
@@ -9,35 +9,15 @@ import {
   healthCheckType,
   takesSecretArguments,
 } from "../../services/state/argument_secrets.ts";
-import { activitySecretsIn, scriptSecretsOf } from "../../services/state/script_secrets.ts";
-import { isDottedVariable } from "../../services/state/secret_values.ts";
+import { secretCapabilitiesIn } from "../../services/state/secret_capabilities.ts";
 
-/** Returns a problem for each host of a service whose agent cannot deliver the service's secrets. */
+/** Returns a problem for each host of a service whose agent cannot deliver the service's secrets. Placement keeps existing instances there. */
 export async function olderSecretHosts(
   store: Pick<Store, "host">,
   { clout, instances = [] }: Pick<ValidatedDraft, "clout" | "instances">,
 ): Promise<Problem[]> {
-  const hasScriptSecrets = activitySecretsIn(clout).length > 0 ||
-    clout.vertexes.values().some((each) => scriptSecretsOf(each).length > 0);
-  const needs = [
-    {
-      capability: "script-secrets",
-      use: '"$secret" in a service',
-      isNeededBy: () => hasScriptSecrets,
-    },
-    {
-      capability: "argument-secrets",
-      use: "a secret in a command",
-      isNeededBy: (vertex: Vertex) => argumentSecretsOf(clout, vertex).length > 0,
-    },
-    {
-      capability: "dotted-secrets",
-      use: "a secret variable with a dot or a hyphen in a container",
-      isNeededBy: hasDottedSecret,
-    },
-  ] as const;
   const problems: Problem[] = [];
-  for (const { capability, use, isNeededBy } of needs) {
+  for (const { capability, use, isNeededBy } of secretCapabilitiesIn(clout)) {
     const nodes = new Set(clout.vertexes.values().filter(isNeededBy).map(({ id }) => id));
     const placed = instances.filter(({ vertex, want }) => want !== "absent" && nodes.has(vertex));
     for (const host of new Set(placed.map((each) => each.host))) {
@@ -48,11 +28,6 @@ export async function olderSecretHosts(
     }
   }
   return problems;
-}
-
-function hasDottedSecret(vertex: Vertex): boolean {
-  const variables = vertex.properties.get("secret_values");
-  return variables instanceof Map && variables.keys().some((it) => isDottedVariable(vertex, it));
 }
 
 export function invalidArgumentSecrets({ service, vertexes }: Clout): Problem[] {
