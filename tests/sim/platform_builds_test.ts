@@ -77,6 +77,26 @@ Deno.test("the service stays ready after the loss, return, drain and removal of 
   });
 });
 
+for (const isRedeployed of [false, true]) {
+  Deno.test(`a dead host with only the extra job can be removed${isRedeployed ? " after a deploy" : ""}`, async () => {
+    await FolderCluster.with(facts, async (cluster) => {
+      const { world } = cluster;
+      await cluster.run("host cordon h1");
+      await cluster.deploy(application(0));
+      await moveTo(cluster, "h2");
+      await cluster.run("host uncordon h1");
+      await world.powerOff("h3", "power-cut");
+      await world.sleep(30_000);
+      if (isRedeployed) await cluster.deploy(application(1));
+      await cluster.run("host remove h3");
+      await cluster.expectReady();
+
+      await world.powerOff("h2", "power-cut");
+      assert.match((await world.khutulun(["host", "remove", "h2"])).stderr, /AGENT_HOST_USED/);
+    });
+  });
+}
+
 Deno.test("a Placement policy or a cordon makes a platform ineligible, until a deploy without it", async () => {
   await FolderCluster.with(facts, async (cluster) => {
     await cluster.deploy(application(0, { Placement: { hosts: ["h1", "h2"] } }));

@@ -13,6 +13,7 @@ import {
   type Vertex,
 } from "../../../clout/mod.ts";
 import {
+  type Instance,
   optionalReplicasKey,
   packageRequirements,
   readPolicies,
@@ -60,6 +61,12 @@ export async function withPlatformBuilds(
   }
   if (vertexes.size === clout.vertexes.size) return clout;
   return { service: { ...clout.service, policies }, vertexes };
+}
+
+/** Whether an instance belongs to an extra job. If the graph has dropped the job, only its name identifies the job. */
+export function isPlatformBuild(clout: Clout | undefined, { plugin, vertex }: Instance): boolean {
+  return clout?.vertexes.get(vertex)?.metadata.has(optionalReplicasKey) ??
+    (plugin === "process" && /-build(-job)*$/.test(vertex));
 }
 
 function sourceKeyOf({ artifacts }: Vertex): string | undefined {

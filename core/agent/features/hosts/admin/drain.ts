@@ -10,6 +10,7 @@ import {
 import { lacksReplicas } from "../../../../plan/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import { isPlatformBuild } from "../../../engine/deploy/platform_builds.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Viewed } from "../../../engine/impact/assessment.ts";
 import type { Kernel } from "../../../engine/mod.ts";
@@ -32,6 +33,14 @@ export async function servicesOn(context: EngineContext, host: string): Promise<
     state.instances.some((each) =>
       each.host === host && !(each.want === "absent" && isRemoved(state, each))
     )
+  );
+}
+
+/** Whether a service has only a platform build and packages on a host. Neither has data, and neither starts elsewhere. */
+export function hasOnlyBuildOn(state: ServiceState, host: string): boolean {
+  return state.instances.every((each) =>
+    each.host !== host || each.want === "absent" && isRemoved(state, each) ||
+    each.plugin === "package" || isPlatformBuild(state.graph?.spec.clout, each)
   );
 }
 

@@ -30,6 +30,7 @@ import type { MoveHandler } from "../../data/moves/move_handler.ts";
 import { servicesWithEachHostChange } from "./desired_state.ts";
 import {
   checkDrainKeepsData,
+  hasOnlyBuildOn,
   replanServices,
   servicesLackingReplicas,
   servicesOn,
@@ -155,6 +156,10 @@ export class HostHandler {
   async lose(name: string, { by }: RequestedBy = {}): Promise<HostAnswer> {
     const { id, name: hostName } = await this.#find(name);
     await this.#checkHostIsDead(id, hostName, `mark host "${hostName}" as lost`);
+    return await this.#markLost(id, hostName, by);
+  }
+
+  async #markLost(id: string, hostName: string, by: string | undefined): Promise<HostAnswer> {
     const { before, now } = await this.#write(
       id,
       (spec) => ({ ...spec, cordoned: true, lost: true }),
@@ -174,13 +179,21 @@ export class HostHandler {
     const host = await this.#find(name);
     const { id, name: hostName } = host;
     const states = await servicesOn(this.kernel, id);
-    if (states.length > 0) refuseUsed(host, states, await this.#findStuckService(id, states));
+    await this.#requireUnused(host, states.filter((each) => !hasOnlyBuildOn(each, id)));
     await this.#checkHostIsDead(id, hostName, `remove host "${hostName}"`);
+    if (states.length > 0) {
+      await this.#markLost(id, hostName, by);
+      await this.#requireUnused(await this.#find(id), await servicesOn(this.kernel, id));
+    }
     const unfinished = await this.parts.evict(id);
     await invalidateIndexIfOlder(this.kernel.store, id);
     await this.kernel.store.removeHost(id);
     const why = unfinished && `${unfinished.what}. ${unfinished.fix}`;
     await this.kernel.recorder.record({ type: "host-removed", by, data: { host: hostName, why } });
+  }
+
+  async #requireUnused(host: HostView, states: readonly ServiceState[]): Promise<void> {
+    if (states.length > 0) refuseUsed(host, states, await this.#findStuckService(host.id, states));
   }
 
   /** Returns the first service with an instance on `host` that cannot be placed on another host. */
