@@ -94,3 +94,63 @@ test("a shared volume's backup is restored after the volume has left the share",
   await it.run(restoreLatest);
   equal(readText(...await it.localPhoto()), "old");
 });
+
+test("a cancelled restore starts no program until the old data is back", async (it, world) => {
+  await it.deploy();
+  await it.backUp();
+  let isFailing = true;
+  it.onReplace(() => {
+    if (isFailing) throw new FileError("EIO", "rename", path);
+  });
+  const { stderr } = await it.session.run(restoreLatest);
+  await it.run(["service", "restart", "shop", "uploads-0", "--no-wait"]);
+  await world.sleep(20_000);
+  deepEqual(await it.programs(), []);
+  const setAside = /previous data is still set aside in "\S+uploads.aside-/;
+  match(stderr.replaceAll(/\s+/g, " "), setAside);
+  match((await it.session.run(["why", "shop"])).stdout.replaceAll(/\s+/g, " "), setAside);
+  isFailing = false;
+  await it.until(async () => (await it.programs()).length === 3, 2_000);
+  deepEqual([it.photo(), it.setAside()], ["new", ["old"]]);
+});
+
+test("a failed restore does not succeed because its copy is deleted", async (it, world) => {
+  await it.deploy();
+  await it.backUp();
+  let copy: string | undefined;
+  it.onReplace((_, from) => {
+    if ((copy ??= from) === from) throw new FileError("EACCES", "rename", path);
+  });
+  await it.session.run(restoreLatest);
+  it.disk.removeAll(copy!);
+  await world.sleep(20_000);
+  deepEqual([it.photo(), await it.programs()], ["new", []]);
+  match((await it.session.run(["why", "shop"])).stdout, /is\s+not\s+there/);
+});
+
+test("no program starts while the parent of its volume cannot be listed", async (it, world) => {
+  await it.deploy();
+  let code: "EIO" | "EACCES" | undefined;
+  for (const { host: { machine: { disk } } } of it.cluster.hosts) {
+    const list = disk.list.bind(disk);
+    disk.list = (at) => {
+      if (code && `${at}/uploads` === path) throw new FileError(code, "list", at);
+      return list(at);
+    };
+  }
+  const startWith = async (failure: typeof code) => {
+    await it.run(["service", "stop", "shop"]);
+    code = failure;
+    await it.run(["service", "start", "shop", "--no-wait"]);
+    await world.sleep(15_000);
+    const { length } = await it.programs();
+    code = undefined;
+    await it.until(async () => (await it.programs()).length === 3, 2_000);
+    return length;
+  };
+  equal(await startWith("EIO"), 0);
+  // A server that squashes root may always deny the listing, which matters only after a restore.
+  equal(await startWith("EACCES"), 3);
+  await it.run(["data", "restore", "shop", "uploads-0", "--empty", "--confirm"]);
+  equal(await startWith("EACCES"), 0);
+});

@@ -4,18 +4,14 @@
  * `DirectoryTracker` keeps an instance from starting without its data, `DataDisks` detects unmounted disks,
  * `DisposalPlanner` turns deletions into renames, and `SetAsideStore` manages the renamed directories.
  */
-import {
-  absoluteParentOf,
-  type Problem,
-  type ServiceRef,
-  shellLine,
-} from "../../../../base/mod.ts";
+import { normalPath, type Problem, type ServiceRef, shellLine } from "../../../../base/mod.ts";
 import { type Instance, isMountedByService, isSharedVolume } from "../../../../plan/mod.ts";
 import type { DataDirectorySpec, HeldDirectorySpec } from "../../../../store/mod.ts";
 import type { PathOf } from "../../../engine/hooks.ts";
 import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
 import { isEmptyKey, needsDisk } from "../../../services/data/restore_keys.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
+import { prepareVolume } from "../restore/unfinished_restores.ts";
 import type { DataContext } from "./data_context.ts";
 import type { DataDisk } from "./data_disks.ts";
 import { DirectoryUsers } from "./directory_users.ts";
@@ -307,9 +303,14 @@ export class DirectoryTracker {
       const path = pathOf(directory.id);
       const found = path === undefined ? undefined : await this.#unmountedProblem(directory, path);
       if (found) return found;
-      // NFS caches names for a minute, so a program could start on the directory that another host's restore has set aside.
       if (path !== undefined && isOnShare(this.#state, directory)) {
-        await this.#parts.files.list(absoluteParentOf(path)).catch(() => {});
+        const unsafe = await prepareVolume(
+          this.#parts,
+          this.#state.ref,
+          directory,
+          normalPath(path),
+        );
+        if (unsafe) return unsafe;
       }
       const record = this.records.of(directory.id);
       const why = record?.isLost ? await this.#whyLost(record) : undefined;

@@ -8,7 +8,6 @@
  * The copy is on the share and each step can be repeated, so any host with the volume can finish an interrupted restore.
  */
 import {
-  absoluteParentOf,
   fail,
   formatServiceRef,
   message,
@@ -17,21 +16,26 @@ import {
   ProblemError,
   type ServiceRef,
   suggest,
-  toProblem,
 } from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { askHost } from "../../../runtime/members/ask_hosts.ts";
-import { copyOfKey, isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
+import { isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import { listSetAside } from "../../../services/data/set_aside.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../directories/data_context.ts";
-import { asidePath, copyName } from "../directories/set_aside_records.ts";
 import { requireVolumePath } from "../directories/shared_volumes.ts";
 import { activeUsers, takeoverOrder, volumeId } from "../directories/volume_hosts.ts";
 import { sourceOf, usersOfData } from "./restore_data.ts";
+import {
+  clearReplacing,
+  copiesOfRestore,
+  describeError,
+  describeSetAside,
+  listSiblings,
+} from "./unfinished_restores.ts";
 
 const pollIntervalMs = 500;
 const retryDelayMs = 5_000;
@@ -135,26 +139,19 @@ export class VolumeRestores {
     const refusal = problems.find(({ severity }) => severity === "error");
     if (refusal) throw new ProblemError(refusal);
     // A host that is down still lists the copy, and a second restore of that copy must fail.
-    await changeDocument(store.maintenance.backups(ref), (before) => {
-      const { [volumeId(volume)]: key, ...replacing } = before?.replacing ?? {};
-      return before && key === volume.restoring ? { ...before, replacing } : undefined;
-    });
+    await clearReplacing(this.#context, ref, volumeId(volume), volume.restoring!);
   }
 
   async #replace(state: ServiceState, volume: Instance): Promise<void> {
-    const { files, setAsideStore: copies, store } = this.#context;
+    const { setAsideStore: copies, store } = this.#context;
     const [id, key] = [volumeId(volume), volume.restoring!];
     const path = await requireVolumePath(this.#context, state, volume);
-    const copy = isEmptyKey(key)
-      ? undefined
-      : { copy: copyOfKey(key), aside: asidePath(path, copyOfKey(key)) };
+    const { source: copy, replaced } = copiesOfRestore(path, key);
     const document = store.maintenance.backups(state.ref);
-    // A listing is fresh on NFS, unlike the result of `stat()`.
-    const parent = absoluteParentOf(path);
-    const names = await files.list(parent);
-    const exists = (each: string): boolean => names.includes(each.slice(parent.length + 1));
-    if (copy && !exists(copy.aside)) {
-      if ((await document.newest())?.spec.replacing?.[id] === key) return await copies.publish();
+    const siblings = await listSiblings(this.#context, path);
+    const begun = (await document.newest())?.spec.replacing?.[id];
+    if (copy && !siblings.includes(copy.aside)) {
+      if (begun === key) return await copies.publish();
       fail("AGENT_DATA_RESTORE", { what: `"${copy.aside}" is not there` });
     }
     await changeDocument(document, (before) => ({
@@ -162,17 +159,26 @@ export class VolumeRestores {
       ...before,
       replacing: { ...before?.replacing, [id]: key },
     }));
-    // All hosts choose the same name, so a host that is late cannot set the restored data aside.
-    const replaced = { copy: copyName(path, key), aside: asidePath(path, copyName(path, key)) };
-    const isSetAside = exists(replaced.aside) ||
-      await copies.setAside(state.ref, id, { path, recursive: true, aside: replaced.aside }, {
-        wasNewest: true,
-      });
     try {
+      if (!siblings.includes(replaced.aside)) {
+        await copies.setAside(state.ref, id, { path, recursive: true, aside: replaced.aside }, {
+          wasNewest: true,
+        });
+      }
       if (copy) await copies.restore(copy, path);
     } catch (error) {
-      // A cancellation must find the data in place.
-      if (isSetAside) await copies.restore(replaced, path).catch(() => {});
+      const current = await listSiblings(this.#context, path);
+      const isSetAside = current.includes(replaced.aside);
+      try {
+        if (isSetAside) await copies.restore(replaced, path);
+      } catch (undoError) {
+        const what = describeError(error, "replace the directory");
+        fail("AGENT_DATA_RESTORE", { what: `${what}. ${describeSetAside(replaced, undoError)}` });
+      }
+      // Otherwise a later deletion of the copy would look like a completed rename.
+      if (isSetAside || copy && current.includes(copy.aside)) {
+        await clearReplacing(this.#context, state.ref, id, key, begun === key ? undefined : begun);
+      }
       throw error;
     } finally {
       await copies.publish();
@@ -180,11 +186,10 @@ export class VolumeRestores {
   }
 
   #problemOf(ref: ServiceRef, volume: Instance, error: unknown): Problem {
-    const { what, why } = toProblem(error, "replace the directory");
     return problem("AGENT_DATA_RESTORE", {
       what: `Cannot restore the data of ${volumeId(volume)}`,
       where: { host: this.#context.options.hostName, subject: volume.id },
-      why: why === undefined ? what : `${what}: ${why}`,
+      why: describeError(error, "replace the directory"),
       fix: message(
         "The agent tries again automatically. To cancel the restore and start the programs: ",
         suggest(`service restart ${formatServiceRef(ref)} ${volume.id}`),
