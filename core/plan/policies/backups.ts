@@ -6,7 +6,14 @@ import {
   type ProblemParts,
   suggest,
 } from "../../base/mod.ts";
-import { type Clout, CloutIndex, type Policy, type Value, type Vertex } from "../../clout/mod.ts";
+import {
+  type Clout,
+  CloutIndex,
+  Nesting,
+  type Policy,
+  type Value,
+  type Vertex,
+} from "../../clout/mod.ts";
 import { parseCalendar } from "../schedules/calendar.ts";
 import {
   contentKind,
@@ -16,6 +23,7 @@ import {
 } from "../instances/held_data.ts";
 import { whereOf } from "./placement_policies.ts";
 import { scheduleFix } from "../schedules/schedule.ts";
+import { isProgram } from "../graph/node_kinds.ts";
 import { storageOf } from "../graph/storage.ts";
 
 export type BackupTool = "restic" | "borg" | "tar";
@@ -44,6 +52,8 @@ export interface BackupRule {
   readonly after?: Value;
   readonly check?: Value;
   readonly node?: string;
+  /** The programs that `node` stands for: those that use a target, among the node itself or the inner nodes of a substituted node. */
+  readonly programs?: readonly string[];
   /** The programs are stopped or paused during the backup. */
   readonly stops: boolean;
   readonly pauses?: true;
@@ -115,11 +125,14 @@ function checkDestination({ to, schedule, tool, password }: BackupRule): Validat
   }
 }
 
-function canBackUp(vertex: Vertex): boolean {
+export function canBackUp(vertex: Vertex): boolean {
   return needsFileSystem(vertex) && contentKind(vertex.properties.get("content")) !== "scratch";
 }
 
-function checkTargets({ templates, node }: BackupRule, index: CloutIndex): ValidationError {
+function checkTargets(
+  { templates, node, programs }: BackupRule,
+  index: CloutIndex,
+): ValidationError {
   const all = [...index.clout.vertexes.values()];
   const directories = [...new Set(all.filter(canBackUp).map(({ name }) => name))];
   const fix = directories.length > 0
@@ -138,7 +151,7 @@ function checkTargets({ templates, node }: BackupRule, index: CloutIndex): Valid
   const ids = new Set(targets.map(({ id }) => id));
   const users = all.filter(({ edges }) => edges.some(({ target }) => ids.has(target)))
     .map(({ name }) => name);
-  if (node === undefined || users.includes(node)) return undefined;
+  if (node === undefined || programs!.length > 0 || users.includes(node)) return undefined;
   return {
     why: `Node "${node}" uses none of the policy's targets`,
     fix: didYouMean(node, users) ?? 'Leave out "node"',
@@ -194,9 +207,11 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
   const get = (name: string) => policy.properties.get(name) ?? undefined;
   const text = (name: string) => typeof get(name) === "string" ? get(name) as string : undefined;
   const to = (text("to") ?? "").replace(/(?<=^\/.*[^/])\/+$/, "");
+  const templates = index.templatesOf(policy).map((name) => targetDirectory(name, index));
+  const node = text("node");
   return {
     policy: policy.name,
-    templates: index.templatesOf(policy).map((name) => targetDirectory(name, index)),
+    templates,
     to,
     schedule: text("schedule") ?? "by-hand",
     keep: Number(get("keep")) || Infinity,
@@ -210,10 +225,19 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
     before: get("before"),
     after: get("after"),
     check: get("check"),
-    node: text("node"),
+    node,
+    ...(node !== undefined && { programs: programsOf(node, templates, index) }),
     stops: typeof get("stop") === "boolean" ? get("stop") as boolean : get("before") === undefined,
     ...(get("pause") === true && { stops: true, pauses: true }),
   };
+}
+
+function programsOf(node: string, templates: readonly string[], index: CloutIndex): string[] {
+  const nesting = new Nesting(index.clout);
+  const targets = new Set(templates.flatMap((name) => index.ofTemplate(name)).map(({ id }) => id));
+  return index.ofTemplate(node).flatMap((each) => nesting.implementation(each))
+    .filter((each) => isProgram(each) && each.edges.some(({ target }) => targets.has(target)))
+    .map(({ name }) => name);
 }
 
 /** Reads a retention count. An unresolved count means unlimited, so that no backup is deleted. */

@@ -7,8 +7,8 @@ import {
   type Vertex,
 } from "../../clout/mod.ts";
 import { isProgram, isWorkload } from "../graph/node_kinds.ts";
-import { mayHoldData } from "../instances/held_data.ts";
 import { hasDerivedCount } from "../instances/scale.ts";
+import { canBackUp } from "./backups.ts";
 
 /**
  * Limits each policy on a substituted node to the inner nodes that can have the policy. The policy's author cannot name the inner
@@ -36,5 +36,5 @@ function canHave(vertex: Vertex, policy: Policy): boolean {
   }
   if (is("Restart") || is("Isolation")) return isWorkload(vertex);
   if (is("HealthCheck") || is("Control")) return isProgram(vertex);
-  return !is("Backup") || mayHoldData(vertex);
+  return !is("Backup") || canBackUp(vertex);
 }

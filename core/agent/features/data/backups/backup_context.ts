@@ -57,10 +57,10 @@ export function commandInstanceOf(
   group: readonly Series[],
 ): Instance | undefined {
   const { clout } = graph!.spec;
-  const { node } = group[0].rule;
+  const { programs } = group[0].rule;
   const users = group.flatMap(({ directory }) => usersOfData(clout, instances, directory))
     .filter(({ host }) => host === group[0].directory.host)
-    .filter(({ id }) => node === undefined || partsOfInstanceId(id).node === node);
+    .filter(({ id }) => programs?.includes(partsOfInstanceId(id).node) ?? true);
   return users.find(({ vertex }) => scheduleOf(clout.vertexes.get(vertex)) === undefined) ??
     users[0];
 }

@@ -242,6 +242,13 @@ export class BackupRun {
   /** Runs a policy's command. Skips the command if a user has stopped the instance, which then writes no data. */
   async #runCommand(name: "before" | "after", signal?: AbortSignal): Promise<void> {
     const { rule } = this.#group[0];
+    if (rule[name] !== undefined && rule.programs?.length === 0) {
+      fail("AGENT_BACKUP_FAILED", {
+        what: `Cannot run the command "${name}" of policy "${rule.policy}"`,
+        why: `Node "${rule.node}" has no program that uses the policy's targets`,
+        fix: 'Set "node" to a program that uses a target, or leave out "node"',
+      });
+    }
     const user = commandInstanceOf(this.#state, this.#group);
     const isStopped = user?.want === "stopped" && user.stopped?.hold === undefined;
     if (rule[name] === undefined || user === undefined || isStopped) return;

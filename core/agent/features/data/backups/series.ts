@@ -47,9 +47,8 @@ function backupInstance(state: ServiceState, rule: BackupRule, volume: Instance)
   if ((rule.before ?? rule.after) === undefined) return all[0];
   const users = usersOfData(clout, instances, volume).filter(({ host, id, stopped, vertex }) =>
     !away.has(host) && (stopped === undefined || stopped.hold !== undefined) &&
-    (rule.node === undefined
-      ? scheduleOf(clout.vertexes.get(vertex)) === undefined
-      : partsOfInstanceId(id).node === rule.node)
+    (rule.programs?.includes(partsOfInstanceId(id).node) ??
+      scheduleOf(clout.vertexes.get(vertex)) === undefined)
   );
   return all.find(({ host }) => users.some((user) => user.host === host)) ?? all[0];
 }
