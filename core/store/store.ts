@@ -144,7 +144,7 @@ export interface TrustStore {
   trustedServices(): Promise<ServiceRef[]>;
   /** The certificate authorities of a service's nodes. They are removed with the service. */
   trusted(ref: ServiceRef): Generations<TrustedSpec>;
-  /** Removes the certificate authorities of a deleted service. Missing authorities are not an error. */
+  /** Removes the certificate authorities of a service, unless the service exists. Missing authorities are not an error. */
   removeTrusted(ref: ServiceRef): Promise<void>;
   /** The certificate used to encrypt secrets for a host. */
   sealOf(host: string): SingleWriterDocument<SealSpec>;

@@ -37,3 +37,29 @@ Deno.test("a slow removal keeps the directory and the certificate authorities of
   equal((await clock.run(other.graph(ref).newest()))?.generation, 2);
   deepEqual(await clock.run(other.trustedServices()), [ref]);
 });
+
+Deno.test("a removal that stalls before it renames the certificate authorities keeps those of a recreated service", async () => {
+  const state = await MemoryState.seeded();
+  const { options } = state.life();
+  const { clock } = state;
+  const slow = await clock.run(openStore(options));
+  const other = await clock.run(openStore(state.life().options));
+  const graph = await clock.run(other.graph(ref).write(spec, 0));
+  const [stalled, recreated] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const rename = options.files.rename.bind(options.files);
+  options.files.rename = async (from, to) => {
+    if (from.endsWith("/trusted/default/shop")) {
+      stalled.resolve();
+      await recreated.promise;
+    }
+    return await rename(from, to);
+  };
+  const removal = slow.removeService(ref, graph);
+  await clock.run(stalled.promise);
+  await clock.run(other.graph(ref).write(spec, 0));
+  await clock.run(other.trusted(ref).write({ nodes: {} }, 0));
+  recreated.resolve();
+  await clock.run(removal);
+  deepEqual(await clock.run(other.trustedServices()), [ref]);
+  equal((await clock.run(other.trusted(ref).newest()))?.generation, 1);
+});

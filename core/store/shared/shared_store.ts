@@ -22,6 +22,7 @@ import { hostStore } from "./host_store.ts";
 import { serviceStore } from "./service_store.ts";
 import { SharedDocuments } from "./shared_documents.ts";
 import { trustStore } from "./trust_store.ts";
+import { TrustedRemoval } from "./trusted_removal.ts";
 
 export interface SharedStore extends Store {
   /** Removes the files that interrupted writes and removals left behind. */
@@ -38,10 +39,14 @@ export function sharedStore(context: StoreContext): SharedStore {
     seen,
     (ref) => documents.generations(layout.service(ref), "clout", graphCodec),
   );
+  const trustedRemoval = new TrustedRemoval(
+    documents,
+    async (ref) => await removal.graphs(ref).newest() !== undefined,
+  );
   return {
     ...serviceStore(documents, removal),
     ...hostStore(documents),
-    ...trustStore(documents),
+    ...trustStore(documents, trustedRemoval),
     events: new HostEventLog(context),
     packages: new DirectoryPackages(context),
     chunks: new Chunks(context),
@@ -57,8 +62,7 @@ export function sharedStore(context: StoreContext): SharedStore {
       decidedOn: StateDocument<GraphSpec> | undefined,
     ): Promise<void> {
       await removal.remove(ref, decidedOn);
-      // The service may have been recreated during a slow removal.
-      if (await this.graph(ref).newest() === undefined) await this.removeTrusted(ref);
+      await this.removeTrusted(ref);
     },
 
     async handEdits(): Promise<HandEdit[]> {
@@ -85,7 +89,7 @@ export function sharedStore(context: StoreContext): SharedStore {
       await listAndSweep(context, layout.root);
       await finishRemovals(context, layout.hosts);
       for (const namespace of await documents.names(layout.trusted)) {
-        await finishRemovals(context, layout.trustedOf(namespace));
+        await trustedRemoval.sweep(namespace);
       }
       for (const namespace of await this.namespaces()) {
         await removal.sweepAll(namespace);

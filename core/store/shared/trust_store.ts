@@ -1,7 +1,6 @@
 /** The join tokens, secrets and certificates on shared storage. */
 import type { ServiceRef } from "../../base/mod.ts";
 import { plainCodec } from "../documents/serialization.ts";
-import { hideAndRemove } from "../files/hidden_removal.ts";
 import { guarded } from "../files/file_problems.ts";
 import type { Generations, SingleWriterDocument } from "../documents/types.ts";
 import type { SealSpec, SecretRef, SecretSpec, TokenSpec, TrustedSpec } from "../schemas/trust.ts";
@@ -9,8 +8,9 @@ import { encodeName } from "../files/layout.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
 import type { TrustStore } from "../store.ts";
 import type { SharedDocuments } from "./shared_documents.ts";
+import type { TrustedRemoval } from "./trusted_removal.ts";
 
-export function trustStore(documents: SharedDocuments): TrustStore {
+export function trustStore(documents: SharedDocuments, removal: TrustedRemoval): TrustStore {
   const { context, layout } = documents;
 
   /** Each service has its own directory, because every read would otherwise list the files of all services. */
@@ -70,11 +70,7 @@ export function trustStore(documents: SharedDocuments): TrustStore {
       return guarded(
         context,
         `remove the certificate authorities of service "${ref.service}"`,
-        async () => {
-          const path = trustedAt(ref);
-          documents.seen.delete(`${path}/nodes`);
-          await hideAndRemove(context, path);
-        },
+        () => removal.remove(ref),
       );
     },
 
