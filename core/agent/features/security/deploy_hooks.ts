@@ -60,7 +60,12 @@ export function secretDeployHooks(
         : [];
       if (staying.length > 0) return [keptSecretsWarning(result.state.ref, secrets, staying)];
       const needed = teardownSecrets(result.state, secrets);
-      for (const secret of secrets) if (!needed.includes(secret)) await store.removeSecret(secret);
+      for (const secret of secrets.filter((each) => !needed.includes(each))) {
+        // The service may have been deployed again since the deletion was committed.
+        const request = await store.asked(result.state.ref).newest();
+        if (request && !request.spec.deleting) return [];
+        await store.removeSecret(secret);
+      }
       return needed.map(teardownSecretWarning);
     },
   };
