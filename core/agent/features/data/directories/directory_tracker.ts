@@ -251,6 +251,13 @@ export class DirectoryTracker {
     await this.records.publish();
   }
 
+  /** Whether a path has files that are not those of the directory's record, as after a restore that was interrupted before `accept()`. */
+  async isReplaced(directory: string, path: string): Promise<boolean> {
+    const { hadFiles, inode } = await this.#directories.inspect(path);
+    const recorded = this.records.of(directory)?.inode;
+    return recorded === undefined ? hadFiles === true : inode !== undefined && inode !== recorded;
+  }
+
   /** Returns a problem for each item whose data is missing. With `pathOf`, also checks directories without a record. */
   async missing(
     items: ReadonlySet<string>,

@@ -21,13 +21,14 @@ import {
   type Instance,
   isProgram,
   isSharedVolume,
+  mayHoldData,
   type Step,
 } from "../../../../plan/mod.ts";
 import type { Files } from "../../../../ports/mod.ts";
 import type { AsideSpec } from "../../../../store/mod.ts";
 import { executePlan } from "../../../engine/execute/execute_plan.ts";
 import type { EventValues } from "../../../runtime/context/events.ts";
-import { isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
+import { copyOfKey, isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { instanceKey, wire } from "../../../services/state/wiring.ts";
 import { checkProgramFolder } from "../../../services/users/program_folders.ts";
@@ -41,7 +42,7 @@ import { movedKey, moveOf } from "../directories/moved_data.ts";
  * Performs the restores that the graph requests on this host. The directory's instances are stopped, its current
  * data is set aside, and the requested copy is renamed into place. The pass starts the instances afterwards.
  *
- * A restore is complete when its copy is no longer listed, and the next pass resumes an interrupted restore. Returns
+ * A restore is complete when the directory's record names the copy, and the next pass resumes an interrupted restore. Returns
  * problems by instance id. A failed restore leaves the current data in place.
  */
 export async function restoreData(
@@ -72,8 +73,11 @@ export async function restoreData(
       continue;
     }
     const copy = copies.find((each) => restoreKey(each) === restores && !each.purging);
-    if (copy === undefined && !isEmptyKey(restores)) continue;
     try {
+      if (copy === undefined && !isEmptyKey(restores)) {
+        await settleMissingCopy(context, snapshot, instance, tracker);
+        continue;
+      }
       const path = await new Restore(context, snapshot, instance, copy).run(sourceOf(copy), signal);
       await tracker.accept(instance, path, restores);
     } catch (error) {
@@ -81,6 +85,35 @@ export async function restoreData(
     }
   }
   return problems;
+}
+
+/** Records a restore whose copy is already in place. Fails if the copy was deleted instead. */
+async function settleMissingCopy(
+  context: DataContext,
+  snapshot: ServiceSnapshot,
+  instance: Instance,
+  tracker: DirectoryTracker,
+): Promise<void> {
+  const { id, restores, vertex, want } = instance;
+  const node = snapshot.clout.vertexes.get(vertex);
+  const path = tracker.records.of(id)?.path ?? pathOf(snapshot, id, context.options.paths.data);
+  // Other directories have no record, so a missing copy is the only sign of a completed restore.
+  const hasRecord = want !== "absent" && node !== undefined && mayHoldData(node) &&
+    await new LocalDirectories(context).isPersistent(path);
+  if (!hasRecord) return;
+  if (await tracker.isReplaced(id, path)) return await tracker.accept(instance, path, restores!);
+  const service = formatServiceRef(snapshot.ref);
+  fail("AGENT_DATA_RESTORE", {
+    what: `Cannot restore the data of ${id}`,
+    where: { host: context.options.hostName, subject: id },
+    why: `The copy ${copyOfKey(restores!)} no longer exists`,
+    fix: message(
+      "Choose another copy: ",
+      suggest(`data list ${service} -o wide`),
+      "; or continue with the current data: ",
+      suggest(`service restart ${service} ${id}`),
+    ),
+  });
 }
 
 /** Adopts the copy that a move has made as the data of a directory. */
