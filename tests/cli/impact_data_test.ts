@@ -99,6 +99,14 @@ Deno.test("the end of scheduled backups is a warning", () =>
     deepEqual(await dataImpactOf(cli, mounting(cli, ["store:/data"], backup)), [
       'warning: The scheduled backups of "store" no longer go to the same destination',
     ]);
+    for (const schedule of ["daily", "by-hand"]) {
+      const policy = { "x-khutulun": { backup: { to: "/mnt/backup", schedule } } };
+      await cli.succeed(mounting(cli, ["store:/data"], policy));
+      match(
+        (await impactOf(cli, mounting(cli, ["other:/data"], policy))).join("\n"),
+        /The existing backups of "store" keep that name, and cannot be restored to "other"/,
+      );
+    }
   }));
 
 Deno.test("an automatic rollback is not blocked by a harm, and leaves an event", () =>

@@ -11,8 +11,12 @@ export interface Facts {
   readonly provisions: readonly Provision[];
   /** The addresses from which the changed service's front accepts a client's address in a header. */
   readonly trustedProxies: readonly string[];
-  /** The scheduled backups of the directory nodes that have instances. */
-  readonly backups: readonly { readonly node: string; readonly to: string }[];
+  /** The backups of the directory nodes that have instances. */
+  readonly backups: readonly {
+    readonly node: string;
+    readonly to: string;
+    readonly isScheduled: boolean;
+  }[];
 }
 
 /** One feature's contribution to the input. */

@@ -68,12 +68,30 @@ function withoutLostServersOfAccounts(all: readonly Consequence[]): Consequence[
 }
 
 function backupImpact(before: Facts, after: Facts): Consequence[] {
-  return before.backups.flatMap(({ node, to }): Consequence[] => {
-    const next = after.backups.filter((each) => each.node === node);
-    if (next.some((each) => each.to === to)) return [];
+  return [...endedBackups(before, after), ...disconnectedBackups(before, after)];
+}
+
+function endedBackups(before: Facts, after: Facts): Consequence[] {
+  return before.backups.flatMap(({ isScheduled, node, to }): Consequence[] => {
+    const next = after.backups.filter((each) => each.isScheduled && each.node === node);
+    if (!isScheduled || next.some((each) => each.to === to)) return [];
     // The address of a repository may contain a password.
     const event = next.length > 0 ? "no longer go to the same destination" : "end";
     const message = `The scheduled backups of "${node}" ${event}`;
+    return [{ level: "warning", kind: "backup", node, message }];
+  });
+}
+
+/** A backup is stored under the name of its directory node, so a renamed node starts without backups. */
+function disconnectedBackups(before: Facts, after: Facts): Consequence[] {
+  const onlyIn = (facts: Facts, other: Facts): Facts["backups"] =>
+    facts.backups.filter(({ node }) => !other.backups.some((each) => each.node === node));
+  const added = onlyIn(after, before);
+  return onlyIn(before, after).flatMap(({ node, to }): Consequence[] => {
+    const successor = added.find((each) => each.to === to);
+    if (successor === undefined) return [];
+    const message =
+      `The existing backups of "${node}" keep that name, and cannot be restored to "${successor.node}"`;
     return [{ level: "warning", kind: "backup", node, message }];
   });
 }

@@ -27,8 +27,8 @@ export async function dataFacts(
 ): Promise<FactsChange[]> {
   const { after, before, state } = change;
   const backups = {
-    before: { backups: scheduledBackups(before) },
-    after: { backups: scheduledBackups(after) },
+    before: { backups: backupsOf(before) },
+    after: { backups: backupsOf(after) },
   };
   if (change.isEject) return [backups];
   const planned = after ? placedDirectories(after) : [];
@@ -116,11 +116,12 @@ function isSamePlace(a: unknown, b: unknown): boolean {
   return a === undefined || b === undefined ? a === b : sameJson(a, b);
 }
 
-function scheduledBackups(version: PlacedGraph | undefined): Facts["backups"] {
+function backupsOf(version: PlacedGraph | undefined): Facts["backups"] {
   if (version === undefined) return [];
   const { clout, instances } = version;
   const isPlaced = (node: string): boolean =>
     instances.some((it) => it.want !== "absent" && clout.vertexes.get(it.vertex)?.name === node);
-  return readBackups(clout).filter(({ schedule }) => schedule !== "by-hand")
-    .flatMap(({ templates, to }) => templates.filter(isPlaced).map((node) => ({ node, to })));
+  return readBackups(clout).flatMap(({ schedule, templates, to }) =>
+    templates.filter(isPlaced).map((node) => ({ node, to, isScheduled: schedule !== "by-hand" }))
+  );
 }
