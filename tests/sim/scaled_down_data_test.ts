@@ -126,3 +126,27 @@ Deno.test("a backup of a directory without replicas names the scale-down, and no
     await scale("web0=1");
     await session.succeed(backup());
   }));
+
+Deno.test("the removal of a host with a scaled-down replica's data needs a confirmation", () =>
+  SimWorld.with(async (world) => {
+    const service = new Service(new Session(world, undefined), tosca(nodes));
+    const { session } = service;
+    const scale = (count: number) => service.command("service", "scale", `web0=${count}`);
+    // The commands run on h1, which cannot remove itself.
+    await session.succeed(["host", "cordon", "h1"]);
+    await session.succeed(await service.write(nodes));
+    await session.succeed(scale(1));
+    await session.succeed(["host", "uncordon", "h1"]);
+    await world.sleep(5_000);
+    const [{ host }] = (await world.observe()).programs;
+    const idleHost = host === "h2" ? "h3" : "h2";
+    await world.powerOff(idleHost, "power-cut");
+    await world.sleep(30_000);
+    await session.succeed(["host", "lost", idleHost, "--confirm"]);
+
+    const { errors, stderr } = await session.run(["host", "remove", idleHost]);
+    deepEqual(errors, ["AGENT_HOST_USED"]);
+    match(stderr, /data1-\d of "shop"[^]*host remove h\d --confirm/);
+    await session.succeed(["host", "remove", idleHost, "--confirm"]);
+    await session.succeed(service.command("service", "delete"));
+  }));

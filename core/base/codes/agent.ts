@@ -91,7 +91,7 @@ export const agentCodes = {
   AGENT_PACKED_IMAGE: "An image that came with a template does not fit the inputs or a host",
   AGENT_FORWARD: "A forwarded connection did not reach its instance",
   AGENT_HOST_OLDER: "A host's agent is too old for this request",
-  AGENT_HOST_USED: "The host cannot be removed while it has instances",
+  AGENT_HOST_USED: "The host cannot be removed while it has instances or data",
   AGENT_CONFINEMENT: "A namespace cannot be confined, or its confinement refuses a command",
   AGENT_SITE_HELD: "Another service has the site, or another namespace has its name",
   AGENT_SITE_UNREACHABLE: "A front does not route a site, or cannot connect to its replicas",

@@ -59,8 +59,10 @@ export const hostOperations = {
   removeHost: operation({
     access: { role: "admin" },
     path: hostPath,
+    query: z.strictObject({ confirm: z.stringbool().optional() }),
     response: z.null(),
-    handle: (agent, { path }, { by }) => agent.hosts.remove(path.host, { by }).then(() => null),
+    handle: (agent, { path, query }, { by }) =>
+      agent.hosts.remove(path.host, { ...query, by }).then(() => null),
   }),
   reboot: operation({
     access: { role: "admin" },

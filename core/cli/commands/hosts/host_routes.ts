@@ -140,10 +140,14 @@ export const hostRoutes = group({
     }),
     drain,
     reboot,
-    remove: command<HostFlags, [string]>({
+    remove: command<LostFlags, [string]>({
       brief: "Remove an empty host whose agent has stopped",
       load: async () => (await import("./hosts.ts")).removeHost,
-      parameters: { flags, aliases, positional: host },
+      parameters: {
+        flags: { ...flags, confirm: switchFlag("Give up the data that is kept on the host") },
+        aliases,
+        positional: host,
+      },
     }),
     lost,
   },

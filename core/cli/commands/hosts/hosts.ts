@@ -168,12 +168,13 @@ export async function drainHost(
 
 export async function removeHost(
   env: CliEnvironment,
-  flags: HostFlags,
+  flags: LostFlags,
   host: string,
 ): Promise<void> {
   await printPreview(env, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
   reportDownCheck(env, host);
-  await withAgent(env, flags, (client) => client.call("removeHost", { path: { host } }));
+  const query = flags.confirm ? { confirm: true } : {};
+  await withAgent(env, flags, (client) => client.call("removeHost", { path: { host }, query }));
   env.stdout.write(flags.output === "name" ? `${host}\n` : `Removed host "${host}"\n`);
 }
 

@@ -752,11 +752,12 @@ AGENT_HOST_OLDER:
 AGENT_HOST_USED:
   cause: >-
     `khutulun host remove` found instances that are still assigned to the host, often because they
-    have data there or fit on no other host. The host was not removed.
+    have data there or fit on no other host. Or the host keeps data for a scale-up or a later
+    deploy. The host was not removed.
   fix: >-
     If the host works, run `khutulun host drain HOST --with-data`. If the host is gone and powered
     off, run `khutulun host lost HOST --confirm`, then restore or delete the services that the
-    message names. See operate/recover-host.md in the manual.
+    message names. To give up kept data, add `--confirm`. See operate/recover-host.md in the manual.
 
 AGENT_CONFINEMENT:
   cause: >-

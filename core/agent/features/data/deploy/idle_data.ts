@@ -43,13 +43,18 @@ function idleData(state: ServiceState): HeldData[] {
   });
 }
 
+/** Returns the idle data on a host. The data of an `each_host` node belongs to its host, never moves, and is left out. */
+export function idleDataOf(state: ServiceState, host: string): HeldData[] {
+  return idleData(state).filter((each) =>
+    each.host === host && !nodesOnEachHost(state.graph!.spec.clout).includes(nodeOf(each.users[0]))
+  );
+}
+
 /** Returns a warning for each idle directory that a drain leaves on its host. */
 export function idleDataOn(state: ServiceState, host: { id: string; name: string }): Problem[] {
   const service = formatServiceRef(state.ref);
-  return idleData(state).filter((each) => each.host === host.id).flatMap(({ directory, users }) => {
-    const { node } = partsOfInstanceId(users[0]);
-    // The data of such a node belongs to its host, and never moves.
-    if (nodesOnEachHost(state.graph!.spec.clout).includes(node)) return [];
+  return idleDataOf(state, host.id).map(({ directory, users }) => {
+    const node = nodeOf(users[0]);
     return problem("PLAN_DATA_LEFT", {
       severity: "warning",
       what: `The data in ${directory.id} of "${service}" stays on host "${host.name}"`,

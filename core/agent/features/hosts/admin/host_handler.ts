@@ -40,6 +40,7 @@ import {
 import { findHost, listHosts } from "./list_hosts.ts";
 import { heartbeatChanges } from "../enrollment/host_identity.ts";
 import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
+import { refuseUnusedData } from "./unused_data.ts";
 import type { HostAnswer, HostChange, HostDetail, HostView } from "./views.ts";
 import { invalidateIndexIfOlder } from "../../../services/references/find_referrers.ts";
 
@@ -175,11 +176,15 @@ export class HostHandler {
   }
 
   /** Deletes a host's directory from shared storage. */
-  async remove(name: string, { by }: RequestedBy = {}): Promise<void> {
+  async remove(
+    name: string,
+    { by, confirm }: RequestedBy & { readonly confirm?: boolean } = {},
+  ): Promise<void> {
     const host = await this.#find(name);
     const { id, name: hostName } = host;
     const states = await servicesOn(this.kernel, id);
     await this.#requireUnused(host, states.filter((each) => !hasOnlyBuildOn(each, id)));
+    if (!confirm) await refuseUnusedData(this.kernel, host);
     await this.#checkHostIsDead(id, hostName, `remove host "${hostName}"`);
     if (states.length > 0) {
       await this.#markLost(id, hostName, by);
