@@ -1,5 +1,5 @@
 /** Backups and restores of a shared volume. */
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { FileError } from "../../core/ports/mod.ts";
 import { openStore } from "../../core/store/mod.ts";
 import { shareFolder } from "../laws/cases/values.ts";
@@ -10,7 +10,11 @@ test(
   "a shared volume has one backup, and is replaced while no host runs its users",
   async (it, world) => {
     await it.deploy();
+    const doctor = async () =>
+      JSON.stringify(await it.cluster.clock.run(it.cluster.agent("h2").handlers.doctor()));
+    match(await doctor(), /No backup is configured for uploads-0 of shop/);
     await it.backUp();
+    doesNotMatch(await doctor(), /No backup is configured/);
     const [series, ...others] = await it.json("data", "backups");
     deepEqual([series.directory, series.kept.length, others], ["uploads-0", 1, []]);
     match((await it.run(["data", "restore", "shop", "uploads-2", "--trial"])).stdout, /succeeded/);

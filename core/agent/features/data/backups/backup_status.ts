@@ -13,7 +13,7 @@ import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent
 import { gauge, type MetricFamily } from "../../../runtime/context/metric_family.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
-import { findVolume } from "../directories/volume_hosts.ts";
+import { findVolume, isOnShare, volumeId } from "../directories/volume_hosts.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
 import { dueMs, keyOf, seriesOf } from "./series.ts";
 import type { BackupView } from "./views.ts";
@@ -131,9 +131,18 @@ export async function backupNotes(
   };
 }
 
+/** Returns the ids of a host's local data directories, and of the shared volumes that the host uses. */
+function dataDirectoriesOn(state: ServiceState, host: string): Set<string> {
+  const volumes = state.instances.filter((each) =>
+    each.host === host && each.want !== "absent" && isOnShare(state, each)
+  );
+  const holds = state.observed.get(host)?.holds ?? [];
+  return new Set([...holds.map(({ directory }) => directory.id), ...volumes.map(volumeId)]);
+}
+
 /** Returns the findings of `doctor` about backups. There are no findings if this host has no data. */
 export async function examineBackups(context: AgentContext): Promise<DoctorFinding[]> {
-  const { host, own, store } = context;
+  const { host, membership, own, store } = context;
   const found = {
     none: [] as string[],
     failed: [] as string[],
@@ -141,9 +150,15 @@ export async function examineBackups(context: AgentContext): Promise<DoctorFindi
     near: [] as string[],
   };
   let count = 0;
-  for (const state of await readServiceStates(store, await own.marked())) {
+  // A shared volume has no local record.
+  const refs = new Map(
+    [...await own.marked(), ...await own.ledger.services()].map((
+      ref,
+    ) => [formatServiceRef(ref), ref]),
+  );
+  for (const state of await readServiceStates(store, [...refs.values()], membership)) {
     const views = await viewBackups(context, state);
-    for (const { directory: { id } } of state.observed.get(host)?.holds ?? []) {
+    for (const id of dataDirectoriesOn(state, host)) {
       count++;
       const name = `${id} of ${formatServiceRef(state.ref)}`;
       const backups = views.filter(({ directory }) => directory === id);
@@ -178,7 +193,7 @@ export async function examineBackups(context: AgentContext): Promise<DoctorFindi
   return [{
     check: "backups",
     status: "ok",
-    message: "All data on this host is backed up, not counting shares",
+    message: "The local data and the shared volumes of this host are backed up",
   }];
 }
 
