@@ -6,7 +6,7 @@ import {
   deployAndFollow,
   helloRef,
 } from "../../../../../tests/support/simulation/simulated_service.ts";
-import type { JsonObject } from "../../../../base/mod.ts";
+import { type JsonObject, problem, ProblemError } from "../../../../base/mod.ts";
 import { FakeBorg } from "../../../../sim/mod.ts";
 import type { BackupOptions, BackupOutcome } from "./views.ts";
 
@@ -213,4 +213,22 @@ Deno.test("a backup and a trial restore without any file have a warning", async 
   machine.disk.append(`${SITE}/data/base/table`, new Uint8Array(1), 0o644, true);
   equal((await clock.run(backUp())).results[0].warning, undefined);
   equal(await listedWarning(), undefined);
+});
+
+Deno.test("a backup is awaited while its host briefly accepts no connection", async () => {
+  await using setup = await deployReplicas(2);
+  const { cluster, clock, backUp } = setup;
+  const { peer } = cluster.agent("bravo");
+  const upkeep = peer.upkeep;
+  let [polls, refusals] = [0, 3];
+  Object.assign(peer, {
+    upkeep: (request) =>
+      request.ask === "backup" && ++polls > 1 && refusals-- > 0
+        ? Promise.reject(new ProblemError(problem("API_UNREACHABLE", { what: "No handshake" })))
+        : upkeep(request),
+  });
+  equal((await clock.run(backUp())).results.length, 2);
+  ok(refusals <= 0);
+  refusals = Infinity;
+  await rejects(clock.run(backUp()), ({ problem }) => /result .* is unknown/.test(problem.what));
 });

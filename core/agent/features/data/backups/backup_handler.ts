@@ -1,4 +1,12 @@
-import { hasErrors, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  hasErrors,
+  message,
+  ProblemError,
+  type ServiceRef,
+  suggest,
+} from "../../../../base/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { RequestedBy } from "../../../runtime/context/progress.ts";
@@ -16,6 +24,10 @@ import { describeWait, readClaims } from "./backup_queue.ts";
 import { selectSeries } from "./select_series.ts";
 import type { Series } from "./series.ts";
 import type { BackupOptions, BackupOutcome, RestoreBackupOptions } from "./views.ts";
+
+/** Less than the minute after which a host forgets a task that is not polled. */
+const unreachableMsMax = 30_000;
+const retryDelayMs = 1_000;
 
 const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;
 
@@ -118,9 +130,7 @@ export class BackupHandler {
       const directories = group.map(({ directory }) => directory.id);
       const task = { ...request, id: `${id} ${policy}`, ref, policy, directories };
       if (host === this.#context.host) return await this.#controller.runTask(task);
-      const action = verb === "make" ? "make a backup" : "read a backup";
-      return (await requestMaintenance(this.#context, host, { ask: "backup", task }, action))
-        .backups;
+      return await this.#pollHost(host, task);
     }));
     if (answers.every((each) => each !== undefined)) return { results: answers.flat() };
     const claims = await readClaims(this.#context.store);
@@ -130,6 +140,36 @@ export class BackupHandler {
         return waitsFor === undefined ? [] : [{ host, waitsFor }];
       });
     return { underway: true, results: [], ...(waits.length > 0 && { waits }) };
+  }
+
+  /** Polls a task on another host. A busy host may accept no connection for a while, although the task continues. */
+  async #pollHost(host: string, task: BackupTask): Promise<readonly BackupResult[] | undefined> {
+    const { clock } = this.#context;
+    const action = task.do === "make" ? "make a backup" : "read a backup";
+    const deadlineMs = clock.monotonicMs() + unreachableMsMax;
+    for (;;) {
+      try {
+        const request = { ask: "backup", task } as const;
+        return (await requestMaintenance(this.#context, host, request, action)).backups;
+      } catch (error) {
+        if (!(error instanceof ProblemError) || error.problem.code !== "API_UNREACHABLE") {
+          throw error;
+        }
+        if (clock.monotonicMs() >= deadlineMs) {
+          if (task.do !== "make") throw error;
+          fail("API_UNREACHABLE", {
+            what: `The result of the backup on host "${host}" is unknown`,
+            where: { host },
+            why: [error.problem.what, error.problem.why ?? []].flat().join(": "),
+            fix: message(
+              "A backup that has started continues. See: ",
+              suggest(`data backups ${formatServiceRef(task.ref)}`),
+            ),
+          });
+        }
+      }
+      await clock.sleep(retryDelayMs);
+    }
   }
 
   async #selectSeries(
