@@ -93,6 +93,7 @@ Deno.test("a deletion with --volumes also deletes the data on hosts that the ser
     await hosts.pass(30_000);
     const deleted = await cli.succeed("service delete shop --volumes");
     match(deleted.stderr, /host "bravo"[^]*data purge shop --volumes --confirm/);
+    match(deleted.stderr, /AGENT_DATA_PURGED[^]*aside-\w+"\s+on\s+host\s+"charlie"/);
     doesNotMatch(deleted.stdout, /set aside/);
     await cluster.boot("bravo");
     await hosts.pass(15_000);

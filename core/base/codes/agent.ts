@@ -76,7 +76,7 @@ export const agentCodes = {
   AGENT_BACKUP_FAILED: "A backup cannot be made or read",
   AGENT_DATA_ASIDE: "An earlier service with this name left data that is not being used",
   AGENT_DATA_KEPT: "A kept directory cannot be deleted",
-  AGENT_DATA_PURGED: "A deletion would also delete set-aside or kept data",
+  AGENT_DATA_PURGED: "A deletion also deletes set-aside or kept data",
   AGENT_DATA_UNKEPT: "A container writes data to a path that has no Directory node",
   AGENT_NOTICE: "An instance runs with settings that differ from its template",
   AGENT_FILTER_NOT_TRUE: "A node filter rejects its target because of a run-time value",

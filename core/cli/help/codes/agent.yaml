@@ -634,7 +634,7 @@ AGENT_DATA_ASIDE:
 AGENT_DATA_PURGED:
   cause: >-
     `service delete --volumes` also deletes the data that was set aside or kept earlier under the
-    service's name, for example after a move or a restore. This is a warning of a dry run.
+    service's name, for example after a move or a restore. A dry run lists that data first.
   fix: >-
     To keep that data, use `--purge` instead of `--volumes`. See reference/data.md in the manual.
 

@@ -22,33 +22,41 @@ const namedMax = 10;
 export async function previewUnusedData(store: Store, ref: ServiceRef): Promise<Problem[]> {
   const aside = (await listSetAside(store, ref)).filter(({ purging }) => !purging);
   const kept = (await listKept(store, ref)).filter(({ isMade }) => isMade);
-  const places = [
-    ...aside.map(({ aside, host }) => `"${aside}" on host "${host}"`),
-    ...kept.map(({ path, host }) => `"${path}" on host "${host}"`),
-  ];
-  if (places.length === 0) return [];
+  const places = [...aside.map(({ aside, host }) => ({ path: aside, host })), ...kept];
+  return purgeWarnings(ref, places, { isDryRun: true });
+}
+
+function purgeWarnings(
+  ref: ServiceRef,
+  directories: readonly { readonly host: string; readonly path?: string }[],
+  { isDryRun }: { readonly isDryRun: boolean },
+): Problem[] {
+  if (directories.length === 0) return [];
+  const places = directories.map(({ host, path }) => `"${path}" on host "${host}"`);
   const more = places.length > namedMax ? ` and ${places.length - namedMax} more` : "";
+  const verb = isDryRun ? "would be" : "is";
   return [problem("AGENT_DATA_PURGED", {
     severity: "warning",
-    what: `The set-aside and kept data of "${formatServiceRef(ref)}" would be deleted too`,
+    what: `The set-aside and kept data of "${formatServiceRef(ref)}" ${verb} deleted too`,
     why: `--volumes also deletes ${places.slice(0, namedMax).join(", ")}${more}`,
-    fix: "To keep that data, use --purge instead of --volumes",
+    ...(isDryRun && { fix: "To keep that data, use --purge instead of --volumes" }),
   })];
 }
 
-/** Returns a warning for each host that could not be reached. Such a host must not block the deletion. */
+/** Returns a warning that lists the deleted data, and a warning for each host that could not be reached. Such a host must not block the deletion. */
 export async function purgeUnusedData(
   data: Pick<DataHandler, "purge">,
   ref: ServiceRef,
 ): Promise<Problem[]> {
-  const { problems } = await data.purge({ ...ref, volumes: true });
+  const { problems, purged } = await data.purge({ ...ref, volumes: true });
   const command = suggest(`data purge ${formatServiceRef(ref)} --volumes --confirm`);
   // The command lists the directories that stay, once the hosts have removed the service.
-  return problems.filter(({ code }) => code !== "AGENT_DATA_KEPT").map((each) =>
+  const unreached = problems.filter(({ code }) => code !== "AGENT_DATA_KEPT").map((each) =>
     withParts({
       ...each,
       severity: "warning",
       fix: message("When the host is reachable, run: ", command),
     })
   );
+  return [...purgeWarnings(ref, purged, { isDryRun: false }), ...unreached];
 }
