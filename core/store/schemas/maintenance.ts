@@ -146,6 +146,8 @@ export interface StateBackupSpec {
   readonly mount?: string;
   /** The reason for the failure of the last attempt. */
   readonly why?: string;
+  /** The time of the next attempt after a failure. */
+  readonly retryAt?: string;
 }
 
 /** The backup status of a service. A backup is named after its time: `20261225T013000Z`. */

@@ -37,17 +37,23 @@ export class BackupRunner {
     const why = omitsFolders
       ? "The uploaded folders exceed the size limit, and are left out"
       : undefined;
-    await this.#record({ since: at, last: { path, at }, mount: archives.mount, why });
+    await this.#record({
+      since: at,
+      last: { path, at },
+      mount: archives.mount,
+      why,
+      retryAt: undefined,
+    });
     await this.clearAlert(host);
     return path;
   }
 
   /** A failed automatic backup raises no alert if the cluster has scheduled backups. */
-  async recordFailure(error: unknown): Promise<void> {
+  async recordFailure(error: unknown, retryAt?: string): Promise<void> {
     const { builtIn, context } = this;
     const { what, why: cause, fix } = toProblem(error, "back up the state");
     const why = cause ? `${what}: ${cause}` : what;
-    await this.#record({ why });
+    await this.#record({ why, retryAt });
     const isCovered = builtIn &&
       Object.keys(await new BackupRunner(context).schedules()).length > 0;
     if (isCovered) return await this.clearAlert(context.host);

@@ -105,7 +105,8 @@ export class ConfiguredSchedule {
       await this.#backUp(spec.to);
       return 0;
     } catch (error) {
-      if (!this.context.shutdown.signal.aborted) await this.#runner.recordFailure(error);
+      const retryAt = formatRfc3339(clock.nowMs() + retryMs);
+      if (!this.context.shutdown.signal.aborted) await this.#runner.recordFailure(error, retryAt);
       throw error;
     }
   }
@@ -118,8 +119,10 @@ export class ConfiguredSchedule {
     );
   }
 
-  #view(host: string, { mount: _, since, ...spec }: StateBackupSpec): StateBackupView {
+  #view(host: string, { mount: _, retryAt, since, ...spec }: StateBackupSpec): StateBackupView {
     const nextMs = dueMs(spec, since, this.context.clock.nowMs());
-    return { host, ...spec, ...(nextMs !== undefined && { next: formatRfc3339(nextMs) }) };
+    if (nextMs === undefined) return { host, ...spec };
+    const retryAtMs = retryAt === undefined ? 0 : Date.parse(retryAt);
+    return { host, ...spec, next: formatRfc3339(Math.max(nextMs, retryAtMs)) };
   }
 }
