@@ -30,3 +30,12 @@ Deno.test("the table of contents lists every guide and reference page", () => {
   const pages = [...walkFiles(root, [...guideFolders, "docs/reference"], ".md")];
   deepEqual(pages.filter((page) => !contents.includes(`](${page.slice("docs/".length)})`)), []);
 });
+
+Deno.test("only the page of limits has a Limits heading", () => {
+  const pages = walkFiles(root, ["README.md", ...guideFolders, "docs/reference"], ".md");
+  deepEqual(
+    [...pages].filter((page) => /^#+ .*\bLimits\b/m.test(read(page))),
+    ["docs/reference/limits.md"],
+    "Move limits to docs/reference/limits.md, and link to their heading",
+  );
+});
