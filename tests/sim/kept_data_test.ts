@@ -221,3 +221,26 @@ Deno.test("a redeploy with a renamed volume needs confirmation, and giving up on
     deepEqual(await placesOf(cli), ["used on bravo", "kept on charlie", "used on charlie"]);
   });
 });
+
+Deno.test("a redeploy needs confirmation if kept data stays unused beside a new, empty volume", async () => {
+  await ComposeHost.with(async (cli) => {
+    const deploy = (program: string, volume: string, options = "") => {
+      cli.files["shop/compose.yaml"] = JSON.stringify({
+        services: { [program]: { image: "example.org/a:1", volumes: [`${volume}:/a`] } },
+        volumes: { [volume]: {} },
+      });
+      return cli.run(`service deploy shop shop${options}`);
+    };
+    await deploy("web", "files");
+    writeRow(cli.host, (await dataOf(cli))[0].path!);
+    await cli.succeed("service delete shop");
+    match((await deploy("app", "store")).stderr, /PLAN_DATA_KEPT\n[^]*shop\.files-0/);
+    equal((await deploy("app", "store", " --confirm")).code, 0);
+
+    await cli.succeed("service delete shop");
+    equal((await deploy("app", "store")).code, 0, "the empty volume is no longer new");
+    writeRow(cli.host, (await dataOf(cli)).find(({ state }) => state === "used")!.path!);
+    await cli.succeed("service delete shop");
+    equal((await deploy("app", "store")).code, 0);
+  });
+});

@@ -46,6 +46,8 @@ export class Cluster {
   announced: readonly Entry[] = [];
   /** The services whose deploy reports that they have no access to a server or an account. */
   cutOff = new Set<string>();
+  /** The services that have had a TOSCA template. A deletion sets their data aside, but keeps the volumes of a compose project. */
+  readonly templated = new Set<string>();
 
   constructor(readonly session: Session, readonly generated: ClusterCase) {
     this.projects = { ...generated.services, ...generated.spares };
@@ -54,6 +56,7 @@ export class Cluster {
   /** Writes the files of a project, and returns the command that deploys them as `service`. */
   async deployCommand(service: string, project = service): Promise<string[]> {
     const folder = project.replace("/", "-");
+    if (this.projects[project].format === "tosca") this.templated.add(service);
     const files = projectFiles(this.projects[project], service);
     await this.session.writeFolder(folder, files);
     return ["service", "deploy", service, `${folder}/${Object.keys(files)[0]}`];

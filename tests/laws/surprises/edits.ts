@@ -57,6 +57,11 @@ export const edits = {
     editor.withOne(Object.keys(mounts), (id) => [remove("programs", role, "mounts", id)]),
   "rename-volume": (editor, _, { mounts }) =>
     editor.withOne(Object.keys(mounts), (id) => [set(editor.volumeName(), "volumes", id, "name")]),
+  "rename-program-and-volume": (editor, role, { mounts }) =>
+    editor.withOne(Object.keys(mounts), (id) => [
+      set(editor.programName(), "programs", role, "name"),
+      set(editor.volumeName(), "volumes", id, "name"),
+    ]),
   "move-mount": (editor, role, program) =>
     editor.withOne(
       program.type === "Container" ? Object.keys(program.mounts) : [],

@@ -1,4 +1,4 @@
-/** Generates a case from a seed: two or three services, a spare project, and two to four steps. */
+/** Generates a case from a seed: two or three services, a spare project, and two to five steps. */
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { withChanges } from "../cases/changes.ts";
 import type { Change } from "../cases/model.ts";
@@ -7,6 +7,7 @@ import {
   type Action,
   type ClusterCase,
   frontName,
+  isFront,
   otherNamespace,
   type Pause,
   type Project,
@@ -22,10 +23,17 @@ const editWeights: Readonly<Record<EditKind, number>> = {
   ...{ "rename-volume": 2, "move-mount": 6, "swap-volumes": 6, "add-site": 3, "remove-site": 3 },
   ...{ "move-site": 4, "hand-over-site": 2, "change-access": 3, "open-or-close": 2 },
   ...{ "remove-offer": 1, "change-accounts": 3, "change-grants": 3, "add-use": 1, "remove-use": 1 },
+  "rename-program-and-volume": 2,
+};
+
+/** After a deletion, only names connect a service with its data, so renames are more frequent. */
+const editWeightsAfterDeletion: typeof editWeights = {
+  ...editWeights,
+  ...{ "rename-program": 20, "rename-volume": 20, "rename-program-and-volume": 60 },
 };
 
 const verbWeights: Readonly<Record<Action["verb"], number>> = {
-  ...{ deploy: 12, replace: 2, update: 6, scale: 1, delete: 2, rollback: 6, none: 1 },
+  ...{ deploy: 12, replace: 2, update: 6, scale: 1, delete: 4, rollback: 6, none: 1 },
   ...{ drain: 1, secret: 2 },
 };
 
@@ -61,7 +69,10 @@ class Generator {
       const step = random.chance(hasSecondFront ? 0.3 : 0.03)
         ? this.#frontStep(hasSecondFront)
         : this.#serviceStep();
-      if (step) steps.push(step);
+      if (step === undefined) continue;
+      steps.push(step);
+      const isDeleted = step.action.verb === "delete" && !isFront(step.service);
+      if (isDeleted && random.chance(0.7)) steps.push(this.#serviceStep(step.service)!);
     }
     return { law: "surprises", services, spares, ...hasSecondFront && { hasSecondFront }, steps };
   }
@@ -130,9 +141,10 @@ class Generator {
   }
 
   /** Returns `undefined` if the drawn action does not apply. */
-  #serviceStep(): Step | undefined {
+  #serviceStep(
+    service = this.random.pick(Object.keys(this.#projects).filter((each) => each !== spareName)),
+  ): Step | undefined {
     const { random } = this;
-    const service = random.pick(Object.keys(this.#projects).filter((each) => each !== spareName));
     const isDeployed = this.#deployed.has(service);
     const verb = isDeployed ? this.#weighted(verbWeights) : "deploy";
     const mayPause = isDeployed && ["deploy", "update", "rollback", "delete"].includes(verb);
@@ -188,7 +200,9 @@ class Generator {
     const changes: Change[] = [];
     const count = this.random.chance(0.25) ? 2 : 1;
     while (kinds.length < count) {
-      const kind = this.#weighted(editWeights);
+      const kind = this.#weighted(
+        this.#deployed.has(service) ? editWeights : editWeightsAfterDeletion,
+      );
       const drawn = this.#editor(service).draw(kind);
       if (drawn.length === 0) continue;
       this.#apply(service, drawn);

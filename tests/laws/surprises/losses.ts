@@ -37,11 +37,13 @@ export interface Comparison {
   readonly earlier: readonly Replica[];
   /** All earlier snapshots. */
   readonly history?: readonly Snapshot[];
+  /** Whether a deletion leaves the service's data in place for the next deploy. */
+  readonly keepsData?: boolean;
 }
 
 export function lossesOf(comparison: Comparison): Loss[] {
   return [
-    ...[lostData, abandonedData, inheritedData],
+    ...[lostData, unusedKeptData, abandonedData, inheritedData],
     ...[openedAddresses, endedSites, lostConnections, lostFronts],
   ]
     .flatMap((find) => find(comparison));
@@ -84,6 +86,28 @@ function lostData({ service, before, after }: Comparison): Loss[] {
         isOptional: !isRecognizable(label, token),
         text: `${now.node}-${now.index} of ${old.service} no longer finds ${token} at ${label}`,
       }));
+  });
+}
+
+/** After a deletion, finds the containers that have a new directory at the path of kept data that no program uses. */
+function unusedKeptData(comparison: Comparison): Loss[] {
+  const { service, before, after, earlier, history = [], keepsData } = comparison;
+  if (!keepsData || replicasIn(before, service).length > 0) return [];
+  const deleted = history.map((each) => replicasIn(each, service)).findLast(({ length }) => length);
+  const now = replicasIn(after, service);
+  const [known, used] = [earlier, now].map((replicas) => replicas.flatMap(tokensOf));
+  return (deleted ?? []).flatMap((old) => {
+    const next = successorOf(old, now);
+    if (next === undefined) return [];
+    return Object.entries(old.data).filter(([path, token]) =>
+      isToken(token) && !used.includes(token) &&
+      isToken(next.data[path]) && !known.includes(next.data[path])
+    ).map(([path, token]): Loss => ({
+      kind: "data",
+      node: next.node,
+      path,
+      text: `${next.node}-${next.index} of ${service} has not returned to ${token} at ${path}`,
+    }));
   });
 }
 

@@ -259,6 +259,7 @@ class StepPlayer {
         after,
         earlier,
         history: cluster.history,
+        keepsData: !cluster.templated.has(service),
       };
       const losses = [...lossesOf(comparison), ...known]
         .filter(({ kind }) => hasWarnings || !isStop && kind !== "site")

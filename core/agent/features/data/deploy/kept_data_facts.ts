@@ -4,7 +4,12 @@ import type { DirectoryFact } from "../../../../plan/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
 import type { AssessedChange } from "../../../engine/deploy_hooks.ts";
 import { heldData } from "../../../services/data/held_data.ts";
-import { type KeptDirectory, listKept, returningData } from "../../../services/data/kept_data.ts";
+import {
+  type KeptDirectory,
+  listKept,
+  returningData,
+  writtenNodes,
+} from "../../../services/data/kept_data.ts";
 import type { DataFacts, PlacedDirectory } from "./directory_facts.ts";
 
 export async function keptDataFacts(
@@ -18,9 +23,9 @@ export async function keptDataFacts(
   const { vertexes } = after.clout;
   const returning = await returningData(store, state, after.clout);
   // In a running service, the data of a removed node was part of an earlier impact.
-  const orphans = existing.size === 0
-    ? (await listKept(store, state.ref)).filter(({ directory }) => !vertexes.has(directory.vertex))
-    : [];
+  const records = existing.size === 0 ? await listKept(store, state.ref, { withEmpty: true }) : [];
+  const orphans = records.filter((each) => !each.isEmpty && !vertexes.has(each.directory.vertex));
+  const written = writtenNodes(after.clout);
   const idle = new Set(heldData(state).map(({ directory }) => directory.id));
   const contains = (next: PlacedDirectory, { directory, host, path }: KeptDirectory): boolean => {
     const declared = vertexes.get(next.vertex)!.properties.get("path");
@@ -29,9 +34,14 @@ export async function keptDataFacts(
         ? declared.replace(/(.)\/$/, "$1") === path
         : next.id === directory.id);
   };
+  const unused = orphans.filter((each) => !planned.some((it) => contains(it, each)));
+  const isNew = (next: PlacedDirectory): boolean =>
+    !idle.has(next.id) && written.has(next.vertex) &&
+    !records.some((each) => each.directory.vertex === next.vertex || contains(next, each));
   const expectedIn = (next: PlacedDirectory): KeptDirectory | undefined => {
     const own = returning.find(({ directory }) => directory.id === next.id);
-    // A renamed program gets another instance of the same node, and a renamed directory has the same users.
+    // A renamed program gets another instance of the same node, and a renamed directory has the same users. If both are
+    // renamed, any new directory may replace the unused data.
     const found = own ??
       returning.find((each) =>
         each.directory.vertex === next.vertex && !planned.some((it) => contains(it, each))
@@ -39,7 +49,7 @@ export async function keptDataFacts(
       orphans.find((each) =>
         !idle.has(next.id) && !contains(next, each) &&
         next.users.some(({ program }) => each.users.includes(program))
-      );
+      ) ?? (isNew(next) ? unused.at(0) : undefined);
     return found === own && own && planned.some((it) => contains(it, own)) ? undefined : found;
   };
   const directories = added.flatMap((next): DirectoryFact[] => {
