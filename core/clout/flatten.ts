@@ -1,3 +1,4 @@
+import { inactiveRequirements, inactiveRequirementsKey } from "./inactive_requirements.ts";
 import type { Clout, Edge, Group, Policy, Vertex, Workflow } from "./model.ts";
 
 /**
@@ -17,6 +18,7 @@ export function flatten(clout: Clout): Clout {
   const policies: Policy[] = [];
   const workflows: Workflow[] = [];
   const innerNames = new Map<string, string[]>();
+  const inactive = new Map<string, string[]>();
   const add = (graph: Clout, prefix: string): string[] => {
     const names: string[] = [];
     for (const vertex of graph.vertexes.values()) {
@@ -45,6 +47,9 @@ export function flatten(clout: Clout): Clout {
       targets: each.targets.map((target) => prefix + target),
     })));
     workflows.push(...(service.workflows ?? []).map((each) => withPrefix(each, prefix)));
+    for (const [name, targets] of inactiveRequirements(graph)) {
+      inactive.set(prefix + name, targets.map((target) => prefix + target));
+    }
     return names;
   };
   add(clout, "");
@@ -58,6 +63,8 @@ export function flatten(clout: Clout): Clout {
   return {
     service: {
       ...clout.service,
+      ...(inactive.size > 0 &&
+        { metadata: new Map([...clout.service.metadata, [inactiveRequirementsKey, inactive]]) }),
       groups: groups.map((each) => ({ ...each, members: expand(each.members) })),
       policies: policies.map((each) => ({ ...each, targets: expand(each.targets) })),
       ...(workflows.length > 0 ? { workflows } : {}),

@@ -60,6 +60,11 @@ export {
   type GraphPath,
   readGraphCall,
 } from "./path.ts";
+export {
+  inactiveRequirements,
+  inactiveRequirementsKey,
+  isInactiveTarget,
+} from "./inactive_requirements.ts";
 export { secretInputNames, secretInputsKey, secretInputValues } from "./secret_inputs.ts";
 export {
   Call,

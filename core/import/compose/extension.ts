@@ -159,6 +159,8 @@ function connect(service: ServiceImport, entry: Required<Pair>): void {
     }
     const account = draft.node(draft.freeName(`${node.name}-${name}-account`), "Account");
     account.properties.set("service", owner).set("name", name).set("variable", variable);
+    // A service without replicas needs no account.
+    account.count = node.count;
     draft.recordOrigin(at, account.at());
     node.require("connection", account.name);
   }

@@ -202,7 +202,9 @@ async function addPort(
   }
   if (settings.size > 0) port.properties.set("site_settings", settings);
   if (!isOnHost) port.properties.set("open_to", ["connections"]);
-  service.networkOwner.require("port", port.name, isOnHost ? {} : { inside });
+  // A pod also runs without this service, and then must not offer the service's sites to the front.
+  const count = service.networkOwner === node ? undefined : node.count;
+  service.networkOwner.require("port", port.name, isOnHost ? {} : { inside }, count);
   for (const { at } of requests) draft.recordOrigin(at, place);
   return place;
 }

@@ -30,10 +30,11 @@ export class NodeDraft {
     requirement: string,
     target: string,
     properties: Record<string, Writable> = {},
+    count?: Writable,
   ): TemplatePath {
-    const value = Object.keys(properties).length === 0
+    const value = Object.keys(properties).length === 0 && count === undefined
       ? target
-      : { node: target, relationship: { properties } };
+      : { node: target, ...(count !== undefined && { count }), relationship: { properties } };
     const text = JSON.stringify([requirement, value]);
     let at = this.requirements.findIndex((each) => JSON.stringify(each) === text);
     if (at < 0) at = this.requirements.push([requirement, value]) - 1;

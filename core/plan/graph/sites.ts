@@ -10,7 +10,14 @@ import {
   problem,
   siteUrl,
 } from "../../base/mod.ts";
-import { type Clout, hasType, type Value, valueMapToJson, type Vertex } from "../../clout/mod.ts";
+import {
+  type Clout,
+  hasType,
+  isInactiveTarget,
+  type Value,
+  valueMapToJson,
+  type Vertex,
+} from "../../clout/mod.ts";
 import traits from "../../../profiles/traits.json" with { type: "json" };
 import { siteAliases } from "./site_aliases.ts";
 
@@ -94,7 +101,7 @@ export function siteProblems(clout: Clout): readonly Problem[] {
     const where = { subject: port.id, ...(port.source && { position: port.source }) };
     const report = (what: string, parts: InvalidSite) =>
       problems.push(problem("PLAN_SITE", { what, where, ...parts }));
-    const unusable = checkPort(port, reserved);
+    const unusable = checkPort(port, reserved.has(port.id) || isInactiveTarget(clout, port.name));
     if (unusable) report(`Port "${port.id}" cannot have sites`, unusable);
     const listed = new Set<string>();
     for (const entry of entriesOf(port)) {
@@ -162,14 +169,14 @@ function settingProblems(sites: readonly ServiceSite[]): Problem[] {
   return problems;
 }
 
-function checkPort(port: Vertex, reserved: ReadonlySet<string>): InvalidSite | undefined {
+function checkPort(port: Vertex, hasWorkload: boolean): InvalidSite | undefined {
   if (port.properties.get("protocol") === "udp") {
     return {
       why: "The port is a UDP port, and a front forwards only HTTP over TCP",
       fix: 'Remove "sites" or "protocol"',
     };
   }
-  if (reserved.has(port.id)) return undefined;
+  if (hasWorkload) return undefined;
   return {
     why: "No workload reserves the port",
     fix: `Give a process or container the requirement: port: ${port.name}`,

@@ -1,5 +1,5 @@
 import { type Problem, problem } from "../../base/mod.ts";
-import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
+import { type Clout, CloutIndex, isInactiveTarget, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
 import { type ExistingReplicas, replicasOnHosts } from "./each_host.ts";
 import { externalNodeOf } from "../graph/external_nodes.ts";
@@ -206,7 +206,9 @@ function followInstances(
   const byTemplate = new Map<string, WantedInstance[]>();
   for (const vertex of followers) {
     const users = usersOf(index, vertex).filter((id) => byVertex.has(id));
-    if (users.length === 0) problems.push(followsNothing(vertex));
+    if (users.length === 0 && !isInactiveTarget(index.clout, vertex.name)) {
+      problems.push(followsNothing(vertex));
+    }
     const leaders = users.flatMap((id) => byVertex.get(id)!);
     const templates = new Set(leaders.map((leader) => leader.vertex.name));
     if (templates.size > 1) problems.push(followsMany(vertex, [...templates]));

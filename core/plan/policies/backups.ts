@@ -9,6 +9,7 @@ import {
 import {
   type Clout,
   CloutIndex,
+  inactiveRequirements,
   Nesting,
   type Policy,
   type Value,
@@ -233,6 +234,8 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
 }
 
 function programsOf(node: string, templates: readonly string[], index: CloutIndex): string[] {
+  const awaited = inactiveRequirements(index.clout).get(node);
+  if (awaited?.some((name) => templates.includes(name))) return [node];
   const nesting = new Nesting(index.clout);
   const targets = new Set(templates.flatMap((name) => index.ofTemplate(name)).map(({ id }) => id));
   return index.ofTemplate(node).flatMap((each) => nesting.implementation(each))

@@ -5,6 +5,7 @@ import {
   type Clout,
   type Edge,
   type Group,
+  inactiveRequirementsKey,
   type Interface,
   type Operation,
   type OutputTarget,
@@ -17,7 +18,7 @@ import {
   type ValueMap,
   type Vertex,
 } from "../../clout/mod.ts";
-import { positionOf, type YamlNode } from "../../yaml/mod.ts";
+import { positionOf, stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { conform } from "../functions/conform.ts";
 import { toValue } from "../functions/datum.ts";
 import { evaluate } from "../functions/evaluate.ts";
@@ -70,13 +71,34 @@ export function toClout(service: Instantiation): Clout {
   return usesFirstRelease(service.parts.toscaFile) ? separateFirstReleaseValues(clout) : clout;
 }
 
-/** Lists the secret inputs in the metadata, which agents of earlier versions preserve. */
-function serviceMetadata({ parts }: Instantiation): ValueMap {
-  const metadata = metadataOf(parts.definition.metadata);
+/** Lists the secret inputs and the inactive requirements in the metadata, which agents of earlier versions preserve. */
+function serviceMetadata(service: Instantiation): ValueMap {
+  const { parts } = service;
+  const metadata = new Map(metadataOf(parts.definition.metadata));
   const names = [...parts.parameters.values()].filter((each) => each.isSecret).map(({ name }) =>
     name
   );
-  return names.length > 0 ? new Map([...metadata, [secretInputsKey, names]]) : metadata;
+  if (names.length > 0) metadata.set(secretInputsKey, names);
+  const inactive = inactiveRequirementsOf(service);
+  if (inactive.size > 0) metadata.set(inactiveRequirementsKey, inactive);
+  return metadata;
+}
+
+function inactiveRequirementsOf(service: Instantiation): ValueMap {
+  const found = new Map<string, string[]>();
+  for (const { definition, name } of service.templates.values()) {
+    const nodes = service.existingNodesOf(name);
+    const targets = (definition.requirements ?? []).flatMap(({ key, name, value }) => {
+      const target = value.node && stringOf(value.node);
+      if (target === undefined || !service.templates.has(target)) return [];
+      const isInactive = nodes.every(({ edges }) =>
+        value.count !== undefined && !edges.get(name)?.some(({ at }) => at === key)
+      );
+      return isInactive ? [target] : [];
+    });
+    if (targets.length > 0) found.set(name, targets);
+  }
+  return found;
 }
 
 function outputsOf(service: Instantiation): ValueMap {
