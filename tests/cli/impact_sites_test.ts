@@ -37,7 +37,7 @@ Deno.test("a restricted path must not fall to the public site of another service
     match((await cli.succeed("service delete admin")).stderr, /site a.example.org\/admin ends/);
   }));
 
-Deno.test("the last front needs confirmation, and its floating address a warning", () =>
+Deno.test("the loss of the last front or of its floating address needs confirmation", () =>
   withFront(async (cli) => {
     const loss = /Service "www" loses the last front for a\.example\.org/;
     for (
@@ -49,14 +49,21 @@ Deno.test("the last front needs confirmation, and its floating address a warning
     ) {
       match(await refusalOf(cli, command, "AGENT_SERVICE_USED"), loss, command);
     }
-    const address =
-      'warning: Service "www" loses the floating address 192.0.2.10 for a.example.org';
-    deepEqual((await impactOf(cli, "service deploy front front.yaml"))[0], address);
+    const address = 'Service "www" loses the floating address 192.0.2.10 for a.example.org';
+    const forgotten = "service deploy front front.yaml";
+    deepEqual((await impactOf(cli, forgotten))[0], `harm: ${address}`);
+    match(await refusalOf(cli, forgotten, "AGENT_SERVICE_USED"), /input "address"/);
+    deepEqual(
+      (await impactOf(cli, `${forgotten} -i address=192.0.2.11/24`))[0],
+      `warning: ${address}, which 192.0.2.11 replaces`,
+    );
     deepEqual(await impactOf(cli, "service stop front"), [
       'warning: Service "www" depends on the last front for a.example.org, which stops',
+      'warning: Service "www" depends on the floating address 192.0.2.10 for a.example.org, which stops',
     ]);
     await cli.succeed("service deploy edge front.yaml");
-    deepEqual(await impactOf(cli, "service delete front"), [address]);
+    deepEqual(await impactOf(cli, "service delete front"), [`harm: ${address}`]);
+    await cli.succeed("service update edge -i address=192.0.2.10/24");
     await cli.succeed("service delete front");
   }));
 

@@ -102,8 +102,13 @@ export interface CommandOutput {
 }
 
 export interface World {
-  /** The arguments after `service deploy front`, and the files that they name. */
-  readonly front: { readonly template: string; readonly files: Files };
+  readonly front: {
+    /** The argument after `service deploy front`, and the files that it names. */
+    readonly template: string;
+    readonly files: Files;
+    /** A value for the input `address`, if the front is a witness that reports the input as `LAW_ADDRESS`. */
+    readonly address?: string;
+  };
   /** Whether the cluster runs a released executable, whose plans have no `impact`. */
   readonly isReleased: boolean;
   /** How long a correct state must last, so that a late teardown cannot hide. */

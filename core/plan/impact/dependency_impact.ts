@@ -58,8 +58,10 @@ function effectOn(
   const client = need.client ? upperFirst(describeService(need.client, viewpoint)) : "";
   const object = describeNeed(need, viewpoint);
   if (pairs.some(({ next }) => next === undefined)) {
-    const level = need.kind === "address" ? "warning" : "harm";
-    return { level, message: `${client} loses ${object}` };
+    const message = `${client} loses ${object}`;
+    return need.replacement === undefined
+      ? { level: "harm", message }
+      : { level: "warning", message: `${message}, which ${need.replacement} replaces` };
   }
   const blocked = need.sources?.find((source) =>
     pairs.some(({ old, next }) => admits(old, source) && !admits(next!, source))
@@ -135,6 +137,8 @@ function problemOf(need: Need, viewpoint: Viewpoint): Pick<Consequence, "code" |
   }
   const first = need.kind === "front"
     ? "Check the name of the service, or deploy another front first"
+    : need.kind === "address"
+    ? `To keep the floating address, keep the input "address" of the front`
     : "Check the name and the inputs of the service, or first change or delete its clients";
   return { code: "AGENT_SERVICE_USED", problem: { fix: `${first}\n${confirmFix}` } };
 }

@@ -111,6 +111,8 @@ export interface Need {
   readonly account?: string;
   /** The name of the secret, or the floating address. */
   readonly name?: string;
+  /** The floating address that the changed service has instead. Only a deliberate change sets another address. */
+  readonly replacement?: string;
   /** The origin of a secret, for a need without a client. */
   readonly why?: string;
   readonly sites?: readonly string[];

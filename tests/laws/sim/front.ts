@@ -10,6 +10,7 @@ export const frontFiles: Files = {
     imports: [{ profile: "org.khutulun:1.1" }],
     service_template: {
       inputs: {
+        address: { type: "string", default: "" },
         labels: {
           type: "map",
           entry_schema: { type: "list", entry_schema: "string" },
@@ -23,6 +24,7 @@ export const frontFiles: Files = {
             command: ["witness", "front", "0", {
               $concat: ["list:sites=", { $get_artifact: ["SELF", "sites"] }],
             }],
+            environment: { LAW_ADDRESS: { $get_input: "address" } },
             serves_sites: true,
             site_features: [
               "allow",

@@ -61,7 +61,7 @@ const runtime = replayingRuntime(inlineRuntime());
 let embedded: ReturnType<typeof readEmbedded> | undefined;
 
 export class SimWorld implements World {
-  readonly front = { template: "front/service.yaml", files: frontFiles };
+  readonly front = { template: "front/service.yaml", files: frontFiles, address: "192.0.2.10" };
   readonly isReleased = false;
   readonly quietMs = 6_000;
   readonly prepared = new Set<string>();

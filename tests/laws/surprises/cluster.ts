@@ -62,9 +62,12 @@ export class Cluster {
     return ["service", "deploy", service, `${folder}/${Object.keys(files)[0]}`];
   }
 
-  frontCommand(service: string): string[] {
+  /** Only the first front has a floating address. */
+  frontCommand(service: string, hasAddress = service === frontName): string[] {
+    const { address, template } = this.session.world.front;
     const labels = `labels={front: [${frontHosts[service]}]}`;
-    return ["service", "deploy", service, this.session.world.front.template, "-i", labels];
+    const more = hasAddress && address ? ["-i", `address=${address}`] : [];
+    return ["service", "deploy", service, template, "-i", labels, ...more];
   }
 
   /** Deploys the case's services, and waits until all their sites and connections work. */

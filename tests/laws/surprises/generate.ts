@@ -32,7 +32,7 @@ const editWeightsAfterDeletion: typeof editWeights = {
   ...{ "rename-program": 20, "rename-volume": 20, "rename-program-and-volume": 60 },
 };
 
-const verbWeights: Readonly<Record<Action["verb"], number>> = {
+const verbWeights: Readonly<Record<Exclude<Action["verb"], "forget-address">, number>> = {
   ...{ deploy: 12, replace: 2, update: 6, scale: 1, delete: 4, rollback: 6, none: 1 },
   ...{ drain: 1, secret: 2 },
 };
@@ -127,6 +127,8 @@ class Generator {
       { service, action: this.#replacement(service) },
       { service, action: this.#replacement(service) },
       { service, action: { verb: "delete" } },
+      { service, action: { verb: "forget-address" } },
+      { service, action: { verb: "forget-address" } },
       { service, action: { verb: "none" }, pause: { verb: "stop" } },
     ]);
   }

@@ -26,6 +26,7 @@ export const harmCodes: Readonly<Record<string, readonly string[]>> = {
   account: ["AGENT_SERVICE_USED"],
   server: ["AGENT_SERVICE_USED"],
   front: ["AGENT_SERVICE_USED"],
+  address: ["AGENT_SERVICE_USED"],
 };
 
 export const isHarm = ({ level }: Entry): boolean => level === "harm";
@@ -86,7 +87,8 @@ function announces(entry: Entry, loss: Loss): boolean {
     case "site":
       return (kind === "site" || kind === "public") && covers(site, loss.address);
     case "front":
-      return kind === "front" && client === loss.client;
+    case "address":
+      return kind === loss.kind && client === loss.client;
     case "connection":
       return client === loss.client &&
         (kind === "account" && (loss.isAny || account === loss.account) ||

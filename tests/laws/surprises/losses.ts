@@ -25,7 +25,7 @@ export type Loss =
       /** Whether the connection has worked before the change. */
       readonly isWorking?: boolean;
     }
-    | { readonly kind: "front"; readonly client: string }
+    | { readonly kind: "front" | "address"; readonly client: string }
   );
 
 export interface Comparison {
@@ -236,7 +236,11 @@ function lostConnections({ service, before, after }: Comparison): Loss[] {
 
 /** A site without a replica has no witness, so only an earlier snapshot shows whose site it may be. */
 function lostFronts({ service, before, after, history = [] }: Comparison): Loss[] {
-  if (after.sites) return [];
+  const kinds = [
+    ...after.sites ? [] : ["front" as const],
+    ...before.address && !after.address ? ["address" as const] : [],
+  ];
+  if (kinds.length === 0) return [];
   const answersOf = ({ sites = {} }: Snapshot): SiteAnswer[] => Object.values(sites);
   const clientsOf = (seen: Snapshot): string[] =>
     answersOf(seen).flatMap((each) => ownersOf(seen, each));
@@ -245,10 +249,12 @@ function lostFronts({ service, before, after, history = [] }: Comparison): Loss[
     .some((each) => each.status !== 404 && ownersOf(before, each).length === 0);
   const former = new Set(hasUnservedSite ? history.flatMap(clientsOf) : []);
   return [...served.union(former)].filter((client) => client !== service)
-    .map((client) => ({
-      kind: "front",
-      client,
-      isOptional: !served.has(client),
-      text: `no front serves the sites of ${client}`,
-    }));
+    .flatMap((client) =>
+      kinds.map((kind) => ({
+        kind,
+        client,
+        isOptional: !served.has(client),
+        text: `the sites of ${client} have lost their ${kind}`,
+      }))
+    );
 }

@@ -75,6 +75,8 @@ export type Action =
   | { readonly verb: "update"; readonly accounts: Readonly<Record<string, string>> }
   | { readonly verb: "scale"; readonly role: string; readonly replicas: number }
   | { readonly verb: "delete" | "rollback" | "none" }
+  /** Deploys the front without its floating address. */
+  | { readonly verb: "forget-address" }
   /** Drains a host on which the service runs. */
   | { readonly verb: "drain" }
   | { readonly verb: "secret"; readonly name: string };

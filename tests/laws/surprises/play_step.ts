@@ -93,7 +93,7 @@ class StepPlayer {
       throw new Violation("surprises", "stop", "The plan of a stop has a harm");
     }
     const announced = entries.filter((each) =>
-      isHarm(each) || pause.verb === "stop" && ["server", "front"].includes(each.kind)
+      isHarm(each) || pause.verb === "stop" && ["server", "front", "address"].includes(each.kind)
     );
     await this.#compare(announced, entries, [], pause.verb === "stop");
     this.#suspended = entries.filter(isHarm);
@@ -136,6 +136,8 @@ class StepPlayer {
         return this.#hasResumed = this.#hasRolledBack;
       case "delete":
         return await this.change(["service", "delete", service]);
+      case "forget-address":
+        return await this.change([...cluster.frontCommand(service, false), ...quickly]);
       case "drain":
         return await this.#drain();
       case "secret":

@@ -13,6 +13,8 @@ export interface Snapshot {
   readonly replicas: readonly Replica[];
   /** The answer for each address. Absent if no host has a front. */
   readonly sites?: Readonly<Record<string, SiteAnswer>>;
+  /** The floating address of a running front. */
+  readonly address?: string;
 }
 
 /** Returns an address that a site serves. */
@@ -30,7 +32,8 @@ export async function takeSnapshot(world: World): Promise<Snapshot> {
     const parts = record.unit!.split(".").slice(1, -1);
     return { ...record, ...parseInstance(parts.pop()!), service: parts.join("/") };
   });
-  return { replicas: replicas.sort((a, b) => a.unit!.localeCompare(b.unit!)), sites };
+  const address = programs.map(({ variables }) => variables.LAW_ADDRESS).find(Boolean);
+  return { replicas: replicas.sort((a, b) => a.unit!.localeCompare(b.unit!)), sites, address };
 }
 
 /** A replica that an update has started beside its predecessor has a suffix. */
@@ -44,7 +47,7 @@ export function replicasIn({ replicas }: Snapshot, service: string): Replica[] {
 }
 
 /** Formats a snapshot, with one line for each replica and each served address. */
-export function describeSnapshot({ replicas, sites }: Snapshot): string[] {
+export function describeSnapshot({ replicas, sites, address }: Snapshot): string[] {
   const lines = replicas.map(({ service, node, index, host, pid, data, peers }) =>
     [
       `${service} ${node}-${index} (${host}, pid ${pid})`,
@@ -55,7 +58,8 @@ export function describeSnapshot({ replicas, sites }: Snapshot): string[] {
   );
   const served = Object.entries(sites ?? {}).filter(([, { status }]) => status !== 404)
     .map(([address, { status, body }]) => `${address}: ${status} ${body}`);
-  return [...lines, ...sites ? served : ["no front answers"]];
+  const floating = address ? [`a front has the address ${address}`] : [];
+  return [...lines, ...floating, ...sites ? served : ["no front answers"]];
 }
 
 export function isToken(value: string): boolean {

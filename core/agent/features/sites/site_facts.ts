@@ -56,7 +56,7 @@ async function routeAndFrontFacts(store: Store, change: AssessedChange): Promise
     return {
       before: { routes: [...oldRoutes, ...routes], provisions: [...oldFronts, ...fronts] },
       after: { routes: [...newRoutes, ...routes], provisions: [...newFronts, ...fronts] },
-      needs: affectsFronts ? needsOf(holders, before!.clout, fronts.length === 0) : [],
+      needs: affectsFronts ? needsOf(holders, change, fronts.length === 0) : [],
     };
   } catch (error) {
     if (!isDamaged(error)) throw error;
@@ -123,10 +123,8 @@ function frontsOf({ clout, instances }: PlacedGraph): Provision[] {
   if (fronts.length === 0) return [];
   const isStopped = fronts.every(({ want }) => want === "stopped");
   const address = floatingAddressOf(clout);
-  return [
-    { key: frontKey, ...(isStopped && { pause: "stops" }) },
-    ...address ? [{ key: addressKey(address) }] : [],
-  ];
+  return [frontKey, ...address ? [addressKey(address)] : []]
+    .map((key) => ({ key, ...(isStopped && { pause: "stops" }) }));
 }
 
 /** A service with a front declares its floating address in the input `address`, as `library/front` does. */
@@ -151,16 +149,32 @@ async function otherFronts(
     .filter((each) => each.every(({ pause }) => pause === undefined)).flat();
 }
 
-function needsOf(holders: readonly SiteHolderSpec[], clout: Clout, isOnlyFront: boolean): Need[] {
+function needsOf(
+  holders: readonly SiteHolderSpec[],
+  { after, before }: AssessedChange,
+  isOnlyFront: boolean,
+): Need[] {
+  const { clout } = before!;
   const node = isOnlyFront ? clout.vertexes.values().find(servesSites)?.name : undefined;
   const address = floatingAddressOf(clout);
+  const replacement = after && frontsOf(after).length > 0
+    ? floatingAddressOf(after.clout)
+    : undefined;
   return holders.flatMap(({ namespace, service, sites = [] }): Need[] => {
     if (sites.length === 0) return [];
     const common = { client: { namespace, service }, sites };
     return [
       { ...common, kind: "front", keys: [frontKey], node },
       ...address
-        ? [{ ...common, kind: "address", keys: [addressKey(address)], name: address } as const]
+        ? [
+          {
+            ...common,
+            kind: "address",
+            keys: [addressKey(address)],
+            name: address,
+            replacement,
+          } as const,
+        ]
         : [],
     ];
   });
