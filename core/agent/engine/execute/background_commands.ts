@@ -72,6 +72,7 @@ interface Services extends BuildOutputPorts {
 }
 
 interface Run {
+  /** The step of the first requester, which may belong to another namespace. Reports use `Requester.step` instead. */
   readonly step: Step;
   readonly startedMs: number;
   /** Until when a pass waits for the command. Postponed once, when the command's folders have been unpacked. */
@@ -86,8 +87,6 @@ interface Run {
   outcome?: { readonly result: CommandResult; readonly atMs: number };
   lastLine?: string;
   reportedMs: number;
-  events: number;
-  described?: { readonly text: string; readonly atMs: number };
 }
 
 /** Stored with a command as JSON. Other versions of the agent read it after an upgrade. */
@@ -96,7 +95,11 @@ interface CommandNote extends Pick<CommandRequester, "ref" | "isRemoval"> {
 }
 
 interface Requester extends CommandRequester {
+  readonly step: Step;
   readonly items: Set<string>;
+  /** The number of entries of `eventsAfterMs` that need no further event. */
+  events: number;
+  described?: { readonly text: string; readonly atMs: number };
   /** A reconcile pass is currently waiting for the command. */
   isWaiting: boolean;
 }
@@ -137,9 +140,16 @@ export class BackgroundCommandTracker {
     const script = this.#find(step, key) ? undefined : scripts?.runOf(step);
     if (script) command = { ...command, env: await scripts!.environmentOf(requester.ref, script) };
     const run = this.#find(step, key) ?? this.#start(step, command, requester);
-    if (!sameJson(run.step.do, step.do)) throw new ProblemError(this.#describe(run));
-    const items = new Set([...run.requesters.get(key)?.items ?? [], ...itemsOf(step)]);
-    const self: Requester = { ...requester, items, isWaiting: true };
+    const earlier = run.requesters.get(key);
+    if (!sameJson(run.step.do, step.do)) throw new ProblemError(this.#describe(run, earlier!));
+    const self: Requester = {
+      ...requester,
+      step,
+      items: new Set([...earlier?.items ?? [], ...itemsOf(step)]),
+      events: earlier?.events ?? this.#dueEvents(run),
+      described: earlier?.step.why === step.why ? earlier.described : undefined,
+      isWaiting: true,
+    };
     run.requesters.set(key, self);
     this.#recordBuild(run);
     for (let endMs = -Infinity; endMs < run.foregroundEndMs;) {
@@ -155,7 +165,7 @@ export class BackgroundCommandTracker {
       return await this.run(step, command, requester, signal);
     }
     await this.#recordEvent(run, self);
-    throw new ProblemError(this.#describe(run));
+    throw new ProblemError(this.#describe(run, self));
   }
 
   /**
@@ -178,7 +188,7 @@ export class BackgroundCommandTracker {
       this.#leave(run, key);
       if (run.requesters.size > 0) continue;
       run.stop.abort();
-      ended.push(this.#awaitStop(run, ref, generation));
+      ended.push(this.#awaitStop(run, requester, generation));
     }
     await Promise.all(ended);
   }
@@ -223,11 +233,13 @@ export class BackgroundCommandTracker {
     return this.#reattached ??= this.#services.background.list().then((commands) => {
       for (const command of commands) {
         const { step, ref, isRemoval }: CommandNote = JSON.parse(command.note);
-        const requester = { ref, isRemoval, items: new Set(itemsOf(step)), isWaiting: false };
         const script = this.#services.scripts?.runOf(step);
         const started = Promise.resolve(script ? reattachedScript(script, command) : command);
-        this.#follow(ref, step, started, command.ageMs).requesters
-          .set(formatServiceRef(ref), requester);
+        const run = this.#follow(ref, step, started, command.ageMs);
+        run.requesters.set(formatServiceRef(ref), {
+          ...{ ref, isRemoval, step, items: new Set(itemsOf(step)) },
+          ...{ events: this.#dueEvents(run), isWaiting: false },
+        });
       }
       // A crash or a power cut leaves the folders of the commands that it interrupted.
       void this.#services.folders?.prune();
@@ -285,7 +297,6 @@ export class BackgroundCommandTracker {
       finished: over.promise,
       requesters: new Map(),
       reportedMs: -Infinity,
-      events: eventsAfterMs.filter((each) => each <= ageMs).length,
     };
     this.#runs.add(run);
     const releaseFolders = this.#services.folders?.hold(step);
@@ -304,7 +315,7 @@ export class BackgroundCommandTracker {
         void releaseFolders?.();
         run.outcome = { result, atMs: this.#clock.monotonicMs() };
         this.#recordBuild(run);
-        for (const { ref } of run.requesters.values()) {
+        for (const { ref, step } of run.requesters.values()) {
           void storeBuildOutput(this.#services, ref, step, result);
         }
         if (run.requesters.size === 0) this.#runs.delete(run);
@@ -316,10 +327,10 @@ export class BackgroundCommandTracker {
     return run;
   }
 
-  #recordBuild({ outcome, requesters, startedMs, step }: Run): void {
+  #recordBuild({ outcome, requesters, startedMs }: Run): void {
     const result = outcome &&
       { isSuccess: outcome.result.exit === 0, tookMs: Math.round(outcome.atMs - startedMs) };
-    for (const { progress, ref } of requesters.values()) {
+    for (const { progress, ref, step } of requesters.values()) {
       if (progress) {
         this.builds.record(ref, step, {
           generation: progress.generation,
@@ -347,8 +358,12 @@ export class BackgroundCommandTracker {
   }
 
   /** Reports the wait repeatedly, because a client may begin to follow at any time. */
-  async #awaitStop(run: Run, ref: ServiceRef, generation: number | undefined): Promise<void> {
-    const { item, why } = run.step;
+  async #awaitStop(
+    run: Run,
+    { ref, step }: Requester,
+    generation: number | undefined,
+  ): Promise<void> {
+    const { item, why } = step;
     const message = `wait up to ${formatDurationMs(graceMs)} for this step to end: ${why}`;
     const { signal } = this.#detach;
     for (;;) {
@@ -370,8 +385,7 @@ export class BackgroundCommandTracker {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - run.reportedMs < progressIntervalMs) return;
     run.reportedMs = nowMs;
-    const { item, why } = run.step;
-    for (const { progress, ref } of run.requesters.values()) {
+    for (const { progress, ref, step: { item, why } } of run.requesters.values()) {
       if (progress) this.#publish(ref, progress, item, `${why}: ${lastLine}`);
     }
   }
@@ -387,29 +401,34 @@ export class BackgroundCommandTracker {
     this.#services.bus.publish({ kind: "progress", ref, generation, progress });
   }
 
+  #dueEvents({ startedMs }: Run): number {
+    return eventsAfterMs.filter((each) => each <= this.#clock.monotonicMs() - startedMs).length;
+  }
+
   /** Records an event if the command has reached the next duration in `eventsAfterMs`. */
-  async #recordEvent(run: Run, { ref }: Requester): Promise<void> {
+  async #recordEvent(run: Run, requester: Requester): Promise<void> {
     const forMs = this.#clock.monotonicMs() - run.startedMs;
-    const due = eventsAfterMs.filter((each) => each <= forMs).length;
-    if (due <= run.events) return;
-    run.events = due;
-    const { step: { item, why }, lastLine: said } = run;
+    const due = this.#dueEvents(run);
+    if (due <= requester.events) return;
+    requester.events = due;
+    const { ref, step: { item, why } } = requester;
+    const said = run.lastLine;
     const data = { step: why, minutes: Math.floor(forMs / minuteMs), ...(said && { said }) };
     await this.#services.recorder.record({ ref, item, type: "underway", data });
   }
 
-  #describe(run: Run): Problem {
-    const { item, why } = run.step;
+  #describe(run: Run, requester: Requester): Problem {
+    const { item, why } = requester.step;
     const nowMs = this.#clock.monotonicMs();
-    if (run.described === undefined || nowMs - run.described.atMs >= describeEveryMs) {
+    if (requester.described === undefined || nowMs - requester.described.atMs >= describeEveryMs) {
       const seconds = Math.max(1, Math.floor((nowMs - run.startedMs) / 1_000));
       const lastLine = run.lastLine === undefined ? "" : ` (${run.lastLine})`;
       const text = `In progress for ${formatDurationMs(seconds * 1_000)}: ${why}${lastLine}`;
-      run.described = { text, atMs: nowMs };
+      requester.described = { text, atMs: nowMs };
     }
     return problem("AGENT_STEP_LASTS", {
       severity: "warning",
-      what: run.described.text,
+      what: requester.described.text,
       where: { subject: item },
       fix: "Wait: the agent continues when the command has finished",
     });

@@ -68,3 +68,52 @@ Deno.test("run() restarts a background command that was being cancelled for anot
   deepEqual(await clock.run(run(other)), done);
   equal(begun, 2);
 });
+
+Deno.test("each service that shares a command gets the reports of its own step", async () => {
+  const clock = new VirtualClock();
+  const bus = new Bus();
+  const reports = { one: [], other: [] };
+  const commands = new BackgroundCommandTracker({
+    clock,
+    bus,
+    background: {
+      list: () => Promise.resolve([]),
+      start: ({ note }) =>
+        Promise.resolve({
+          note,
+          ageMs: 0,
+          wait: async ({ onLine }) => {
+            await clock.sleep(30_000);
+            onLine("copying");
+            await clock.sleep(50_000);
+            return done;
+          },
+        }),
+    },
+    recorder: {
+      record: ({ data, item, ref }) =>
+        Promise.resolve(void reports[ref.namespace].push(`event ${item} ${data.step}`)),
+    },
+  });
+  bus.listen(({ kind, progress, ref }) => {
+    if (kind === "progress") reports[ref.namespace].push(`${progress.item} ${progress.message}`);
+  });
+  const refOf = (namespace) => ({ namespace, service: "shop" });
+  const run = (name) =>
+    commands.run(
+      { ...step, item: `${name}-0`, why: `pull for ${name}` },
+      { argv, timeoutMs: step.timeoutMs },
+      { ref: refOf(name), isRemoval: false, progress: { generation: 1, done: 0, total: 1 } },
+      new AbortController().signal,
+    ).catch(({ problem }) => reports[name].push(`${problem.where.subject} ${problem.what}`));
+  for (const name of ["one", "other"]) await clock.run(run(name));
+  await clock.advance(60_000);
+  for (const name of ["other", "one", "other"]) await clock.run(run(name));
+  await clock.run(commands.end(refOf("one"), () => true));
+  await clock.run(commands.end(refOf("other"), () => true, 2));
+  for (const [name, lines] of Object.entries(reports)) {
+    const own = new RegExp(`^(event )?${name}-0 .*pull for ${name}`);
+    deepEqual(lines.filter((line) => !own.test(line)), []);
+    equal(lines.filter((line) => line.startsWith("event")).length, 1);
+  }
+});
