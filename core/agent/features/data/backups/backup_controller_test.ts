@@ -75,6 +75,7 @@ async function deployReplicas(count: number, properties: JsonObject = {}) {
     waits,
     causes,
     isServing,
+    policies,
     [Symbol.asyncDispose]: close,
   };
 }
@@ -231,4 +232,18 @@ Deno.test("a backup is awaited while its host briefly accepts no connection", as
   ok(refusals <= 0);
   refusals = Infinity;
   await rejects(clock.run(backUp()), ({ problem }) => /result .* is unknown/.test(problem.what));
+});
+
+Deno.test("a renamed policy continues the backups of its directory", async () => {
+  await using setup = await deployReplicas(1, { stop: false });
+  const { cluster, clock, backUp, handlers, policies } = setup;
+  await clock.run(backUp());
+  const [{ kept, last }] = await clock.run(handlers.backups.list({}));
+  const renamed = policies.with(-1, { ...policies.at(-1), name: "renamed" });
+  await clock.run(
+    deployAndFollow(cluster.agent("alpha"), { content: "data", isAlone: true, policies: renamed }),
+  );
+  await clock.advance(30_000);
+  const [view] = await clock.run(handlers.backups.list({}));
+  deepEqual([view.policy, view.kept, view.last], ["renamed", kept, last]);
 });

@@ -1,4 +1,7 @@
-/** A service's records are deleted with the service, but its backups stay, and a new service of that name continues their series. */
+/**
+ * Backups are stored under the names of their service and directory, and outlive their record. A new record therefore continues
+ * the series after the deletion of the service, or the rename of the policy.
+ */
 import { ownBackups, withoutLogin } from "../../../../backup/mod.ts";
 import { toProblem } from "../../../../base/mod.ts";
 import { type BackupContext, repositoryOf } from "./backup_context.ts";
@@ -7,13 +10,16 @@ import { changeSeries, type Series, storedName } from "./series.ts";
 /** Adds the repository's backups to a new record. After a failure, the next backup lists them. */
 export async function recordEarlierBackups(context: BackupContext, series: Series): Promise<void> {
   const { cluster, logger, queue, shutdown: { signal }, store } = context;
-  const { ref, rule } = series;
+  const { directory, ref, rule } = series;
   const deletions = await store.events.read({
     ref,
     limit: 1,
     accepts: ({ type }) => type === "deleted",
   });
-  if (deletions.length === 0) return;
+  const { series: records = {} } = (await store.maintenance.backups(ref).newest())?.spec ?? {};
+  const hasOtherRecord = Object.entries(records)
+    .some(([key, { last }]) => key.endsWith(`/${directory.id}`) && last !== undefined);
+  if (deletions.length === 0 && !hasOtherRecord) return;
   const to = withoutLogin(rule.to);
   try {
     const repository = await repositoryOf(context, series, signal);
