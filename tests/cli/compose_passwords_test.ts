@@ -127,3 +127,18 @@ Deno.test("compose: a refused role or a confined namespace stores no password", 
     await assertNoLeak(cluster);
   });
 });
+
+Deno.test("compose: a plan warns if a forgotten password replaces a secret", async () => {
+  await ComposeHost.with(async (cli) => {
+    const environment = { PASSWORD: "${DB_PASSWORD}", URL: "db://u:${DB_PASSWORD}@db", NOTE: "" };
+    cli.files["compose.yaml"] = JSON.stringify({
+      services: { web: { image: "example.org/web:1", restart: "always", environment } },
+    });
+    await cli.succeed("service deploy shop compose.yaml -i DB_PASSWORD=first-value");
+    const { stderr } = await cli.succeed("service deploy shop compose.yaml");
+    deepEqual(stderr.match(/^Warning: .*secret.*/gm), [
+      "Warning: The variable PASSWORD of web was a secret, and becomes empty",
+      "Warning: The variable URL of web was a secret, and gets a value in clear text",
+    ]);
+  });
+});

@@ -39,6 +39,8 @@ export interface ProgramFact {
   readonly image?: string;
   /** The words of the program's settings that contain a path, each after the name of its setting. */
   readonly pathWords: readonly string[];
+  /** The kind of value of each environment variable. */
+  readonly variables?: ReadonlyMap<string, "secret" | "plain" | "empty">;
 }
 
 export interface DirectoryFact {

@@ -16,6 +16,7 @@ import {
 import { type Facts, type FactsChange, mergeFacts } from "./facts.ts";
 import { portImpact } from "./port_impact.ts";
 import { proxyImpact, siteImpact } from "./site_impact.ts";
+import { variableImpact } from "./variable_impact.ts";
 
 export interface ImpactInput extends Viewpoint {
   /** The contributions of the features. */
@@ -44,6 +45,7 @@ export function computeImpact({ facts, rollout, ...viewpoint }: ImpactInput): Im
     ...siteImpact(before, after, viewpoint),
     ...proxyImpact(before, after),
     ...portImpact(before, after),
+    ...variableImpact(before, after),
     ...withoutLostServersOfAccounts(dependencyImpact(before, after, needs, viewpoint)),
     ...rollout ? downtimeImpact(after, needs, rollout, viewpoint) : [],
     ...backupImpact(before, after),

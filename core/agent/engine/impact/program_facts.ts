@@ -36,12 +36,26 @@ export function programsOf({ clout, instances }: PlacedGraph): ProgramFact[] {
       ...{ id: name, node: name, outermost: outermost(clout, vertex).name },
       ...(typeof image === "string" && { image: image.replace(/(:[^/]*|@.*)$/, "") }),
       pathWords: pathWordsIn(settings),
+      variables: variablesOf(vertex),
     }];
   }));
   const replicas = instances.flatMap(({ id, vertex, want }) =>
     want !== "absent" && byVertex.has(vertex) ? { ...byVertex.get(vertex)!, id } : []
   );
   return [...byVertex.values(), ...replicas];
+}
+
+function variablesOf({ properties }: Vertex): ProgramFact["variables"] {
+  const [plain, secret] = ["environment", "secret_values"].map((name) => {
+    const value = properties.get(name);
+    return value instanceof Map ? [...value] : [];
+  });
+  return new Map([
+    // A call may contain a secret.
+    ...plain.filter(([, value]) => typeof value === "string")
+      .map(([name, value]) => [name, value === "" ? "empty" : "plain"] as const),
+    ...secret.map(([name]) => [name, "secret"] as const),
+  ]);
 }
 
 function portsOf({ vertexes }: Clout): PortFact[] {
