@@ -267,3 +267,11 @@ Deno.test("a confinement restarts nothing, and a running container enters the sl
     await it.succeed("service restart late/web");
     match(file(/late.web.web-0.container$/), /Slice=system-khutulun.late.slice/);
   }));
+
+Deno.test("a confined namespace explains why it refuses a registry without a dot", async () => {
+  await ComposeHost.with(async (it) => {
+    it.files["compose.yaml"] = 'services: { web: { image: "h4:5000/base:1" } }\n';
+    await it.succeed("namespace confine team");
+    match((await it.run("service deploy team/crm compose.yaml")).stderr, /needs\s+a\s+dot/);
+  });
+});

@@ -265,7 +265,10 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   ),
   httpsUrl: text(/^https:\/\/\S+$/, "an HTTPS URL"),
   image: unlessShipped(
-    text(registryImage, "an image with its registry, such as docker.io/library/redis:7"),
+    text(
+      registryImage,
+      "an image with its registry, whose host name needs a dot, such as docker.io/library/redis:7",
+    ),
   ),
   inlineFiles: map((inside, _, context) => mountPoint(inside, context)),
   mode: text(/^0?[0-7]{3}$/, "a mode without setuid, setgid and sticky bits"),
