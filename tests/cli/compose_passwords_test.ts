@@ -142,3 +142,15 @@ Deno.test("compose: a plan warns if a forgotten password replaces a secret", asy
     ]);
   });
 });
+
+Deno.test("secret commands accept NAMESPACE/NAME", async () => {
+  await ComposeHost.with(async (cli) => {
+    cli.files.value = "sesame";
+    await cli.succeed("secret set team/shop--token --file value");
+    match((await cli.succeed("secret show shop--token -n team")).stdout, /team +shop--token/);
+    match((await cli.succeed("secret show team/shop--token")).stdout, /team +shop--token/);
+    match((await cli.run("secret remove team/shop--token -n other")).stderr, /CLI_USAGE[^]*differ/);
+    await cli.succeed("secret remove team/shop--token");
+    match((await cli.run("secret show team/shop--token")).stderr, /secret list --namespace team/);
+  });
+});

@@ -7,7 +7,8 @@ import { awaitWrite, readFile } from "../../files/user_files.ts";
 import type { OutputFlags, WatchFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
 import { type Listing, printRows } from "../../render/output.ts";
-import { parseSecretPath, storeAsSecret } from "./context_secret.ts";
+import { storeAsSecret } from "./context_secret.ts";
+import { parseSecretPath } from "./secret_path.ts";
 import { explainUnknownRole, type GrantFlags, grantOf, renewedGrant } from "./context_grant.ts";
 import { withScope } from "../../render/suggested_commands.ts";
 

@@ -11,6 +11,7 @@ import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+import { parseSecretPath, type SecretPath } from "./secret_path.ts";
 
 export type SecretFlags = QueryFlags & NamespaceFlags;
 
@@ -32,6 +33,7 @@ export async function setSecret(
   { file, host, restart, ...flags }: SecretSetFlags,
   name: string,
 ): Promise<number> {
+  const path = parseSecretPath(name, flags.namespace);
   const value = file === undefined
     ? withoutLineBreak(await typedOrPiped(env, name))
     : await readValue(env, file);
@@ -47,7 +49,7 @@ export async function setSecret(
   const view = await withAgent(
     env,
     flags,
-    (client) => client.call("setSecret", { path: pathOf(flags, name), body }),
+    (client) => client.call("setSecret", { path, body }),
   );
   // The services with outdated instances are listed with the commands that restart them.
   const listed = view.outdated?.map(({ service }) => formatServiceRef({ ...view, service })) ?? [];
@@ -59,7 +61,7 @@ export async function setSecret(
   }
   const { restartOutdated } = await import("./restart_outdated.ts");
   await restartOutdated(env, flags, view);
-  await printSecret(env, flags, await fetchSecret(env, flags, name));
+  await printSecret(env, flags, await fetchSecret(env, flags, path));
   return exitCodes.ok;
 }
 
@@ -119,7 +121,7 @@ export async function showSecret(
   { reveal, ...flags }: SecretShowFlags,
   name: string,
 ): Promise<void> {
-  const path = pathOf(flags, name);
+  const path = parseSecretPath(name, flags.namespace);
   if (reveal) {
     const { base64 } = await withAgent(
       env,
@@ -128,7 +130,7 @@ export async function showSecret(
     );
     return env.stdout.writeBytes(Uint8Array.fromBase64(base64));
   }
-  const view = await fetchSecret(env, flags, name);
+  const view = await fetchSecret(env, flags, path);
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, view);
   }
@@ -138,9 +140,8 @@ export async function showSecret(
 async function fetchSecret(
   env: CliEnvironment,
   flags: SecretFlags,
-  name: string,
+  { name, namespace }: SecretPath,
 ): Promise<SecretView> {
-  const { namespace } = pathOf(flags, name);
   const all = await withAgent(
     env,
     flags,
@@ -148,7 +149,7 @@ async function fetchSecret(
   );
   return all.find((each) => each.name === name) ?? fail("TRUST_SECRET_UNKNOWN", {
     what: `There is no secret "${namespace}/${name}"`,
-    fix: `To list them: ${secretCommand(env, flags, "list")}`,
+    fix: `To list them: ${secretCommand(env, { ...flags, namespace }, "list")}`,
   });
 }
 
@@ -157,9 +158,9 @@ export async function removeSecret(
   flags: SecretFlags,
   name: string,
 ): Promise<void> {
-  const path = pathOf(flags, name);
+  const path = parseSecretPath(name, flags.namespace);
   await withAgent(env, flags, (client) => client.call("removeSecret", { path }));
-  env.stdout.write(`Removed secret "${path.namespace}/${name}"\n`);
+  env.stdout.write(`Removed secret "${path.namespace}/${path.name}"\n`);
 }
 
 /** Formats a `secret` command for a hint, with the namespace of the current command. */
@@ -171,10 +172,6 @@ function secretCommand(
   const { namespace = defaultNamespace } = flags;
   const option = namespace === defaultNamespace ? [] : ["--namespace", namespace];
   return commandLine(env, flags, "secret", ...words, ...option);
-}
-
-function pathOf({ namespace = defaultNamespace }: SecretFlags, name: string) {
-  return { namespace, name };
 }
 
 function typedOrPiped(env: CliEnvironment, name: string): Promise<Uint8Array> {

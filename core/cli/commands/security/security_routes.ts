@@ -208,7 +208,7 @@ export const contextRoutes = group({
   },
 });
 
-const secretName = argument("NAME", "Name of the secret");
+const secretName = argument("NAME", "Name of the secret, or NAMESPACE/NAME");
 
 export const secretRoutes = group({
   brief: "Manage secrets: values that only workloads should see",
