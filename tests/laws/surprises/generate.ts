@@ -1,4 +1,4 @@
-/** Generates a case from a seed: two or three services, a spare project, and two to five steps. */
+/** Generates a case from a seed: two or three services, a spare project, and two to four steps. */
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { withChanges } from "../cases/changes.ts";
 import type { Change } from "../cases/model.ts";
@@ -16,6 +16,7 @@ import {
 } from "./model.ts";
 
 const spareName = "spare";
+const stepsMax = 4;
 
 const editWeights: Readonly<Record<EditKind, number>> = {
   ...{ "new-version": 1, "replicas": 1, "add-program": 1, "remove-program": 3 },
@@ -64,7 +65,7 @@ class Generator {
     for (const name of names) this.#deployed.add(name);
     const hasSecondFront = random.chance(0.08);
     const steps: Step[] = [];
-    const count = random.integer(2, 4);
+    const count = random.integer(2, stepsMax);
     while (steps.length < count) {
       const step = random.chance(hasSecondFront ? 0.3 : 0.03)
         ? this.#frontStep(hasSecondFront)
@@ -72,7 +73,9 @@ class Generator {
       if (step === undefined) continue;
       steps.push(step);
       const isDeleted = step.action.verb === "delete" && !isFront(step.service);
-      if (isDeleted && random.chance(0.7)) steps.push(this.#serviceStep(step.service)!);
+      if (isDeleted && steps.length < stepsMax && random.chance(0.7)) {
+        steps.push(this.#serviceStep(step.service)!);
+      }
     }
     return { law: "surprises", services, spares, ...hasSecondFront && { hasSecondFront }, steps };
   }
