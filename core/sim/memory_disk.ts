@@ -53,6 +53,8 @@ export class MemoryDisk {
    * POSIX does not guarantee this, so enable it only for tests whose commands never sync.
    */
   isJournaled = false;
+  /** Changes below these directories fail with `EROFS`. See `mountReadOnly`. */
+  readonly readOnlyDirectories = new Set<string>();
   #inodes = 1;
 
   constructor(readonly nowMs: () => number = () => 0) {
@@ -84,6 +86,7 @@ export class MemoryDisk {
   writeNew(path: string, bytes: Uint8Array, mode: number, isSynced = true): DiskFile {
     const { directory, name, node } = this.#resolve(path, false);
     if (node) throw new FileError("EEXIST", "create", path);
+    this.checkWritable("create", path);
     const file: DiskFile = {
       kind: "file",
       ...this.#facts(mode),
@@ -96,6 +99,7 @@ export class MemoryDisk {
   }
 
   append(path: string, bytes: Uint8Array, mode: number, isSynced: boolean): void {
+    this.checkWritable("append", path);
     const found = this.find(path);
     if (found?.kind === "directory") throw new FileError("EISDIR", "append", path);
     const file = found as DiskFile | undefined ??
@@ -108,6 +112,7 @@ export class MemoryDisk {
   }
 
   overwrite(path: string, bytes: Uint8Array): void {
+    this.checkWritable("overwrite", path);
     const file = this.#existing("overwrite", path);
     if (file.kind !== "file") throw new FileError("EISDIR", "overwrite", path);
     file.bytes = concatenate(bytes, file.bytes.subarray(bytes.length));
@@ -120,6 +125,7 @@ export class MemoryDisk {
     if (source.kind === "directory") throw new FileError("EPERM", "link", from);
     const { directory, name, node } = this.#resolve(to, false);
     if (node) throw new FileError("EEXIST", "link", to);
+    this.checkWritable("link", to);
     source.links++;
     source.changedMs = this.nowMs();
     this.#enter(directory, name, source);
@@ -128,10 +134,12 @@ export class MemoryDisk {
   symlink(target: string, path: string): void {
     const { directory, name, node } = this.#resolve(path, false);
     if (node) throw new FileError("EEXIST", "symlink", path);
+    this.checkWritable("symlink", path);
     this.#enter(directory, name, { kind: "symlink", ...this.#facts(0o777), target });
   }
 
   rename(from: string, to: string): void {
+    this.checkWritable("rename", to);
     const source = this.#resolve(from, false);
     if (!source.node) throw new FileError("ENOENT", "rename", from);
     const target = this.#resolve(to, false);
@@ -148,6 +156,7 @@ export class MemoryDisk {
   }
 
   remove(path: string): void {
+    this.checkWritable("remove", path);
     const { directory, name, node } = this.#resolve(path, false);
     if (!node) throw new FileError("ENOENT", "remove", path);
     if (node.kind === "directory") throw new FileError("EISDIR", "remove", path);
@@ -167,6 +176,7 @@ export class MemoryDisk {
   }
 
   removeDirectory(path: string): void {
+    this.checkWritable("rmdir", path);
     const { directory, name, node } = this.#resolve(path, false);
     if (!node) throw new FileError("ENOENT", "rmdir", path);
     if (node.kind !== "directory") throw new FileError("ENOTDIR", "rmdir", path);
@@ -212,10 +222,18 @@ export class MemoryDisk {
   }
 
   change(path: string, facts: Partial<Pick<NodeFacts, "mode" | "uid" | "gid">>): void {
+    this.checkWritable("change", path);
     Object.assign(this.#existing("change", path), facts, { changedMs: this.nowMs() });
   }
 
+  checkWritable(operation: string, path: string): void {
+    for (const each of this.readOnlyDirectories) {
+      if (`${path}/`.startsWith(`${each}/`)) throw new FileError("EROFS", operation, path);
+    }
+  }
+
   syncDirectory(path: string): void {
+    this.checkWritable("fsync", path);
     const node = this.#existing("fsync", path);
     if (node.kind !== "directory") throw new FileError("ENOTDIR", "fsync", path);
     node.syncedEntries = new Map(node.entries);
@@ -289,6 +307,7 @@ export class MemoryDisk {
       if (existingIsFine && this.find(path)?.kind === "directory") return;
       throw new FileError("EEXIST", "mkdir", path);
     }
+    this.checkWritable("mkdir", path);
     this.#enter(directory, name, this.#newDirectory(mode));
   }
 

@@ -262,6 +262,7 @@ export class MemoryLocks implements Locks {
       subject: path,
       isEffect: false,
       perform: (fault) => {
+        disk.checkWritable("tryLock", at);
         const { inode } = disk.find(at) ?? disk.writeNew(at, new Uint8Array(), 0o644);
         if (disk.locks.has(inode) && !(fault && "lostLock" in fault)) return undefined;
         return this.#hold(disk.locks, inode);

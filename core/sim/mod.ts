@@ -43,3 +43,4 @@ export { type LogLine, RecordingLogger } from "./recording_logger.ts";
 export { SeededRandom } from "./seeded_random.ts";
 export { parseUnit, splitCommand } from "./unit_file.ts";
 export { type Timers, VirtualClock, type VirtualClockOptions } from "./virtual_clock.ts";
+export { mountReadOnly } from "./read_only_mounts.ts";

@@ -62,7 +62,7 @@ export class ComposeHost {
     program: Program = defaultProgram,
     surroundings: Pick<
       SimulatedHost["surroundings"],
-      "commands" | "http" | "renderer" | "stateFiles"
+      "commands" | "gauges" | "http" | "renderer" | "stateFiles"
     > = {},
   ): Promise<void> {
     await IncludedPluginsHost.with(async (seeded) => {

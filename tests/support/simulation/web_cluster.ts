@@ -100,9 +100,11 @@ export class WebCluster {
     hosts: number,
     program?: Program,
     plugins: Readonly<Record<string, PluginModel>> = {},
-    { cluster = new TestCluster(), commands }: Pick<HostDependencies, "commands"> & {
-      readonly cluster?: TestCluster;
-    } = {},
+    { cluster = new TestCluster(), commands, gauges }:
+      & Pick<HostDependencies, "commands" | "gauges">
+      & {
+        readonly cluster?: TestCluster;
+      } = {},
   ): Promise<WebCluster> {
     const web = new WebCluster(cluster);
     cluster.language = toscaLanguage();
@@ -118,6 +120,7 @@ export class WebCluster {
     };
     cluster.surroundingsOf = () => ({
       commands,
+      gauges,
       hostControl,
       probes: {
         tcp: (address, port, _timeoutMs, signal) => probe(`${address}:${port}`, signal),
