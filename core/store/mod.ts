@@ -72,6 +72,7 @@ export { decodeName, encodeName, Layout } from "./files/layout.ts";
 export { shortDigest } from "./shared/mirror_files.ts";
 export {
   isInMemory,
+  isReadOnly,
   isShared,
   type Mount,
   mountAt,
@@ -132,3 +133,4 @@ export { removeTree } from "./files/directories.ts";
 export type * from "./schemas/sites.ts";
 export { type MoveRecord, type MoveSpec, openCurrentStore, StateMove } from "./move/state_move.ts";
 export { WriteGate } from "./move/write_gate.ts";
+export { fileProblem, isFileError } from "./files/file_problems.ts";

@@ -50,10 +50,15 @@ export function isInMemory({ type }: Mount): boolean {
   return isMemoryFileSystem(type);
 }
 
+/** Whether a mount refuses writes. After an error, ext4 shows `emergency_ro` or `shutdown`, and keeps the flag `rw`. */
+export function isReadOnly({ options }: Mount): boolean {
+  return ["ro", "emergency_ro", "shutdown"].some((each) => options.includes(each));
+}
+
 /** Returns the reason and a fix if a mount's options are unsuitable for cluster state. */
 export function unfitOptions(mount: Mount): { why: string; fix: string } | undefined {
   const { options, at } = mount;
-  if (options.includes("ro")) {
+  if (isReadOnly(mount)) {
     return { why: `"${at}" is mounted read-only`, fix: "Mount it read-write" };
   }
   if (options.includes("nocto")) {
