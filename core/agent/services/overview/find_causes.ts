@@ -36,8 +36,8 @@ export interface Symptoms {
   readonly refusals?: readonly PlacementFailure[];
   /** The directories on down hosts that have a backup, as `SERVICE DIRECTORY`. */
   readonly backedUp?: ReadonlySet<string>;
-  /** The reason why shared storage cannot be written. */
-  readonly unwritten?: Problem;
+  /** The reason why the host with this name cannot write to shared storage. */
+  readonly unwritten?: { readonly host: string; readonly problem: Problem };
 }
 
 export interface PlacementFailure {
@@ -65,12 +65,12 @@ export function findCauses(symptoms: Symptoms): CauseView[] {
   };
   const { services, refusals = [], unwritten } = symptoms;
   if (unwritten) {
-    const { what, why = what } = unwritten;
-    const fix = messageOf(unwritten, "fix");
+    const { what, why = what } = unwritten.problem;
+    const fix = messageOf(unwritten.problem, "fix");
     open({
       kind: "cluster",
       key: "",
-      message: { title: "The cluster cannot accept changes", why, fix },
+      message: { title: `${unwritten.host} cannot write to shared storage`, why, fix },
     });
   }
   const hosts = hostsWith(symptoms);

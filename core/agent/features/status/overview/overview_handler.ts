@@ -136,7 +136,7 @@ export class OverviewHandler {
       hosts: await Promise.all(facts),
       refusals,
       backedUp: await this.#backedUp(services),
-      unwritten,
+      unwritten: unwritten && { host: this.context.options.hostName, problem: unwritten },
     };
   }
 
@@ -214,7 +214,8 @@ function withFailureCauses(
   const ids = new Set(causes.map(({ id }) => id));
   const failures = recorded.filter(({ id }) => !ids.has(id));
   const isFirst = ({ kind }: CauseView): boolean => ["disk", "memory", "tasks"].includes(kind);
-  return [...failures.filter(isFirst), ...causes, ...failures.filter((each) => !isFirst(each))];
+  const all = [...causes, ...failures];
+  return [...all.filter(isFirst), ...all.filter((each) => !isFirst(each))];
 }
 
 /**
