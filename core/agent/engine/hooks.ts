@@ -7,7 +7,7 @@ import type { JsonObject, Message, Problem, ServiceRef } from "../../base/mod.ts
 import type { Clout } from "../../clout/mod.ts";
 import type { keepData, RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
 import type { Item, Phase } from "../../plugin/mod.ts";
-import type { HeldDirectorySpec } from "../../store/mod.ts";
+import type { FailureSpec, HeldDirectorySpec } from "../../store/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../services/items/built_item.ts";
 import type { CheckPorts } from "../services/items/health.ts";
 import type { ServiceState } from "../services/state/service_state.ts";
@@ -84,6 +84,10 @@ export interface ReconcileHooks extends PlanHooks {
   frontServices?(): Promise<readonly ServiceRef[] | undefined>;
   /** Returns the causes that the feature finds in the status of these services. */
   serviceCauses?(services: readonly ServiceSummary[]): Promise<readonly FoundCause[]>;
+  /** Returns this host's current failures by key. Shared storage may lack them, because its disk is full or read-only. */
+  localFailures?(): Readonly<Record<string, FailureSpec>>;
+  /** Called at the end of each pass, with the service's items on this host. */
+  afterItems?(ref: ServiceRef, items: readonly Item[], clout: Clout): Promise<void>;
   /** Called at the start of each pass over an existing service. */
   onService?(state: ServiceState): void;
   /** Returns instances that this pass must keep stopped. `seen` is called after the pass has reported their status. */

@@ -107,7 +107,7 @@ export class EligibleHosts {
 }
 
 /**
- * Whether existing instances may stay on a host. A cordon, a suspected failure, an outdated agent or an unmet
+ * Whether existing instances may stay on a host. A cordon, a read-only disk, a suspected failure, an outdated agent or an unmet
  * requirement blocks only new instances.
  */
 function keepsInstances(
@@ -151,7 +151,7 @@ function whyNotHost(host: HostInventory, demand: HostDemand): Reason | undefined
       lack: { kind: "away", liveness },
     };
   }
-  const other = whyNotFitting(host, demand);
+  const other = whyNotFitting(host, demand) ?? (host.isReadOnly ? readOnlyReason : undefined);
   if (!isDraining && !isCordoned) return other;
   return {
     why: isDraining ? "it is being drained" : "it is cordoned",
@@ -219,6 +219,11 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
     return { why, lack: { kind: "path", command, path } };
   }
 }
+
+const readOnlyReason: Reason = {
+  why: "it has a read-only disk",
+  lack: { kind: "requirement", fix: "make the disk writable" },
+};
 
 const livenessReasons = {
   suspect: "it does not answer (it may be down)",

@@ -15,6 +15,8 @@ export interface HostInventory {
   readonly isLost?: boolean;
   /** The host accepts no new instances, but keeps its existing instances. */
   readonly isCordoned?: boolean;
+  /** Like `isCordoned`, because the host cannot write to its own folders. */
+  readonly isReadOnly?: boolean;
   /** The host accepts no new instances, and its existing instances are moved away. */
   readonly isDraining?: boolean;
   /** The service's `host_local` nodes that programs of other services on this host connect to. Only set if the host is draining. */

@@ -110,9 +110,11 @@ export interface FailureSpec extends WithParts {
   readonly details?: string;
   /** The failure applies only while the service still has this policy or node, and this instance. */
   readonly of?: { readonly ref: ServiceRef; readonly name: string; readonly instance?: string };
-  /** For `path`: the services that clients cannot use. */
+  /** For `path`, `disk` and `certificate`: the services that the failure degrades. */
   readonly services?: readonly ServiceRef[];
-  /** For `site`: the service's sites that do not work. An older agent does not record them. */
+  /** The host gets no new instances. */
+  readonly blocksPlacement?: true;
+  /** For `site` and `certificate`: the service's sites that do not work. An older agent does not record them. */
   readonly urls?: readonly string[];
   /** A probe has found the failure without knowing its cause, so the other failures are shown first. */
   readonly isSymptom?: true;

@@ -14,7 +14,7 @@ import {
   sumUsage,
 } from "../../../plan/mod.ts";
 import { routeDestinations } from "../../../ports/mod.ts";
-import type { Claims, HostSpec } from "../../../store/mod.ts";
+import { type Claims, type HostSpec, skipDamaged } from "../../../store/mod.ts";
 import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { readShares } from "../../services/data/host_shares.ts";
@@ -57,14 +57,23 @@ export async function takeInventory(
   options: InventoryOptions = {},
 ): Promise<HostInventory[]> {
   const { requests } = options;
-  const [ids, used] = await Promise.all([
+  const [ids, used, recorded] = await Promise.all([
     context.store.hosts(),
     requests ? requestsOfOthers(context, requests) : new Map<string, Resources>(),
+    context.store.maintenance.failures().listed().catch(skipDamaged),
   ]);
+  const readOnly = new Set(
+    Object.values(recorded?.spec.failures ?? {}).filter(({ blocksPlacement }) => blocksPlacement)
+      .map(({ host }) => host),
+  );
   const hosts = await mapConcurrently(ids, hostConcurrency, async (id) => {
     const known = await readHost(context, id, options);
     if (known === undefined) return [];
-    return [{ ...known, ...(used.has(id) && { used: used.get(id) }) }];
+    return [{
+      ...known,
+      ...(used.has(id) && { used: used.get(id) }),
+      ...(readOnly.has(id) && { isReadOnly: true }),
+    }];
   });
   return hosts.flat();
 }

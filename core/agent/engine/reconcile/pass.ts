@@ -71,6 +71,8 @@ export async function runPass(pass: PassState): Promise<PassResult> {
   await pass.observe(unobserved.map(({ item }) => item.id));
   await removeFiles(pass, round.plan);
   await pass.hooks.run("afterPass");
+  const { clout, ref } = pass.subject.snapshot;
+  await context.hooks.run("afterItems", ref, pass.items.map(({ item }) => item), clout);
   const report = await reportPass(pass, steps, hasInterimStatus);
   const busy = records.all("busy");
   if (pass.isWaitingForTurn) {

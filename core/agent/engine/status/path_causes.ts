@@ -1,4 +1,4 @@
-/** Finds the causes between a client and a service's ready replicas: the faults that hosts have recorded. */
+/** Finds the causes that leave a service's replicas ready: the faults that hosts have recorded. */
 import { formatServiceRef } from "../../../base/mod.ts";
 import { skipDamaged } from "../../../store/mod.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
@@ -11,7 +11,7 @@ import {
 } from "../../services/status/service_cause.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-/** Returns the failures of sites and packet paths that live hosts have recorded. See `readServiceStatuses` for `checkedSites`. */
+/** Returns the failures of sites, packet paths, disks and certificates that live hosts have recorded. See `readServiceStatuses` for `checkedSites`. */
 export async function recordedCauses(
   { hooks, membership, store }: Pick<EngineContext, "hooks" | "membership" | "store">,
   services: readonly ServiceSummary[],
@@ -23,17 +23,20 @@ export async function recordedCauses(
     services.filter(({ needsFront }) => needsFront).map(({ view }) => formatServiceRef(view.ref)),
   );
   const failures = withoutExplained(
-    Object.entries(recorded?.spec.failures ?? {})
-      .filter(([, { host }]) => host !== undefined && !isAway(membership.liveness(host))),
+    Object.entries({ ...hooks.first("localFailures"), ...recorded?.spec.failures })
+      .filter(([, { host }]) => host === undefined || !isAway(membership.liveness(host))),
   );
   const hasPathFault = failures.some(([, { kind }]) => kind === "path");
   const frontServices = hasPathFault ? await hooks.first("frontServices") : [];
   const fronts = new Set(frontServices?.map(formatServiceRef));
   const found = failures.flatMap(([key, failure]) => {
     const { kind, host, of, title, since, urls } = failure;
-    if (kind !== "path" && (kind !== "site" || checkedSites)) return [];
-    const described = causeOf(kind, key, { ...failure, what: title });
-    const cause = { ...described, host, since, ...(urls && { urls }) };
+    const isCause = kind === "site"
+      ? host !== undefined && !checkedSites
+      : (kind === "path" || kind === "disk" || kind === "certificate") && failure.services;
+    if (!isCause) return [];
+    const described = causeOf(kind as ServiceCause["kind"], key, { ...failure, what: title });
+    const cause = { ...described, ...(host && { host }), since, ...(urls && { urls }) };
     const named = new Set((failure.services ?? (of ? [of.ref] : [])).map(formatServiceRef));
     // The clients of every site pass through the fronts.
     const cutsOffFront = kind === "path" && !named.isDisjointFrom(fronts);

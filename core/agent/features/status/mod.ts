@@ -1,9 +1,10 @@
 /**
  * Status: everything that reports on the cluster without changing it. That is `why`, `doctor`, logs and events (`inspect/`), the cluster
- * overview (`overview/`), full disks and out-of-memory kills (`pressure/`), event summaries, metrics and alerts. Other features contribute through their `StatusSource`.
+ * overview (`overview/`), full or read-only disks and out-of-memory kills (`pressure/`), event summaries, metrics and alerts. Other features contribute through their `StatusSource`.
  */
 
 import type { Feature } from "../../engine/feature.ts";
+import { orUnknown } from "../../services/overview/finding.ts";
 import { withoutRebooting } from "../hosts/reboots/round.ts";
 import { AlertController } from "./alerts/alert_controller.ts";
 import { type StatusDependencies, statusHandlers } from "./operations.ts";
@@ -27,9 +28,12 @@ export function statusFeature(kernel: SitesContext, dependencies: StatusDependen
   const causes = async (namespaces?: readonly string[]) =>
     withoutRebooting(kernel, await overview.causes(namespaces));
   const alerts = new AlertController(kernel, causes, dependencies.security.openSecret);
+  const doctor = () => orUnknown("disks", pressure.doctor());
+  const sources = [...dependencies.sources, { doctor, isolatedDoctor: doctor }];
   return {
+    hooks: pressure.hooks(),
     controllers: [alerts.controller(), ...pressure.controllers()],
-    handlers: statusHandlers(kernel, dependencies, overview, alerts),
+    handlers: statusHandlers(kernel, { ...dependencies, sources }, overview, alerts),
     peerRequests: { look: () => alerts.reload(), state: () => alerts.outageStatus() },
   } satisfies Feature;
 }

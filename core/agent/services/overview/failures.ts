@@ -40,6 +40,25 @@ export async function clearMaintenanceFailures(
   });
 }
 
+/** Replaces the recorded failures whose keys match. A failure that continues keeps its start time. */
+export async function replaceMaintenanceFailures(
+  { store, clock }: Pick<AgentContext, "store" | "clock">,
+  matches: (key: string, failure: FailureSpec) => boolean,
+  found: Readonly<Record<string, Omit<FailureSpec, "since">>>,
+): Promise<void> {
+  await changeDocument(store.maintenance.failures(), (before) => {
+    const known = before?.failures ?? {};
+    const failures = Object.fromEntries(
+      Object.entries(known).filter(([key, failure]) => key in found || !matches(key, failure)),
+    );
+    for (const [key, each] of Object.entries(found)) {
+      const since = known[key]?.since ?? formatRfc3339(clock.nowMs());
+      failures[key] = JSON.parse(JSON.stringify({ ...each, since }));
+    }
+    return sameJson(failures, known) ? undefined : { failures };
+  });
+}
+
 /** Whether a failure of each kind leaves the cluster ready. */
 const isWarningKind: Readonly<Record<FailureSpec["kind"], boolean>> = {
   ...{ backup: true, certificate: true, reboot: true, memory: true, tasks: true },

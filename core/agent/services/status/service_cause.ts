@@ -27,6 +27,8 @@ export const serviceCauseKinds = [
   "site",
   "path",
   "replicas",
+  "disk",
+  "certificate",
 ] as const;
 
 export const serviceCause = z.strictObject({

@@ -7,14 +7,16 @@ import type { ServiceCause } from "../../../services/status/service_cause.ts";
 type Verdict = Pick<OverviewSites, "state" | "cause">;
 
 /** The causes that keep clients from a ready replica, the most severe first. */
-const pathKinds: readonly ServiceCause["kind"][] = ["front", "site", "path"];
+const pathKinds: readonly ServiceCause["kind"][] = ["front", "site", "path", "certificate"];
 
 /** Returns a service's sites, grouped by their verdict. */
 export function viewSites(service: ServiceWithStatus): OverviewSites[] {
   const { idleSites = [], status: { causes }, view: { ref, urls = [] } } = service;
   const idle = new Set(idleSites);
   const blocking = pathKinds.flatMap((kind) =>
-    causes.filter((each) => each.kind === kind && !each.isWarning)
+    causes.filter((each) =>
+      each.kind === kind && !each.isWarning && (kind !== "certificate" || each.urls)
+    )
   );
   const groups = Map.groupBy(
     urls,
@@ -31,7 +33,8 @@ function withReplica(found: ServiceCause | undefined): Verdict {
   // The title of a missing front only repeats that the sites are not served.
   const text = found.kind === "front" ? found.why ?? found.title : found.title;
   // The fronts and replicas on other hosts may still serve the site.
-  return { state: found.kind === "path" ? "degraded" : "failed", cause: lowerFirst(text) };
+  const isPartial = found.kind === "path" || found.kind === "certificate" && found.host;
+  return { state: isPartial ? "degraded" : "failed", cause: lowerFirst(text) };
 }
 
 function withoutReplica({ status: { phase } }: ServiceWithStatus): Verdict {

@@ -1,15 +1,16 @@
-/** Resource pressure: publishes this host's nearly full disks, exhausted task quotas and recent out-of-memory kills as causes. */
+/** Resource pressure: publishes this host's nearly full or read-only disks, exhausted task quotas and recent out-of-memory kills as causes. */
 import { sameJson } from "../../../../base/mod.ts";
 import type { FailureSpec } from "../../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { type Controller, onHeartbeat } from "../../../runtime/controllers/controller.ts";
-import {
-  clearMaintenanceFailures,
-  recordMaintenanceFailure,
-} from "../../../services/overview/failures.ts";
+import { replaceMaintenanceFailures } from "../../../services/overview/failures.ts";
+import { failed } from "../../../services/overview/finding.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
+import type { ReconcileHooks } from "../../../engine/hooks.ts";
 import { DiskPressure } from "./disk_pressure.ts";
 import { findDiskUsers, type ListSetAside } from "./disk_users.ts";
 import { OomKills } from "./oom_kills.ts";
+import { ReadOnlyDisks } from "./read_only_disks.ts";
 import { TaskQuotas } from "./task_quotas.ts";
 
 const beats = 3;
@@ -22,6 +23,7 @@ export class PressureController {
   #published: Failures | undefined;
   readonly #disks: DiskPressure;
   readonly #kills: OomKills;
+  readonly #readOnly: ReadOnlyDisks;
   readonly #tasks: TaskQuotas;
 
   constructor(private readonly context: AgentContext, private readonly setAside: ListSetAside) {
@@ -30,7 +32,20 @@ export class PressureController {
       (disk, unit) => findDiskUsers(context, setAside, disk, unit),
     );
     this.#kills = new OomKills(context);
+    this.#readOnly = new ReadOnlyDisks(context);
     this.#tasks = new TaskQuotas(context);
+  }
+
+  hooks(): ReconcileHooks {
+    return this.context.meter === undefined ? {} : {
+      afterItems: (ref, items, clout) => this.#readOnly.watch(ref, items, clout),
+      localFailures: () => this.failures,
+    };
+  }
+
+  async doctor(): Promise<DoctorFinding[]> {
+    return Object.values(await this.#readOnly.failures())
+      .map(({ fix, title, why }) => failed("disks", `${title}: ${why}`, fix));
   }
 
   controllers(): Controller[] {
@@ -38,7 +53,7 @@ export class PressureController {
     if (meter === undefined) return [];
     return [{
       name: "pressure",
-      action: "report full disks and out-of-memory kills",
+      action: "report full or read-only disks and out-of-memory kills",
       triggers: [onHeartbeat(heartbeat, beats)],
       retryDelay: { beats },
       reconcile: async () => {
@@ -46,6 +61,7 @@ export class PressureController {
           const copies = Object.keys(this.failures).length > 0 ? await this.setAside() : [];
           await this.#publish({
             ...this.#disks.failuresOf(meter.disks, copies.length),
+            ...await this.#readOnly.failures(),
             ...await this.#kills.failures(),
             ...await this.#tasks.failures(),
           });
@@ -55,7 +71,7 @@ export class PressureController {
   }
 
   async #publish(found: Failures): Promise<void> {
-    const { clock, host, store } = this.context;
+    const { clock, host } = this.context;
     this.failures = Object.fromEntries(
       Object.entries(found).map((
         [key, each],
@@ -63,14 +79,11 @@ export class PressureController {
     );
     if (sameJson(found, this.#published)) return;
     this.#published = undefined;
-    await clearMaintenanceFailures(
-      store,
-      (key, each) =>
-        each.host === host && ["disk", "memory", "tasks"].includes(each.kind) && !(key in found),
+    await replaceMaintenanceFailures(
+      this.context,
+      (_key, each) => each.host === host && ["disk", "memory", "tasks"].includes(each.kind),
+      found,
     );
-    for (const [key, each] of Object.entries(found)) {
-      await recordMaintenanceFailure(this.context, key, each);
-    }
     this.#published = found;
   }
 }
