@@ -4,11 +4,12 @@ import type { ApiHandlers } from "../../core/agent/mod.ts";
 import { PathFaults } from "../../core/agent/services/path/path_faults.ts";
 import { isTraced, serviceCauseKinds } from "../../core/agent/services/status/service_cause.ts";
 import type { ServicePhase } from "../../core/base/mod.ts";
-import type { FakeCommand, VirtualClock } from "../../core/sim/mod.ts";
+import { type FakeCommand, mountReadOnly, type VirtualClock } from "../../core/sim/mod.ts";
 import { openStore } from "../../core/store/mod.ts";
 import { clientDeploy, withAccountServer } from "../support/cli/account_host.ts";
 import type { ComposeHost } from "../support/cli/compose_host.ts";
 import { accountServer } from "../support/fixtures/account_server.ts";
+import { idleGauges } from "../support/simulation/idle_gauges.ts";
 import {
   deploySites,
   parseRef,
@@ -55,7 +56,10 @@ function withSite(fault: (web: WebCluster) => unknown): Scenario {
 }
 
 /** "shop" uses an account of the service "db". `crash` makes each program that starts afterwards exit. */
-function withAccount(fault: (cli: ComposeHost, crash: () => void) => Promise<unknown>): Scenario {
+function withAccount(
+  fault: (cli: ComposeHost, crash: () => void) => Promise<unknown>,
+  gauges?: typeof idleGauges,
+): Scenario {
   return (sendmail, check) => {
     let isCrashing = false;
     const test = async (cli: ComposeHost): Promise<void> => {
@@ -63,7 +67,7 @@ function withAccount(fault: (cli: ComposeHost, crash: () => void) => Promise<unk
       await fault(cli, () => isCrashing = true);
       await check({ handlers: cli.agent.handlers, clock: cli.host.clock });
     };
-    return withAccountServer(test, () => isCrashing, { commands: { sendmail } });
+    return withAccountServer(test, () => isCrashing, { commands: { sendmail }, gauges });
   };
 }
 
@@ -99,6 +103,12 @@ service_template:
 const clientTemplate = `${head}
     db: { type: Elsewhere, properties: { service: db, node: main } }
     app: { type: Process, properties: { command: [web], user: root }, requirements: [{ connection: db }] }`;
+const writerTemplate = `${head}
+    data: { type: Directory, properties: { path: /srv/shop } }
+    app: { type: Process, properties: { command: [web], user: root }, requirements: [{ directory: data }] }`;
+const certificateTemplate = `${head}
+    tls: { type: Certificate, properties: { names: [example.org], lifetime: 9 m } }
+    app: { type: Container, properties: { image: example.org/web:1 }, requirements: [{ certificate: tls }] }`;
 const jobTemplate = `${head}
     report: { type: Process, properties: { command: [web, broken], user: root, schedule: "03:00" } }`;
 
@@ -179,6 +189,24 @@ const cases: Readonly<Record<string, Case>> = {
   "a fault of the packet path": {
     ...{ kind: "path", phase: "degraded", text: /Host "bravo" forwards no packets/ },
     scenario: withSite((web) => reportPathFault(web, ["shop"])),
+  },
+  "a read-only disk": {
+    ...{ kind: "disk", phase: "degraded", text: /cannot write to "\/srv\/shop" on alpha/ },
+    scenario: withAccount(async (cli) => {
+      cli.files["writer.yaml"] = writerTemplate;
+      await cli.succeed("service deploy shop writer.yaml --confirm");
+      mountReadOnly(cli.host.machine.disk, "/srv/shop");
+    }, idleGauges),
+  },
+  "a certificate that cannot be installed": {
+    ...{ kind: "certificate", phase: "degraded", text: /cannot update the certificates of app-0/ },
+    scenario: withAccount(async (cli) => {
+      const { clock, machine, options } = cli.host;
+      cli.files["tls.yaml"] = certificateTemplate;
+      await cli.succeed("service deploy shop tls.yaml --confirm");
+      mountReadOnly(machine.disk, `${options.paths.data}/trusted`);
+      await clock.advance(2 * settleMs);
+    }),
   },
   "replicas that share a host": {
     ...{ kind: "replicas", phase: "ready", text: /All 2 replicas of "web" run on host "bravo"/ },

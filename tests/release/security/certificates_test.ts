@@ -238,8 +238,9 @@ exec curl -fsS -d "{\\"host\\": \\"$2.\\", \\"value\\": \\"$3\\"}" 127.0.0.1:${d
       );
       match(plan, /web-0 is the only instance: it is down while it restarts/);
       equal((await deploy(agent, node(after))).code, 0);
-      const { title, fix } = await cause();
-      match(title, /is not issued, and the previous certificate expires at/);
+      const { title, reason, fix } = await cause();
+      match(title, /is not issued$/);
+      match(reason, /The certificate in use is valid until/);
       match(
         (await agent.run(["why", "shop"])).stdout,
         /previous one, for shop.example.org, is in use/,

@@ -20,6 +20,7 @@ import { NfsGuard } from "./nfs_guard/nfs_guard.ts";
 import { securityHandlers } from "./operations.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
+import { DeliveryFailures } from "./trust/delivery_failures.ts";
 import { withClosedDatabase } from "./trust/engine_database.ts";
 import { holderChecker } from "./trust/holder_checker.ts";
 import type { HostTrust } from "./trust/host_trust.ts";
@@ -114,6 +115,7 @@ async function securityHooks(
       certificates.current({ ref, node, wish: wish.forSites ? fallbackSettings : wish }),
     siteCredentialsOf: frontCredentials(kernel, (ref) => trust.openSecret(ref), siteCertificates),
   });
+  const deliveryFailures = new DeliveryFailures(kernel);
   return {
     describeItems: (items) => trustedFiles.describe(items),
     beforePrintedPlan: (items) =>
@@ -129,8 +131,9 @@ async function securityHooks(
         ...await secrets.provide(items),
         ...await trustedFiles.provide(built, holderChecker(kernel, state)),
       ]);
+      const retryMs = await deliveryFailures.publish(state, built, trustedFiles.deliveries(built));
       await dataAccess.updateModes(items);
-      return { problems, requeueAfterMs: trustedFiles.requeueAfterMs(built) };
+      return { problems, requeueAfterMs: retryMs ?? trustedFiles.requeueAfterMs(built) };
     },
     async releaseFiles(items) {
       for (const { name } of items) await trustedFiles.remove(name);

@@ -303,17 +303,16 @@ export class CertificateController {
     if (isRateLimit && !isUrgent(atOrderStart, previous, nowMs + pauseMs)) return;
     await recorder.record({ ref, type: "not-certified", data: { node: site, why } });
     const name = formatServiceRef(ref);
-    const outcome = previous
-      ? `is not issued, and the previous certificate expires at ${formatRfc3339(previous.endMs)}`
-      : isStandIn
-      ? "is not issued"
-      : `is not renewed, and expires at ${formatRfc3339(expiryMs(atOrderStart))}`;
+    const outcome = previous || isStandIn ? "is not issued" : "is not renewed";
+    const endMs = previous?.endMs ?? (isStandIn ? undefined : expiryMs(atOrderStart));
     const retry = message("To retry at once: ", suggest(`certificate renew ${name} ${site}`));
     await recordMaintenanceFailure(this.#context, failureKey(subject), {
       kind: "certificate",
       of: { ref, name: node },
       title: `The certificate of ${name} for ${wish.names[0]} ${outcome}`,
-      why,
+      why: endMs === undefined
+        ? why
+        : `${why}. The certificate in use is valid until ${formatRfc3339(endMs)}`,
       fix: retryAfterMs > 0 ? fix : joinMessages([...fix ? [fix] : [], retry], ". "),
     });
   }

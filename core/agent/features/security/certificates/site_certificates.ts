@@ -1,4 +1,10 @@
-import { LruCache, mapConcurrently, ProblemError, stableJson } from "../../../../base/mod.ts";
+import {
+  LruCache,
+  mapConcurrently,
+  type Problem,
+  ProblemError,
+  stableJson,
+} from "../../../../base/mod.ts";
 import type { CertificateSettings } from "../../../../plan/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { clearMaintenanceFailures } from "../../../services/overview/failures.ts";
@@ -48,11 +54,13 @@ export class SiteCertificates {
    * Returns the certificates by host name. A certificate that cannot be read is left out, so that it blocks no other.
    *
    * @param isNewFront A new front waits until its host can decrypt all keys, because it would present the fallback certificate.
+   * @param onProblem Receives the problem of the first certificate that is left out.
    */
   async current(
     target: CertificateNode,
     names: readonly string[],
     isNewFront = false,
+    onProblem?: (problem: Problem) => void,
   ): Promise<ReadonlyMap<string, NodeCertificate>> {
     const { clock, logger, store } = this.#context;
     const cacheKey = stableJson(JSON.parse(JSON.stringify(target)));
@@ -81,6 +89,7 @@ export class SiteCertificates {
     if (problems.length > 0) {
       const { what, why } = problems[0].problem;
       logger.log("warning", what, { ...target.ref, why, certificates: problems.length });
+      onProblem?.(problems[0].problem);
     }
     this.#cache.set(cacheKey, new Map(found.flat()));
     await this.#clearFailuresOfRemovedSites(target, names);

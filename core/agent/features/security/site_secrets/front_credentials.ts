@@ -1,3 +1,4 @@
+import type { Problem } from "../../../../base/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { SiteCertificates } from "../certificates/site_certificates.ts";
 import type { SitePem } from "../trust/site_files.ts";
@@ -17,7 +18,13 @@ export function frontCredentials(
   return async (ref, { node, wish }, { names, configured }, isNewFront) => {
     const { certificates: own, logins } = await readFrontSecrets(context, open, ref, configured);
     const others = names.filter((name) => !own.has(name));
-    const issued = await issuer.current({ ref, node, wish }, others, isNewFront);
+    let problem: Problem | undefined;
+    const issued = await issuer.current(
+      { ref, node, wish },
+      others,
+      isNewFront,
+      (found) => problem = found,
+    );
     const certificates = new Map<string, SitePem>(issued);
     for (const [name, each] of own) if (each) certificates.set(name, each);
     const nowMs = context.clock.nowMs();
@@ -25,6 +32,6 @@ export function frontCredentials(
       (min, name) => Math.min(min, issued.get(name)?.dueMs ?? nowMs),
       own.size + logins.size > 0 ? nowMs + secretPollMs : Infinity,
     );
-    return { certificates, logins, dueMs };
+    return { certificates, logins, dueMs, problem };
   };
 }

@@ -4,6 +4,7 @@ import {
   formatSite,
   message,
   type ServiceRef,
+  siteUrl,
   toProblem,
   withParts,
 } from "../../../../base/mod.ts";
@@ -25,7 +26,23 @@ const expiryWarningMs = 21 * 24 * 60 * 60_000;
 
 type Context = Pick<AgentContext, "clock" | "host" | "store">;
 type Use = SiteSecretUse<ClusterSite>;
-type Finding = Pick<FailureSpec, "host" | "title" | "why" | "fix" | "parts">;
+
+interface Finding extends Pick<FailureSpec, "host" | "title" | "why" | "fix" | "parts"> {
+  /** Whether clients cannot use the site. */
+  readonly isBroken: boolean;
+}
+
+/** The finding for the first site that uses a secret, with all sites that the secret breaks. */
+interface Report {
+  readonly site: ClusterSite;
+  readonly finding: Finding;
+  readonly broken: ClusterSite[];
+}
+
+/** The keys of the failures that a front records begin with this text. */
+export function siteSecretPrefix(front: ServiceRef): string {
+  return `site-secret ${formatServiceRef(front)} `;
+}
 
 /** One site's secret never holds back another site: an unusable login admits nobody, and an unusable certificate is left out. */
 export async function readFrontSecrets(
@@ -38,8 +55,8 @@ export async function readFrontSecrets(
   const logins = new Map<string, string>();
   const certificates = new Map<string, OwnCertificate | undefined>();
   const values = new Map<string, Promise<Uint8Array>>();
-  const prefix = `site-secret ${formatServiceRef(front)} `;
-  const reported = new Set<string>();
+  const prefix = siteSecretPrefix(front);
+  const reports = new Map<string, Report>();
   for (const use of siteSecretUses(sites)) {
     const { kind, secret, site: { name, namespace } } = use;
     const file = `${namespace}.${secret}`;
@@ -60,20 +77,22 @@ export async function readFrontSecrets(
       else certificates.set(name, undefined);
       finding = {
         host,
+        isBroken: true,
         title: `The front on host "${host}" lacks the ${kind} of ${formatSite(use.site)}`,
         why,
         fix,
       };
     }
     const key = `${prefix}${file} ${finding?.host ?? ""}`;
-    if (!finding || reported.has(key)) continue;
-    reported.add(key);
-    await report(context, key, use, finding);
+    if (!finding) continue;
+    const { broken } = reports.getOrInsert(key, { site: use.site, finding, broken: [] });
+    if (finding.isBroken) broken.push(use.site);
   }
+  for (const [key, each] of reports) await report(context, key, each);
   await clearMaintenanceFailures(
     store,
     (key, failure) =>
-      key.startsWith(prefix) && (failure.host ?? host) === host && !reported.has(key),
+      key.startsWith(prefix) && (failure.host ?? host) === host && !reports.has(key),
   );
   return { logins, certificates };
 }
@@ -87,12 +106,14 @@ function expiryFinding(
   if (notAfterMs - nowMs > Math.min(expiryWarningMs, (notAfterMs - notBeforeMs) / 3)) {
     return undefined;
   }
-  const verb = notAfterMs > nowMs ? "expires" : "expired";
+  const isBroken = notAfterMs <= nowMs;
   return withParts({
-    title: `The certificate of ${formatServiceRef(site)} for ${site.name} ${verb} at ${
-      formatRfc3339(notAfterMs)
+    isBroken,
+    title: `The certificate of ${formatServiceRef(site)} for ${site.name} ${
+      isBroken ? "has expired" : "expires soon"
     }`,
-    why: `It comes from the secret "${secret}", so Khutulun cannot renew it`,
+    why: `It ${isBroken ? "was" : "is"} valid until ${formatRfc3339(notAfterMs)}. ` +
+      `It comes from the secret "${secret}", so Khutulun cannot renew it`,
     fix: message("Replace it: ", setCommand({ namespace: site.namespace, name: secret })),
   });
 }
@@ -101,13 +122,17 @@ function expiryFinding(
 async function report(
   context: Context,
   key: string,
-  { site }: Use,
-  finding: Finding,
+  { broken, finding: { isBroken: _, ...finding }, site }: Report,
 ): Promise<void> {
   const ref = { namespace: site.namespace, service: site.service };
   const clout = (await context.store.graph(ref).listed().catch(skipDamaged))?.spec.clout;
   const port = sitesIn(clout).find(({ name }) => name === site.name)?.ports[0];
   if (port === undefined) return;
   const of = { ref, name: clout!.vertexes.get(port)!.name };
-  await recordMaintenanceFailure(context, key, { kind: "certificate", of, ...finding });
+  const services = [...new Set(broken.map(({ service }) => service))]
+    .map((service) => ({ namespace: site.namespace, service }));
+  await recordMaintenanceFailure(context, key, {
+    ...{ kind: "certificate", of, ...finding },
+    ...(broken.length > 0 && { services, urls: broken.map(siteUrl) }),
+  });
 }

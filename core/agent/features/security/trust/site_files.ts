@@ -1,6 +1,7 @@
-import { mapConcurrently } from "../../../../base/mod.ts";
+import { LruCache, mapConcurrently, ProblemError } from "../../../../base/mod.ts";
 import type { Clock, Files } from "../../../../ports/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
+import { readCertificate } from "../../../../trust/mod.ts";
 import {
   loginsFolder,
   sitesFolder,
@@ -16,6 +17,8 @@ export const unusedFileMs = 10 * 60_000;
 const nameCharactersMax = 200;
 
 const writesMax = 16;
+
+const cachedExpiriesMax = 10_000;
 
 /** A site's certificate, issuer chain and private key, as PEM. */
 export type SitePem = Readonly<Record<"certificate" | "issuers" | "key", string>>;
@@ -33,6 +36,8 @@ export interface SiteFilesSummary {
   readonly names: ReadonlySet<string>;
   /** Changes whenever one of these files changes. */
   readonly digest: string;
+  /** The end of the validity of each file's certificate, by host name. */
+  readonly expiries: ReadonlyMap<string, number>;
 }
 
 interface SiteFilesParts {
@@ -46,6 +51,8 @@ export class SiteFiles {
   readonly #parts: SiteFilesParts;
   /** When each file of a removed site was first found, by folder and file name. */
   readonly #unusedSinceMs = new Map<string, ReadonlyMap<string, number>>();
+  /** By the digest of a file, so that a pass parses only the changed certificates. */
+  readonly #expiries = new LruCache<number>({ entriesMax: cachedExpiriesMax });
 
   constructor(parts: SiteFilesParts) {
     this.#parts = parts;
@@ -90,11 +97,25 @@ export class SiteFiles {
     for (const name of written) {
       texts.push(known.get(name) ?? await files.readText(`${directory}/${fileNameOf(name)}`));
     }
+    const expiries = new Map(written.map((name, index) => [name, this.#expiryOf(texts[index])]));
     const logins = `${path}/${loginsFolder}`;
     for (const name of await files.stat(logins) ? (await files.list(logins)).toSorted() : []) {
       texts.push(name, await files.readText(`${logins}/${name}`));
     }
-    return { names: new Set(written), digest: sha256(texts.join("")) };
+    return { names: new Set(written), digest: sha256(texts.join("")), expiries };
+  }
+
+  /** A damaged file has no expiry. The next write replaces the file. */
+  #expiryOf(text: string): number {
+    const key = sha256(text);
+    try {
+      const notAfterMs = this.#expiries.get(key) ?? readCertificate(text).notAfterMs;
+      this.#expiries.set(key, notAfterMs);
+      return notAfterMs;
+    } catch (error) {
+      if (error instanceof ProblemError) return Infinity;
+      throw error;
+    }
   }
 
   /** Removes the files of a node that no longer has `for_sites`. */

@@ -8,6 +8,7 @@ import {
   type Random,
 } from "../../../../ports/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
+import { readCertificate } from "../../../../trust/mod.ts";
 import type { CertificateNeed, TrustedNeeds } from "../../../services/state/trusted_ends.ts";
 import {
   type CheckHolder,
@@ -70,6 +71,22 @@ export interface TrustedFilesOptions {
 interface SiteCredentials extends Pick<FrontSecrets, "logins">, Pick<NodeCertificate, "dueMs"> {
   /** By host name. A name whose certificate is unavailable is left out. */
   readonly certificates: ReadonlyMap<string, SitePem>;
+  /** The reason why a name is left out. */
+  readonly problem?: Problem;
+}
+
+/** The expiry of an installed certificate. */
+interface Expiry {
+  readonly name: string;
+  readonly isSite: boolean;
+  readonly notAfterMs: number;
+}
+
+/** The outcome of the last update of the certificates of an instance that already has files. */
+export interface Delivery {
+  readonly instance: string;
+  readonly problem?: Problem;
+  readonly expired: readonly Expiry[];
 }
 
 /** One end of an instance's connections, with its folder. */
@@ -103,6 +120,10 @@ interface WrittenFiles {
   readonly hasLeaving: boolean;
   /** The files of sites, by Certificate node. */
   readonly sites: ReadonlyMap<string, SiteFilesSummary>;
+  /** The certificates of Certificate nodes, without those of sites. */
+  readonly expiries: readonly Expiry[];
+  /** The reason why the last update has failed, completely or for a site. */
+  readonly problem?: Problem;
 }
 
 /** The poll interval while a former client is still stopping. */
@@ -133,7 +154,7 @@ export class TrustedFiles {
     this.#siteFiles = new SiteFiles(options);
   }
 
-  /** Writes the items' files, and returns the problems by item id. A failed renewal is only logged until the expiry. */
+  /** Writes the items' files, and returns the problems by item id. Until the expiry, only `deliveries` reports a failed renewal. */
   async provide(
     items: readonly TrustedItem[],
     checkerFor: (target: TargetNode) => CheckHolder,
@@ -143,12 +164,23 @@ export class TrustedFiles {
       const found = problems.get(item.id);
       if (found === undefined || trusted === undefined) continue;
       const before = await this.#summarizeExisting(item, trusted).catch(() => undefined);
+      const known = before ?? this.#written.get(item.name);
+      if (known) this.#written.set(item.name, { ...known, dueMs: 0, problem: found });
       if (before === undefined) continue;
       this.#options.logger.log("warning", found.what, { why: found.why });
-      this.#written.set(item.name, before);
       problems.delete(item.id);
     }
     return problems;
+  }
+
+  deliveries(items: readonly TrustedItem[]): Delivery[] {
+    const nowMs = this.#options.clock.nowMs();
+    return items.flatMap(({ item }) => {
+      const made = this.#written.get(item.name);
+      if (made === undefined || item.want !== "running") return [];
+      const expired = expiriesOf(made).filter(({ notAfterMs }) => notAfterMs <= nowMs);
+      return [{ instance: item.id, problem: made.problem, expired }];
+    });
   }
 
   /** Summarizes an instance's existing certificates. Returns `undefined` if any of them is missing or has expired. */
@@ -174,6 +206,7 @@ export class TrustedFiles {
       renewals,
       dueMs: 0,
       hasLeaving: false,
+      expiries: [],
     };
   }
 
@@ -270,7 +303,11 @@ export class TrustedFiles {
     const waits = items.flatMap(({ item }) => {
       const made = this.#written.get(item.name);
       if (made === undefined) return [];
-      return made.hasLeaving ? [leavingPollMs] : [Math.max(made.dueMs - nowMs, leavingPollMs)];
+      const dueMs = expiriesOf(made).reduce(
+        (min, { notAfterMs }) => notAfterMs > nowMs ? Math.min(min, notAfterMs) : min,
+        made.dueMs,
+      );
+      return made.hasLeaving ? [leavingPollMs] : [Math.max(dueMs - nowMs, leavingPollMs)];
     });
     return waits.length === 0 ? undefined : Math.min(requeueMsMax, ...waits);
   }
@@ -343,6 +380,7 @@ export class TrustedFiles {
     }
     // If the sites cannot be read, their files stay as they are.
     const siteFiles = new Map(this.#written.get(item.name)?.sites);
+    const expiries: Expiry[] = [];
     for (const { need, sites, folder, certificate, issuers, ...each } of shown) {
       const chain = formatEnd({ ...each, certificate: certificate + issuers });
       await this.#folders.write(folder, "authority", issuers);
@@ -351,7 +389,11 @@ export class TrustedFiles {
       digestParts.push(certificate);
       renewals += each.renewals;
       dueMs = Math.min(dueMs, each.dueMs);
-      if (!need.wish.forSites) await this.#siteFiles.remove(folder.path);
+      if (!need.wish.forSites) {
+        await this.#siteFiles.remove(folder.path);
+        const { notAfterMs } = readCertificate(certificate);
+        expiries.push({ name: need.wish.names[0], isSite: false, notAfterMs });
+      }
       if (need.sites === undefined || sites === undefined) continue;
       const { names } = need.sites;
       siteFiles.set(
@@ -366,8 +408,17 @@ export class TrustedFiles {
       }
     }
     const digest = digestOf(digestParts.join("\n"));
-    return { digest, renewals, dueMs, hasLeaving, sites: siteFiles };
+    const problem = shown.find(({ sites }) => sites?.problem)?.sites?.problem;
+    return { digest, renewals, dueMs, hasLeaving, sites: siteFiles, expiries, problem };
   }
+}
+
+function expiriesOf({ expiries, sites }: WrittenFiles): Expiry[] {
+  const ofSites = [...sites.values()].flatMap((each) => [...each.expiries]);
+  return [
+    ...expiries,
+    ...ofSites.map(([name, notAfterMs]) => ({ name, isSite: true, notAfterMs })),
+  ];
 }
 
 function digestOf(text: string): string {
