@@ -216,7 +216,7 @@ Deno.test("a slow repair is reported until it ends", async () => {
 
 Deno.test("a check that cannot run repairs nothing, keeps the known faults, and is reported", async () => {
   for (const command of [/^podman container/, /^podman network/, /^nft/, /^iptables/]) {
-    await withHost("nftables", async ({ netavark, round }) => {
+    await withHost("nftables", async ({ netavark, round, seen }) => {
       netavark.write(ipForwardPath, "0\n");
       const known = await round();
       netavark.write(ipForwardPath, "1\n");
@@ -226,6 +226,7 @@ Deno.test("a check that cannot run repairs nothing, keeps the known faults, and 
         ...known,
         "podman",
       ]]);
+      match(seen.reports.at(-1).at(-1).details, /^The error: .*timed out/);
       deepEqual(netavark.reloaded, []);
       netavark.timesOut = undefined;
       deepEqual(await round(), []);

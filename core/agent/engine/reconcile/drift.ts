@@ -189,7 +189,8 @@ export class DriftDetector {
         id: name,
         title: `Plugin "${name}" cannot check the packet path of host "${hostName}"`,
         why: "The check fails repeatedly, so new faults are neither found nor repaired",
-        fix: "Correct the error that the agent's log on that host shows",
+        details: `The error: ${error}`,
+        fix: "Correct the error, which the agent's log on that host shows too",
         services: [],
       });
     }

@@ -15,7 +15,8 @@ export interface PathFault {
   readonly fix?: string;
   /** The services that clients cannot use because of the fault. */
   readonly services: readonly ServiceRef[];
-  /** See `FailureSpec` for these two fields. */
+  /** See `FailureSpec` for these three fields. */
+  readonly details?: string;
   readonly isSymptom?: true;
   readonly peer?: string;
 }
