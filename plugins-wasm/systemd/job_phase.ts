@@ -27,5 +27,6 @@ function lastRunOf(state: UnitState): Json {
   if (isOver && code == "1") run.set("exit", Json.number(parseFloat(status)));
   if (isOver && (code == "2" || code == "3")) run.setText("signal", status);
   if (state.get("Result") == "timeout") run.set("late", Json.boolean(true));
+  if (state.get("Result") == "oom-kill") run.set("oom", Json.boolean(true));
   return run;
 }

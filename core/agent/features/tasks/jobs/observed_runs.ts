@@ -9,6 +9,8 @@ export interface ObservedRun {
   readonly signal?: string;
   /** The run was killed because it exceeded its time limit. */
   readonly isTimedOut?: boolean;
+  /** The kernel killed a process of the run for lack of memory. */
+  readonly isOutOfMemory?: boolean;
   /** The run was stopped by a user or by a clean shutdown of the host. */
   readonly isStopped?: boolean;
   readonly begunMs?: number;
@@ -27,6 +29,7 @@ export function readObservedRun({ run }: JsonObject): ObservedRun {
     ...(typeof reported.signal === "string" &&
       { signal: signalName(reported.signal.replace(/^SIG/, "")) }),
     ...(reported.late === true && { isTimedOut: true }),
+    ...(reported.oom === true && { isOutOfMemory: true }),
   };
 }
 
@@ -91,7 +94,11 @@ function advance(run: ObservedRun, entry: JsonObject, atMs: number): ObservedRun
         ? { ...known, exit: Number(entry.EXIT_STATUS) }
         : { ...known, signal: signalName(String(entry.EXIT_STATUS)) };
     case messages.failedResult:
-      return { ...ended, ...(entry.UNIT_RESULT === "timeout" && { isTimedOut: true }) };
+      return {
+        ...ended,
+        ...(entry.UNIT_RESULT === "timeout" && { isTimedOut: true }),
+        ...(entry.UNIT_RESULT === "oom-kill" && { isOutOfMemory: true }),
+      };
     case messages.succeeded:
     case messages.finished:
       return run.signal === undefined ? { ...ended, exit: 0 } : ended;

@@ -81,6 +81,13 @@ Deno.test("job runs that happened while the agent was down are read from the jou
   assert.deepEqual(recordRuns({ ...job, runs }, readJournal(written), facts).runs, runs);
 });
 
+Deno.test("a job run that the kernel has killed for lack of memory has that reason", () => {
+  const oom = { UNIT_RESULT: "oom-kill" };
+  const seen = readJournal(journal(["starting", "one"], ["failedResult", "one", oom]));
+  const [{ result, why }] = recordRuns(job, seen, facts).runs;
+  assert.deepEqual([result, why], ["failed", "It ran out of memory"]);
+});
+
 Deno.test("a job run that a host shutdown has stopped counts as interrupted, and is repeated once", () => {
   const asked = { ...job, begins: { by: "schedule" } };
   const seen = readJournal(

@@ -156,6 +156,9 @@ function advance(
   if (observed.isTimedOut) {
     return { ...run, ...outcome, result: "failed", why: "It took longer than its time limit" };
   }
+  if (observed.isOutOfMemory) {
+    return { ...run, ...outcome, result: "failed", why: "It ran out of memory" };
+  }
   if (observed.isStopped && normalizeBootId(observed.boot ?? boot) !== normalizeBootId(boot)) {
     return { ...run, ...outcome, result: "interrupted", why: "Its host went down" };
   }
