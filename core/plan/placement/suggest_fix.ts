@@ -38,8 +38,11 @@ export function suggestFix(
     host.id
   );
   // Suggest fixes for hosts that are excluded by name or by data only if there are no other hosts.
-  const fixable = reasons.filter(({ lack }) => lack.kind !== "name" && lack.kind !== "data");
-  const fixes = (fixable.length > 0 ? fixable : reasons).map(({ host: { host }, lack }) =>
+  // A new host is no fix if a policy names the allowed hosts.
+  const isPinned = reasons.some(({ lack }) => lack.kind === "name");
+  const useful = reasons.filter(({ lack }) => !isPinned || fixOf(lack, "", names) !== addHost);
+  const fixable = useful.filter(({ lack }) => lack.kind !== "name" && lack.kind !== "data");
+  const fixes = (fixable.length > 0 ? fixable : useful).map(({ host: { host }, lack }) =>
     lack.kind === "data" && alive.includes(lack.on)
       ? moveDataTogether
       : fixOf(lack, host.name ?? host.id, names)
@@ -206,16 +209,17 @@ function fixForHostName(
   { policy, wanted }: { readonly policy: string; readonly wanted: readonly string[] },
   hosts: readonly string[],
 ): Fix {
-  const missing = wanted.map((each) => `"${each}"`).join(" or ");
-  const named = hosts.slice(0, 3).map((each) => `"${each}"`).join(", ");
+  const missing = wanted.filter((each) => !hosts.includes(each)).map((each) => `"${each}"`);
+  const others = hosts.filter((each) => !wanted.includes(each)).map((each) => `"${each}"`);
+  const named = [...others.slice(0, 3), ...others.length > 3 ? ["…"] : []].join(", ");
   return {
     rank: 5,
     text: message(
       "let ",
       policySetting(policy),
-      ` name a host of the cluster (${named}${
-        hosts.length > 3 ? ", …" : ""
-      }), or add host ${missing}`,
+      missing.length > 0
+        ? ` name a host of the cluster (${named}), or add host ${missing.join(" or ")}`
+        : ` name another host (${named})`,
     ),
   };
 }

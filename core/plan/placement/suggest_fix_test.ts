@@ -43,6 +43,14 @@ Deno.test("suggestFix() suggests uncordoning a host only if the instance would t
   assert.equal(fix([host("a", { isCordoned: true, ...full })], { nodes }), `A${addHost}`);
 });
 
+Deno.test("suggestFix() suggests no new host if a policy allows only a host that is being drained", () => {
+  const pinned = graph({ web: {} }, { there: placement({ hosts: ["b"] }) });
+  const { instances } = plan(pinned, [host("a"), host("b")]);
+  const hosts = [host("a"), host("b", { isDraining: true })];
+  const [{ fix }] = plan(pinned, hosts, { before: { clout: pinned, instances } }).problems;
+  assert.equal(fix, 'Let policy "there" name another host ("a")');
+});
+
 Deno.test("suggestFix() names the host that is closest to fitting, and the missing amount", () => {
   const nodes = { web: { properties: { cpus: 4, memory: 2 * 2 ** 30 } } };
   const busy = (id: string, cpus: number, gib: number) =>
