@@ -27,16 +27,16 @@ Deno.test("a shorter scenario replays the start of a longer one", () => {
   }
 });
 
-Deno.test("a quarter of the operations are changes by an administrator, and three consecutive seeds have every kind", () => {
+Deno.test("a quarter of the operations are changes by an administrator, and four consecutive seeds have every kind", () => {
   const kinds =
     "flushes,forwarding,aardvark,UDP server,podman is reset,another address,replicas start,name server," +
-    "FORWARD policy,VPN,/tmp,times out,time zone,reinstalled,clone,all packets in,TCP in,UDP in,VRRP in,HTTPS in," +
+    "FORWARD policy,VPN,/tmp,times out,time zone,read-only,reinstalled,clone,all packets in,TCP in,UDP in,VRRP in,HTTPS in," +
     "replicas' ports in,agents' ports in,containers in,overlay in,DNS in,bridges in";
   for (const first of [0, 1, 2, 1000]) {
-    const changes = [first, first + 1, first + 2].flatMap((seed) =>
+    const changes = [first, first + 1, first + 2, first + 3].flatMap((seed) =>
       stepsOf({ seed, operations: 40 }).filter(isChange)
     );
-    equal(changes.length, 30);
+    equal(changes.length, 40);
     for (const kind of kinds.split(",")) {
       match(changes.join("\n"), new RegExp(`# Operation .*${kind}`));
     }

@@ -50,6 +50,33 @@ export function slowDownCheck(context: ChangeContext): Step {
   };
 }
 
+/** First a data directory turns read-only, then the agent's folder. Files that are already open stay writable. */
+export function makeReadOnly(context: ChangeContext): Step {
+  const { observer, victim } = context;
+  const whileReadOnly = (path: string, service: string, ...more: string[]): string[] => [
+    `${victim}# mount -o bind,ro ${path} ${path}; soak changed`,
+    `${observer}# soak reports-read-only ${victim} ${path} ${service}`.trim(),
+    ...more,
+    `${victim}# umount --lazy ${path}`,
+    `${observer}# soak await-ready`,
+    deleteExtra(context),
+  ];
+  return {
+    title: `folders of ${victim} turn read-only`,
+    effects: [],
+    lines: [
+      deployExtra(context, "writer.yaml", { host: victim }),
+      ...whileReadOnly("/srv/extra", "extra"),
+      ...whileReadOnly(
+        "/var/lib/khutulun",
+        "",
+        deployExtra(context, "workers.yaml", { seconds: "99999" }),
+        `${observer}# soak avoids-host ${victim}`,
+      ),
+    ],
+  };
+}
+
 export function changeTimeZone(context: ChangeContext): Step {
   const { observer, random, victim } = context;
   const zone = random.pick(["Asia/Tokyo", "America/New_York", "Asia/Kolkata"]);

@@ -1,6 +1,6 @@
 /**
  * Selects the changes by an administrator. Every second change is a firewall rule. The other kinds, and the traffic that the rules
- * match, rotate from a start that depends on the seed, so that three consecutive seeds of 40 operations cover all of them.
+ * match, rotate from a start that depends on the seed, so that four consecutive seeds of 40 operations cover all of them.
  */
 import type { SeededRandom } from "../../../core/sim/mod.ts";
 import { hosts, type Operations } from "../operations.ts";
@@ -19,7 +19,13 @@ import {
   startNftables,
   startUnderUdpSender,
 } from "./network_changes.ts";
-import { changeTimeZone, emptyTmp, slowDownCheck, uncordonAfterDeploy } from "./other_changes.ts";
+import {
+  changeTimeZone,
+  emptyTmp,
+  makeReadOnly,
+  slowDownCheck,
+  uncordonAfterDeploy,
+} from "./other_changes.ts";
 
 const rotating = {
   "nftables": startNftables,
@@ -37,6 +43,7 @@ const rotating = {
   "address": changeAddress,
   "slow-check": slowDownCheck,
   "forward-policy": dropForwardedByPolicy,
+  "read-only": makeReadOnly,
 } as const;
 
 export type ChangeKind = keyof typeof rotating | "rule";

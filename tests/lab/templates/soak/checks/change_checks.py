@@ -10,7 +10,7 @@ from datetime import datetime
 from pathlib import Path
 
 import limit
-from records import append, query, read, shell, violation
+from records import append, name_of, query, read, shell, violation
 
 # The current check, and one that is being killed.
 slow_checks_max = 2
@@ -60,6 +60,22 @@ def handles_tmp() -> None:
         return None
 
     limit.expect(find_problem)
+
+
+def reports_read_only(host: str, path: str, service: str | None = None) -> None:
+    def find_problem() -> str | None:
+        causes = (query("cluster status") or {}).get("causes", [])
+        if not any(each.get("host") == host and path in each["title"] and each.get("fix") for each in causes):
+            return f"no cause names {path} on {host}: {causes}"
+        phases = {name_of(each["ref"]): each["phase"] for each in query("service list") or []}
+        return f"{service} is not degraded: {phases}" if service and phases.get(service) != "degraded" else None
+
+    limit.expect(find_problem)
+
+
+def avoids_host(host: str) -> None:
+    if any(each["host"] == host for each in query("instance list extra")):
+        violation(f"A new instance was placed on {host}, whose folder is read-only")
 
 
 def count_slow_checks() -> int:

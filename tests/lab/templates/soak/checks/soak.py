@@ -31,6 +31,8 @@ For changes by an administrator:
   soak avoids-route COMMAND…  checks that the command prints another subnet within the limit
   soak spreads              checks that the replicas of "extra" run on several hosts, or that "why" suggests a move
   soak handles-tmp          checks that the front has a private /tmp again, or that "why" names the directory
+  soak reports-read-only HOST PATH [SERVICE]  checks that a cause names the host and the path, and degrades the service
+  soak avoids-host HOST     checks that "extra" has no instance on the host
   soak ends-checks          checks that a slow health check leaves no processes
   soak record-timer         records the next run of the timer of "extra"
   soak shows-timer          checks that "job list" shows that time
@@ -128,6 +130,8 @@ def verdict():
     "avoids-route": change_checks.avoids_route,
     "spreads": change_checks.spreads,
     "handles-tmp": change_checks.handles_tmp,
+    "reports-read-only": change_checks.reports_read_only,
+    "avoids-host": change_checks.avoids_host,
     "ends-checks": change_checks.ends_checks,
     "record-timer": change_checks.record_timer,
     "shows-timer": change_checks.shows_timer,
