@@ -4,6 +4,7 @@
  */
 import { Answer, Host, Item, Json, panic, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { containerVariablesPath } from "../_shared/variables";
+import { pinCommand } from "./bridge_address";
 import { Container } from "./container";
 import { readContainerFiles } from "./container_file";
 import { addHostNames } from "./host_resolver";
@@ -106,7 +107,9 @@ export function oneOffCommand(item: Item, request: Request): Answer {
     .concat(volumeArguments(item, container, image.name, unit));
   // The check is repeated, because the pull can change the image.
   const check = isConfined(item) ? `${shellLine(checkCommand(image.name, image.shownName))}\n` : "";
-  const script = fetch + check + copies +
+  const pinning = pinCommand(item, host);
+  const pin = pinning.length > 0 ? `${shellLine(pinning)} || :\n` : "";
+  const script = fetch + check + copies + pin +
     scriptOf(container, variables.at("environment"), run, volumes);
   return new Answer(item.id).command(
     argv,

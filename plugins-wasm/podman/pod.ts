@@ -1,6 +1,7 @@
 import { Answer, Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanPath } from "../_shared/podman_path";
 import { quoteAll } from "../_shared/unit_syntax";
+import { bridgeAddressLines } from "./bridge_address";
 import { ContainerFile } from "./container_file";
 import { addHostNames } from "./host_resolver";
 import { podmanName } from "./names";
@@ -53,15 +54,16 @@ export function podText(item: Item, host: Host, isInUnit: bool, written: Contain
   addOwnAddress(options, item, host, written.text);
   allowPrivateLowPorts(options, item, written);
   addHostNames(options, item, host, written);
-  return unitSection(item, host).concat(serviceSection(host)).concat([
-    "Type=forking",
-    `PIDFile=${pidFile}`,
-    `ExecStart=${start.concat(options.words()).join(" ")}`,
-    `ExecStop=${quoteAll([podman, "pod", "stop", "--ignore", name])}`,
-    // Omit --force, so that a failed pod's containers are left for systemd to restart with the pod.
-    `ExecStopPost=-${quoteAll([podman, "pod", "rm", "--ignore", name])}`,
-    "",
-  ]).join("\n");
+  return unitSection(item, host).concat(serviceSection(host)).concat(bridgeAddressLines(item, host))
+    .concat([
+      "Type=forking",
+      `PIDFile=${pidFile}`,
+      `ExecStart=${start.concat(options.words()).join(" ")}`,
+      `ExecStop=${quoteAll([podman, "pod", "stop", "--ignore", name])}`,
+      // Omit --force, so that a failed pod's containers are left for systemd to restart with the pod.
+      `ExecStopPost=-${quoteAll([podman, "pod", "rm", "--ignore", name])}`,
+      "",
+    ]).join("\n");
 }
 
 function podOptions(item: Item): Options {

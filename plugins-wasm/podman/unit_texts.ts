@@ -50,7 +50,9 @@ export function quadletText(item: Item, container: Container, image: string, hos
   if (container.command.length > 0) lines.push(`Exec=${quadletWords(container.command)}`);
   lines.push("");
   lines.push(serviceSection(host).join("\n"));
-  return lines.concat(agentLines(item, container, image)).concat(successLines(item)).concat([""])
+  return lines.concat(agentLines(item, container, image, host)).concat(successLines(item)).concat([
+    "",
+  ])
     .join("\n");
 }
 
@@ -79,15 +81,14 @@ export function serviceText(item: Item, container: Container, image: string, hos
     lines = lines.concat(isUsers ? ["Type=oneshot"] : ["Type=oneshot", "Delegate=yes"]);
   } else if (isUsers) lines.push("Type=exec");
   else lines = lines.concat(["Type=notify", "NotifyAccess=all", "Delegate=yes", "KillMode=mixed"]);
-  lines = lines.concat(agentLines(item, container, image));
+  lines = lines.concat(agentLines(item, container, image, host));
   if (isJob(item)) {
     // Each retry starts a new container, so a job has the check in its command.
     if (isConfined(item)) words.unshift(quoteAll(checkPrefix(image)));
     lines.push(`ExecStart=${withRetries(item, words.join(" "))}`);
     return lines.concat([`ExecStopPost=-${removal}`, ""]).join("\n");
   }
-  // Only an old podman, with an old netavark, runs such a container without a quadlet.
-  return lines.concat(bridgeAddressLines(item)).concat([
+  return lines.concat([
     `ExecStart=${words.join(" ")}`,
     `ExecStop=${removal}`,
     `ExecStopPost=-${removal}`,
@@ -104,8 +105,8 @@ export function unitSection(item: Item, host: Host): string[] {
   return lines.concat(networkUnitLines(item)).concat([""]);
 }
 
-/** Returns the `[Service]` lines for the volumes, for `may_exit`, for the mesh socket directory, for the image check and for reloading files. */
-function agentLines(item: Item, container: Container, image: string): string[] {
+/** Returns the `[Service]` lines for the volumes, for `may_exit`, for the mesh socket directory, for the image check, for reloading files and for the bridges. */
+function agentLines(item: Item, container: Container, image: string, host: Host): string[] {
   // After `podman volume prune`, podman would create an empty volume elsewhere under the same name.
   const lines: string[] = [];
   for (let i = 0; i < container.volumes.length; i++) {
@@ -117,7 +118,9 @@ function agentLines(item: Item, container: Container, image: string): string[] {
   }
   // An image's id does not cover its annotations, so a later pull can change even a pinned image.
   if (isConfined(item) && !isJob(item)) lines.push(`ExecStartPre=${quoteAll(checkCommand(image))}`);
-  return lines.concat(container.reload.lines(container.name));
+  return lines.concat(container.reload.lines(container.name)).concat(
+    bridgeAddressLines(item, host),
+  );
 }
 
 /** Keeps the podman of a running container's `ExecStart`, so that the installation of another podman restarts nothing. */

@@ -32,6 +32,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=oneshot
 Delegate=yes
+ExecStartPre=-sh -c "cd /sys/class/net; for each in podman*; do [ -e $$each/bridge ] || continue; read type < $$each/addr_assign_type; [ $$type = 3 ] || ip link set $$each address $$(cat $$each/address); done"
 ExecStart=/bin/sh -c "left=1; until \\"$$@\\"; do code=$$?; [ $$left -gt 0 ] || exit $$code; left=$$((left - 1)); sleep 0.500; done" job /usr/bin/podman run --name khutulun.shop.migrate-0 --replace --rm --pull=never --log-driver=none --cgroups=split localhost/khutulun.shop.migrate:shop-7-a95eb0ee-0.1 migrate
 ExecStopPost=-/usr/bin/podman rm --force --volumes --ignore khutulun.shop.migrate-0
 SyslogIdentifier=khutulun.shop.migrate-0
