@@ -87,6 +87,8 @@ export class CrashLoopTracker {
     nowMs: number,
   ): void {
     const { pid } = attributes;
+    // A starting unit may still hand over to another main process, as podman does to conmon.
+    const mainPid = phase === "starting" ? undefined : pid;
     const restarts = typeof attributes.restarts === "number" ? attributes.restarts : undefined;
     const isUp = isServing(phase) || phase === "starting" && pid !== undefined;
     const known = this.#histories.get(id);
@@ -95,7 +97,7 @@ export class CrashLoopTracker {
       const restartCount = this.#resumed.get(id) ?? restarts ?? 0;
       const counts = { exits: 0, managerRestarts: restarts, restartCount };
       const exit = { exitReason: why, fix, ended };
-      this.#histories.set(id, { pid, sinceMs, wasSeen: isUp, ...counts, ...exit });
+      this.#histories.set(id, { pid: mainPid, sinceMs, wasSeen: isUp, ...counts, ...exit });
       return;
     }
     const wasUp = known.sinceMs !== undefined;
@@ -115,7 +117,7 @@ export class CrashLoopTracker {
       ? uptimeMs >= crashResetAfterMs
       : isRare || uptimeMs >= resetAfterMs;
     this.#histories.set(id, {
-      pid: isUp ? pid ?? known.pid : pid,
+      pid: isUp && pid === undefined ? known.pid : mainPid,
       hasCrashed,
       uptimeMs: newExits > 0 ? uptimeMs : known.uptimeMs,
       ...(isUp && { sinceMs: wasUp && !isAnother ? known.sinceMs : nowMs }),

@@ -42,6 +42,15 @@ Deno.test("the exit count includes restarts by the service manager, even if the 
   assert.equal(follow([restarting(1), up(11, 1), restarting(2)]).runs.exitCount("web-0"), 2);
 });
 
+Deno.test("a change of the main process during a start is not an exit", () => {
+  const launching = (pid, restarts) => ({ phase: "starting", attributes: { pid, restarts } });
+  assert.equal(follow([launching(9, 0), up(10, 0)]).runs.exitCount("web-0"), 0);
+  const { runs, nowMs } = follow([up(10, 0), restarting(0), launching(11, 1), up(12, 1)]);
+  assert.equal(runs.exitCount("web-0"), 1);
+  assert.equal(runs.recoveredInMs("web-0", nowMs), 0);
+  assert.equal(follow([launching(9, 0), launching(11, 1)]).runs.exitCount("web-0"), 1);
+});
+
 Deno.test("an exit that is observed before the service manager counts it is counted only once", () => {
   assert.equal(follow([up(10), restarting(0), up(11, 1)]).runs.exitCount("web-0"), 1);
   assert.equal(
