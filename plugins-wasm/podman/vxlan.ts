@@ -190,6 +190,8 @@ export class VxlanSegment {
   update(): void {
     const known = this.currentPeers;
     if (known === null) return;
+    // After the host's address has changed its IP version, the unit's restart replaces the device and its peers.
+    if (known.length > 0 && !this.canReach(known[0])) return;
     for (let i = 0; i < this.peers.length; i++) {
       if (!known.includes(this.peers[i])) this.change("append", this.peers[i], "reach");
     }

@@ -72,6 +72,13 @@ Deno.test("a cross-host network connects its hosts, and updates its VXLAN peers 
     ]);
     assert.deepEqual([...known], ["10.0.0.3", "10.0.0.4"]);
 
+    // Linux refuses a peer of the other IP version, so only the unit's restart can replace such a device.
+    known.clear();
+    known.add("fd00::3");
+    assert.deepEqual((await host.call("podman", "reconcile", [back(), web()])).steps, []);
+    known.clear();
+    for (const each of ["10.0.0.3", "10.0.0.4"]) known.add(each);
+
     // A manually stopped network unit is started again, because its containers require it.
     host.machine.systemd!.run(["systemctl", "stop", unit]);
     const started = await host.apply("podman", "reconcile", [back(), web()]);
