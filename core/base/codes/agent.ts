@@ -18,6 +18,7 @@ export const agentCodes = {
   AGENT_NEVER_DONE: "A plugin never finishes updating or removing an instance",
   AGENT_SERVICE_USER: "A program cannot run as the system user of its service",
   AGENT_HOST_UNSUITABLE: "An update needs a program or a kernel module that the host lacks",
+  AGENT_IPV6_NOT_FORWARDED: "A container needs IPv6, which podman does not forward",
   AGENT_START_UNMET: "A program needs a user, group or directory that does not exist on its host",
   AGENT_PROCESS_DIED: "The program of an instance has exited",
   AGENT_WRONG_MODE: "The agent's mode differs from the cluster's mode",

@@ -81,7 +81,7 @@ function joinRange(mappings: readonly Mapping[]): Mapping {
 function publish(service: ServiceImport, item: YamlNode, mapping: Mapping): TemplatePath {
   const { draft } = service.context;
   const { address, port, protocol } = mapping;
-  const isReservable = /^(0\.0\.0\.0|::|\*|)$/.test(address) && /^\d*$/.test(port) &&
+  const isReservable = /^(0\.0\.0\.0|\*|)$/.test(address) && /^\d*$/.test(port) &&
     /^(tcp|udp)$/.test(protocol);
   if (!isReservable) return publishUnreserved(service, item, mapping);
   const inside = service.integer(get(item, "target"));

@@ -18,15 +18,16 @@ export class WitnessNetwork {
 
   /** Returns the answer of `ADDRESS:PORT` or `NAME:PORT`, or an error that starts with `!`. */
   request(from: NetworkHost, endpoint: string, namespace?: Namespace, login?: string): string {
-    const [name, port] = endpoint.split(":");
+    const [, name, port] = /^\[?(.*?)\]?(?::([^:]*))?$/.exec(endpoint)!;
     const socket = `tcp/${port}`;
     const to = name === "127.0.0.1" ? from : this.hosts.find(({ address }) => address === name);
+    if (namespace && name.includes(":")) return `! ${endpoint}: network unreachable`;
     if (to === from && namespace?.published.has(socket) && !from.programs.hasHairpin(namespace)) {
       return `! ${endpoint}: timed out`;
     }
     if (to) {
       return isAllowed(from, to, port)
-        ? answer(listenerOn(to, socket), endpoint, login)
+        ? answer(listenerOn(to, name, socket), endpoint, login)
         : `! ${endpoint}: blocked`;
     }
     // A client may choose any of a name's addresses.
@@ -40,9 +41,12 @@ export class WitnessNetwork {
 
   /** Returns the answer to a SYN, which no witness sees. */
   probe(from: NetworkHost, address: string, port: number, namespace?: Namespace): PathOutcome {
+    if (namespace && address.includes(":")) return "rejected";
     const to = this.hosts.find((each) => each.address === address);
     if (to) {
-      return isAllowed(from, to, `${port}`) && listenerOn(to, `tcp/${port}`) ? "open" : "closed";
+      return isAllowed(from, to, `${port}`) && listenerOn(to, address, `tcp/${port}`)
+        ? "open"
+        : "closed";
     }
     const [container] =
       namespace?.networks.some((each) => prefixOf(each.address) === prefixOf(address))
@@ -89,8 +93,10 @@ function listenerIn(
   );
 }
 
-function listenerOn(host: NetworkHost, socket: string): Witness | undefined {
+/** Root's podman redirects a published port only for IPv4. */
+function listenerOn(host: NetworkHost, address: string, socket: string): Witness | undefined {
   const owner = namespacesOn(host).find(({ published }) => published.has(socket));
+  if (owner && address.includes(":")) return undefined;
   return listenerIn(host, owner?.name, owner?.published.get(socket) ?? socket);
 }
 

@@ -80,11 +80,15 @@ export class SimWorld implements World {
   }
 
   /** Runs `work` on a new cluster. */
-  static async with<T>(work: (world: SimWorld) => Promise<T>, facts: HostFacts = {}): Promise<T> {
+  static async with<T>(
+    work: (world: SimWorld) => Promise<T>,
+    facts: HostFacts = {},
+    ipv6Hosts: readonly string[] = [],
+  ): Promise<T> {
     const { profiles } = await (embedded ??= readEmbedded(new URL("../../../", import.meta.url)));
     let result: T | undefined;
     await IncludedPluginsHost.withCluster(async (cluster) => {
-      Object.assign(cluster, { names: hostNames, language: toscaLanguage(), profiles });
+      Object.assign(cluster, { names: hostNames, language: toscaLanguage(), profiles, ipv6Hosts });
       const restoreCrypto = await holdDuringCrypto(cluster.clock);
       try {
         const world = new SimWorld(cluster);

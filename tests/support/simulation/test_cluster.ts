@@ -42,6 +42,8 @@ export class TestCluster extends SimulatedCluster<TestHost> {
     new SimulatedHost(...parts);
   /** Runs after a new host has joined the cluster, before its first boot. */
   beforeFirstBoot?: (entry: TestHost) => Promise<void>;
+  /** The hosts whose address is IPv6. */
+  ipv6Hosts: readonly string[] = [];
   names: readonly string[] = ["alpha", "bravo", "charlie", "delta", "echo"];
   /** The language and the profiles for hosts that are added later. */
   language: Language = modelLanguage;
@@ -81,7 +83,9 @@ export class TestCluster extends SimulatedCluster<TestHost> {
     dataDisk?: string,
   ): Promise<TestHost> {
     const name = this.names[this.hosts.length];
-    const address = `10.0.0.${this.hosts.length + 1}`;
+    const address = `${this.ipv6Hosts.includes(name) ? "fd00::" : "10.0.0."}${
+      this.hosts.length + 1
+    }`;
     const host = this.createHost({ ...(program && { program }), dataDisk }, overrides, {
       name,
       address,

@@ -1,6 +1,8 @@
 /** Describes confirmed failures. One fault covers all failures of the same kind on the path to the same host. */
 import type { PathFault } from "../../services/path/path_faults.ts";
+import { ipv4AddressFix, ipv4Only } from "../../services/path/ipv6_ports.ts";
 import type { PathCheck, PathFailure } from "./path_check.ts";
+import type { Ipv4Port } from "./service_paths.ts";
 
 export interface FailedCheck {
   readonly check: PathCheck;
@@ -10,6 +12,8 @@ export interface FailedCheck {
 type Message = Pick<PathFault, "title" | "why" | "fix">;
 
 const portsListedMax = 5;
+
+const ipv6Fix = `${ipv4AddressFix}, or run the containers on the host's network`;
 
 const results: Readonly<Record<PathFailure["outcome"], string>> = {
   "silent": "gets no answer",
@@ -27,8 +31,7 @@ export function describeFailures(own: string, failed: readonly FailedCheck[]): P
   return [...groups].map(([id, group]) => ({
     id,
     ...describe(own, group),
-    isSymptom: true,
-    ...(group[0].check.kind !== "port" && { peer: group[0].check.host }),
+    ...asSymptom(group[0].check),
     services: group.flatMap(({ check }) => check.services),
   }));
 }
@@ -40,6 +43,28 @@ export function describeClosedPorts(ports: readonly number[]): Message {
     fix:
       "Check that the program listens on the port (in a container: the container's port), not only on 127.0.0.1. A health check makes the status depend on the port",
   };
+}
+
+export function describeIpv4Ports(
+  own: string,
+  address: string,
+  ports: readonly Ipv4Port[],
+): PathFault {
+  return {
+    id: "ipv6",
+    title: `Containers on host "${own}" cannot be reached over IPv6`,
+    why: `Sites and connections use ${
+      listPorts(ports)
+    } at the host's IPv6 address ${address}, but ${ipv4Only}`,
+    fix: ipv6Fix,
+    services: ports.map(({ ref }) => ref),
+  };
+}
+
+/** A failed probe is only a symptom, unless the hosts' addresses explain the failure. */
+function asSymptom(check: PathCheck): Pick<PathFault, "isSymptom" | "peer"> {
+  if (check.kind === "port") return { isSymptom: true };
+  return check.mixedAddresses || check.lacksIpv6 ? {} : { isSymptom: true, peer: check.host };
 }
 
 function describe(own: string, group: readonly FailedCheck[]): Message {
@@ -71,6 +96,11 @@ function describe(own: string, group: readonly FailedCheck[]): Message {
         why: `A connection to ${ports} ${result}`,
         fix: `${fix}, and that the "open_to" of the port admits the client. ` +
           'Khutulun opens a port in firewalld or ufw only if the port has "open_to", such as [connections]',
+        ...(check.lacksIpv6 && {
+          why:
+            `Containers connect to ${ports} at the IPv6 address ${check.to.host}, but ${ipv4Only}`,
+          fix: ipv6Fix,
+        }),
       };
     case "dns":
       return {
@@ -85,6 +115,13 @@ function describe(own: string, group: readonly FailedCheck[]): Message {
           : `Containers on host "${own}" cannot reach containers on host "${other}"`,
         why: `A connection between two members of a network ${result}`,
         fix: other === own ? fix : `${fix}. UDP port 4789 must be open between the hosts`,
+        ...(check.mixedAddresses && {
+          why: `The hosts have the addresses ${
+            check.mixedAddresses.join(" and ")
+          }, but a network cannot span IPv4 and IPv6 hosts`,
+          fix:
+            'Set an "address" of the same IP version in the agent.yaml of each host and restart the agents',
+        }),
       };
   }
 }

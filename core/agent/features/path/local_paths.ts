@@ -5,10 +5,10 @@ import type { Endpoint } from "../../../ports/mod.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { readLocalState } from "../../services/state/local_state.ts";
 import type { ClientCheck, PathCheck } from "./path_check.ts";
-import { type LocalHost, ServicePaths, type UdpPort } from "./service_paths.ts";
+import { type Ipv4Port, type LocalHost, ServicePaths, type UdpPort } from "./service_paths.ts";
 import type { SitesContext } from "../sites/sites_context.ts";
 
-type Paths = Pick<ServicePaths, "checks" | "reservations" | "udpPorts">;
+type Paths = Pick<ServicePaths, "checks" | "ipv4Ports" | "reservations" | "udpPorts">;
 
 export class LocalPaths {
   readonly #services = new Map<string, Paths>();
@@ -37,9 +37,9 @@ export class LocalPaths {
       const paths = await this.#read(ref).catch(() => "unreadable" as const);
       if (paths === "unreadable" || paths?.awaitsServer) this.invalidate(ref);
       if (paths === "unreadable") continue;
-      const { checks = [], reservations = [], udpPorts = [] } = paths ?? {};
+      const { checks = [], ipv4Ports = [], reservations = [], udpPorts = [] } = paths ?? {};
       if (checks.length + reservations.length + udpPorts.length > 0) {
-        this.#services.set(name, { checks, reservations, udpPorts });
+        this.#services.set(name, { checks, ipv4Ports, reservations, udpPorts });
       } else this.#services.delete(name);
     }
   }
@@ -54,6 +54,10 @@ export class LocalPaths {
   isRedirected(port: number): boolean {
     return this.#services.values().flatMap(({ checks }) => checks)
       .some((each) => each.kind === "port" && each.port === port && each.isRedirected);
+  }
+
+  ipv4Ports(): Ipv4Port[] {
+    return [...this.#services.values()].flatMap(({ ipv4Ports }) => ipv4Ports);
   }
 
   reservations(): Endpoint[] {

@@ -33,6 +33,10 @@ export interface ClientCheck extends CommonFields {
   readonly host: string;
   /** See `PathProbe.from`. */
   readonly from?: number;
+  /** The addresses of this host and of the server's host, if their IP versions differ. No overlay connects such hosts. */
+  readonly mixedAddresses?: readonly [string, string];
+  /** The server's address is IPv6, and the client's container has only IPv4. */
+  readonly lacksIpv6?: boolean;
 }
 
 export type PathCheck = PortCheck | ClientCheck;

@@ -10,8 +10,9 @@ import type { Controller } from "../../runtime/controllers/controller.ts";
 import type { Delay } from "../../runtime/controllers/work_queue.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
 import { probesMax } from "../../runtime/members/maintenance_requests.ts";
+import type { PathFault } from "../../services/path/path_faults.ts";
 import { judgeClients } from "./client_checks.ts";
-import { describeFailures, type FailedCheck } from "./fault_messages.ts";
+import { describeFailures, describeIpv4Ports, type FailedCheck } from "./fault_messages.ts";
 import { LocalPaths } from "./local_paths.ts";
 import { PassedPaths } from "./passed_paths.ts";
 import type { PathCheck, Verdict } from "./path_check.ts";
@@ -79,6 +80,7 @@ export class PathMonitor {
     // Podman never accepts a connection that reached its reservation while the port was not redirected.
     const reservations = this.paths.reservations();
     if (reservations.length > 0) this.prober.path.resetUnaccepted(reservations);
+    const unforwarded = await this.#findUnforwarded();
     const verdicts = await this.#judge(
       this.#select(
         this.paths.checks().filter((each) =>
@@ -117,9 +119,18 @@ export class PathMonitor {
     const isConfirming = confirmed.length < failing.length;
     // After a restart, the faults that the previous agent has recorded stay until they are confirmed or gone.
     if (++this.#round >= failuresMin || !isConfirming) {
-      await pathFaults.report("probe", describeFailures(host, confirmed));
+      await pathFaults.report("probe", [...unforwarded, ...describeFailures(host, confirmed)]);
     }
     return isConfirming ? confirmDelay : undefined;
+  }
+
+  /** The ports are probed, because an administrator may have added IPv6 to podman's default network. */
+  async #findUnforwarded(): Promise<PathFault[]> {
+    const { host, membership } = this.context;
+    const ports = this.paths.ipv4Ports().slice(0, probesMax);
+    const results = await this.prober.sendToHost(host, ports.map(({ port }) => port));
+    const closed = ports.filter((_, at) => results[at]?.outcome === "closed");
+    return closed.length > 0 ? [describeIpv4Ports(host, membership.api(host)!.host, closed)] : [];
   }
 
   /** Returns the failing checks, and as many of the other checks as a round can take. */

@@ -1,5 +1,5 @@
 /** Derives the paths that a service needs on this host from the service's state. */
-import { formatServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
 import {
   exposesReplicas,
@@ -27,6 +27,7 @@ import {
   servingPhaseOf,
 } from "../../services/state/service_state.ts";
 import { instanceKey, type Link, wire, type Wiring } from "../../services/state/wiring.ts";
+import { isIpv6, lacksIpv6, portsAtHostAddress } from "../../services/path/ipv6_ports.ts";
 import type { ClientCheck, PathCheck, PortCheck } from "./path_check.ts";
 
 export interface LocalHost {
@@ -41,6 +42,12 @@ export interface UdpPort {
   readonly run: unknown;
 }
 
+/** A container's TCP port that has no redirection for the host's IPv6 address, at which its clients connect. */
+export interface Ipv4Port {
+  readonly port: number;
+  readonly ref: ServiceRef;
+}
+
 const connectionType = "org.khutulun:1.0::Connection";
 /** No program is expected on this port. A reset proves the path too. */
 const discardPort = 9;
@@ -51,6 +58,7 @@ const networkHostsMax = 2;
 export class ServicePaths {
   readonly checks: PathCheck[] = [];
   readonly udpPorts: UdpPort[] = [];
+  readonly ipv4Ports: Ipv4Port[] = [];
   /** The TCP ports that podman reserves with a listening socket, and that the kernel redirects to a container. */
   readonly reservations: Endpoint[] = [];
   /** A server is not ready yet. No local event reports the change, so the state must be read again. */
@@ -88,6 +96,12 @@ export class ServicePaths {
     }
     if (address !== this.state.addressOf?.(this.host.id)) return;
     if (isChallengePort(this.#clout, port)) return;
+    const owner = this.#vertexOf(program)!;
+    if (isRedirected && isIpv6(String(address)) && lacksIpv6(this.#clout, owner)) {
+      const isNeeded = portsAtHostAddress(this.#clout, owner).includes(vertex);
+      if (isNeeded) this.ipv4Ports.push({ port, ref: this.state.ref });
+      return;
+    }
     const openTo = vertex.properties.get("open_to");
     const clients: PortCheck["clients"] = Array.isArray(openTo)
       ? openTo.flatMap((each) => each === "connections" ? knownCallers(callers) : String(each))
@@ -122,6 +136,8 @@ export class ServicePaths {
           to: { host: address, port },
           host,
           from,
+          lacksIpv6: from !== undefined && isIpv6(address) &&
+            lacksIpv6(this.#clout, this.#vertexOf(client)!),
         });
       }
     }
@@ -174,7 +190,10 @@ export class ServicePaths {
       const { host } = member.part;
       const to = { host: addressIn(member.part, Number(claim.key)), port: discardPort };
       const common = this.#common(`network ${nodeOf(part)} ${host}`, other !== undefined);
-      this.checks.push({ kind: "network", ...common, to, host, from });
+      const [own, remote] = [part.host, host].map((each) => this.state.addressOf?.(each));
+      const isMixed = own && remote && isIpv6(own) !== isIpv6(remote);
+      const mixed = isMixed ? { mixedAddresses: [own, remote] as const } : {};
+      this.checks.push({ kind: "network", ...common, to, host, from, ...mixed });
     }
   }
 

@@ -55,7 +55,7 @@ export async function checkSites(
   for (const [host, answer] of answers) {
     const { siteFault, warnings: [error] = [] } = answer.value ?? {};
     if (siteFault) {
-      const found = siteProblem(state.ref, host, siteFault);
+      const found = siteProblem(context, state.ref, host, siteFault);
       const stale = live.find((each) => each.instance.host === host && updateFailureOf(each));
       if (stale && !siteFault.replica) failure = withUpdateFailure(found, stale, state);
       // A replica that fails its own host's connection rules out the network.

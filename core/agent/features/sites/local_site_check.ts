@@ -12,6 +12,7 @@ import {
 import type { ServedSite } from "../../../mesh/mod.ts";
 import type { SiteFault } from "../../runtime/members/maintenance_requests.ts";
 import { sitesIn } from "../../../plan/mod.ts";
+import { ipv4Only, isIpv6 } from "../../services/path/ipv6_ports.ts";
 import type { SitesContext } from "./sites_context.ts";
 
 const connectTimeoutMs = 2_000;
@@ -66,6 +67,7 @@ export async function checkReplicas(
 }
 
 export function siteProblem(
+  { membership }: Pick<SitesContext, "membership">,
   ref: ServiceRef,
   frontHost: string,
   { site, kind, replica }: SiteFault,
@@ -84,12 +86,16 @@ export function siteProblem(
   const firewall = replica.host === frontHost
     ? ""
     : ", and that no firewall blocks it between the hosts";
+  const address = membership.api(replica.host)?.host;
+  const listening = isIpv6(address)
+    ? `The host has the IPv6 address ${address}, and ${ipv4Only}. For any other program, check that it listens on the site's port for IPv6`
+    : "Check that the program listens on the site's port (in a container: the container's port), not only on 127.0.0.1";
   return problem("AGENT_SITE_UNREACHABLE", {
     what,
     why:
       `${front} cannot connect to ${replica.id} at port ${replica.port} of host "${replica.host}": ${replica.detail}`,
     fix: message(
-      `Check that the program listens on the site's port (in a container: the container's port), not only on 127.0.0.1${firewall}. `,
+      `${listening}${firewall}. `,
       "If it starts slowly, give it a health check. See its log: ",
       suggest(`service logs ${formatServiceRef(ref)} ${replica.id}`),
     ),

@@ -96,7 +96,9 @@ export class SiteMonitor {
       ? { site: formatSite(route), kind: "no-route" as const }
       : await checkReplicas(this.context, route);
     const ref = { namespace: route.namespace, service: route.service };
-    const found = fault ? siteProblem(ref, host, fault) : error && siteErrorProblem(host, error);
+    const found = fault
+      ? siteProblem(this.context, ref, host, fault)
+      : error && siteErrorProblem(host, error);
     if (!found) return 0;
     if (count < failuresMin) return count;
     // One front's report is enough.

@@ -152,6 +152,13 @@ AGENT_HOST_UNSUITABLE:
   fix: >-
     Install the software that the message names, or move the instance to another host. Then deploy
     again.
+AGENT_IPV6_NOT_FORWARDED:
+  cause: >-
+    A container's port names an IPv6 address, or a container's sites or connections use a host's
+    IPv6 address. Root's podman connects containers only over IPv4. Nothing was changed.
+  fix: >-
+    Remove the IPv6 address from the port, or give the hosts IPv4 addresses. A process, a container
+    on the host's network and a rootless container can use IPv6.
 AGENT_START_UNMET:
   cause: >-
     The template names a user, group or directory that is missing on the instance's host. This is a
