@@ -64,13 +64,17 @@ Deno.test("the plan refuses exactly the container ports that need IPv6", () =>
   withHosts(async ({ send }) => {
     const atHost = /the host's IPv6 address fd00::3/;
     for (
-      const [files, cause] of [
+      const [files, cause, isAccepted = !cause] of [
         [compose({ expose: [80], "x-sites": ["shop.example.org"] }), atHost],
         [template({ client: connection }), atHost],
         [template({ server: "host_network: true", client: connection }), /connects to "server"/],
-        [compose({ ports: ["[::]:8080:80"] }), /names the IPv6 address ::,/],
-        [compose({ ports: ["[::1]:8080:80"] }), /names the IPv6 address ::1,/],
-        [template({ host: "h1", port: 'open_to: [10.0.0.0/8, "fd00::/8"]' }), /address fd00::\/8,/],
+        [compose({ ports: ["[::]:8080:80"] }), /published for IPv4 clients/, true],
+        [compose({ ports: ["[::1]:8080:80"] }), /names the IPv6 address ::1,/, true],
+        [
+          template({ host: "h1", port: 'open_to: [10.0.0.0/8, "fd00::/8"]' }),
+          /address fd00::\/8,/,
+          true,
+        ],
         [compose({ ports: ["8080:80", "[::ffff:127.0.0.1]:8081:80"] })],
         [template({ host: "h1", port: site, client: connection })],
         [template({ port: site, server: "host_network: true" })],
@@ -81,7 +85,7 @@ Deno.test("the plan refuses exactly the container ports that need IPv6", () =>
       const { code, text } = await send("plan", files);
       if (cause) match(text, cause);
       else doesNotMatch(text, /IPV6/);
-      equal(code === 0, !cause, text);
+      equal(code === 0, isAccepted, text);
     }
   }));
 

@@ -81,13 +81,19 @@ function joinRange(mappings: readonly Mapping[]): Mapping {
 function publish(service: ServiceImport, item: YamlNode, mapping: Mapping): TemplatePath {
   const { draft } = service.context;
   const { address, port, protocol } = mapping;
-  const isReservable = /^(0\.0\.0\.0|\*|)$/.test(address) && /^\d*$/.test(port) &&
+  const isReservable = /^(0\.0\.0\.0|::|\*|)$/.test(address) && /^\d*$/.test(port) &&
     /^(tcp|udp)$/.test(protocol);
   if (!isReservable) return publishUnreserved(service, item, mapping);
   const inside = service.integer(get(item, "target"));
   if (!inside) {
     service.addNote("lost", item, `the container port "${mapping.inside}" is not a port number`);
     return service.node.at();
+  }
+  if (address === "::") {
+    const what =
+      "is published for IPv4 clients, and only a rootless container also gets IPv6 clients";
+    const more = { item: `"[::]:${port}:${mapping.inside}"`, key: "ipv6-port" };
+    service.addNote("differs", get(item, "target") ?? item, what, more);
   }
   const number = service.integer(get(item, "published")) || undefined;
   const name = textOf(get(item, "name"));

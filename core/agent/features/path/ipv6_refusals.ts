@@ -18,6 +18,7 @@ interface Need {
   readonly host: HostSpec;
   readonly why: string;
   readonly fix: string;
+  readonly severity?: "warning";
 }
 
 type HostsOf = (vertex: Vertex) => Promise<HostSpec[]>;
@@ -56,10 +57,6 @@ async function findNeed(
   if (named === undefined && port === undefined && servers.length === 0) return undefined;
   const hosts = (await hostsOf(program)).filter(({ systemd }) => systemd === "system");
   if (hosts.length === 0) return undefined;
-  if (named !== undefined) {
-    const fix = `Remove ${named} (a site serves HTTP to IPv6 clients)`;
-    return { host: hosts[0], why: `A port names the IPv6 address ${named}`, fix };
-  }
   const host = port && hosts.find(({ address }) => isIpv6(address));
   if (host) {
     const why =
@@ -73,10 +70,20 @@ async function findNeed(
     const why = `It connects to "${server.name}" at the IPv6 address of a host`;
     return { host: hosts[0], why, fix: ipv4AddressFix };
   }
+  if (named === undefined) return undefined;
+  // Released versions deploy such a service, and its IPv4 clients are served.
+  const fix = `Remove ${named} (a site serves HTTP to IPv6 clients)`;
+  return {
+    host: hosts[0],
+    why: `A port names the IPv6 address ${named}`,
+    fix,
+    severity: "warning",
+  };
 }
 
-function refusal({ id, name, source }: Vertex, { fix, host, why }: Need): Problem {
+function refusal({ id, name, source }: Vertex, { fix, host, severity, why }: Need): Problem {
   return problem("AGENT_IPV6_NOT_FORWARDED", {
+    ...(severity && { severity }),
     what: `Container "${name}" cannot use IPv6 on host "${host.name}"`,
     where: { host: host.id, subject: id, ...(source && { position: source }) },
     why: `${why}, but ${ipv4Only}`,

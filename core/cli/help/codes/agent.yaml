@@ -154,8 +154,8 @@ AGENT_HOST_UNSUITABLE:
     again.
 AGENT_IPV6_NOT_FORWARDED:
   cause: >-
-    A container's port names an IPv6 address, or a container's sites or connections use a host's
-    IPv6 address. Root's podman connects containers only over IPv4. Nothing was changed.
+    Root's podman connects containers only over IPv4. If a container's sites or connections use a
+    host's IPv6 address, the deploy is refused. A port that names an IPv6 address gets a warning.
   fix: >-
     Remove the IPv6 address from the port, or give the hosts IPv4 addresses. A process, a container
     on the host's network and a rootless container can use IPv6.
