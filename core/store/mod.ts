@@ -51,10 +51,10 @@ export {
   type GraphSpec,
   type InputChange,
   isUserRequest,
+  type PackagePins,
   type ParentSpec,
   type RelocationSpec,
   type ServiceSpec,
-  type SubstitutePins,
   type UpdateSpec,
 } from "./schemas/services.ts";
 export type {

@@ -19,6 +19,7 @@ export {
   compile,
   type CompileOptions,
   type CompileRequest,
+  importedProfiles,
   validate,
   type ValidationSummary,
 } from "./compile/run.ts";

@@ -69,6 +69,14 @@ Deno.test("a program deploys child services within their template's limits; they
   equal(sites().length, 1);
   match(sites()[0].env.PORT, /^\d+$/);
 
+  // New inputs keep the child's profile, although a version without its types has been registered.
+  const empty = "tosca_definitions_version: tosca_2_0\nprofile: org.khutulun:1.0\n";
+  const where = { namespace: "default" };
+  await run(handlers.packages.register("profile", uploadOf({ "profile.yaml": empty }), where));
+  await host.clock.advance(60_000);
+  const resized = await put({ template: "site", inputs: { size: 2 } });
+  equal(resized.generation, 2, JSON.stringify(resized));
+
   const { problems } = await run(handlers.services.delete(ref, {}));
   deepEqual(problems.map(({ code, what }) => [code, what]), [
     ["AGENT_CHILDREN_DELETED", 'Its child services are deleted too: "tenant-eve"'],

@@ -11,7 +11,9 @@ export interface ServiceSpec {
   /** The digest of each plugin that the service is pinned to, by plugin name. */
   readonly plugins: Readonly<Record<string, string>>;
   /** Absent if the template requests no substitution, and in requests of older versions. */
-  readonly substitutes?: SubstitutePins;
+  readonly substitutes?: PackagePins;
+  /** The imported profiles that users have registered. Absent if there are none, and in requests of older versions. */
+  readonly profiles?: PackagePins;
   /** Replica counts that override the template, by node template. */
   readonly scale?: Readonly<Record<string, number>>;
   /** The generation of the last request with `rebuild`. It is an input of all builds. */
@@ -44,8 +46,8 @@ export interface ServiceSpec {
   readonly asked: AskedSpec;
 }
 
-/** The digest of each registered template that substitutes for nodes of a service, by `NAMESPACE/NAME`. */
-export type SubstitutePins = Readonly<Record<string, string>>;
+/** The digest of each registered package of one kind that a service uses, by `NAMESPACE/NAME`. */
+export type PackagePins = Readonly<Record<string, string>>;
 
 /** The time (RFC 3339), author and origin of a request. */
 export interface AskedSpec {
@@ -79,7 +81,9 @@ export interface AskedSpec {
   /** The earlier generation of each secret whose value this request replaces. */
   readonly replacedSecrets?: Readonly<Record<string, number>>;
   /** The pins of the preceding request, if an older version has stored that request without pins. */
-  readonly earlierPins?: { readonly generation: number; readonly substitutes: SubstitutePins };
+  readonly earlierPins?:
+    & { readonly generation: number }
+    & Pick<ServiceSpec, "substitutes" | "profiles">;
   /** The recent changes of each input that instances may change, oldest first. */
   readonly inputs?: Readonly<Record<string, readonly InputChange[]>>;
 }

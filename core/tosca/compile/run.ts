@@ -169,6 +169,15 @@ export async function validate(
   return { value, problems: report.sorted() };
 }
 
+/** Returns the profiles that the entry file or a substituting template imports, directly or indirectly. */
+export async function importedProfiles(request: CompileRequest): Promise<ProfileSource[]> {
+  const loader = new Loader(new Report(), request.profiles, request.cache);
+  for (const { files, entry } of [request, ...request.substitutes ?? []]) {
+    await loader.loadEntry(files, entry);
+  }
+  return request.profiles.filter(({ files }) => loader.hasLoadedFrom(files));
+}
+
 /** The result of statically analysing a possibly incomplete file, for editor features. */
 export interface Analysis {
   readonly model: Model;

@@ -47,6 +47,10 @@ export class Loader {
     return this.#loaded;
   }
 
+  hasLoadedFrom(files: SourceFiles): boolean {
+    return this.#filesOf.values().some((each) => each === files);
+  }
+
   /** Loads the entry file and its imports. Reports an unreadable entry file and returns `undefined`. */
   async loadEntry(files: SourceFiles, path: string): Promise<ToscaFile | undefined> {
     const toscaFile = await this.#read(this.#at(files, path, undefined));

@@ -283,6 +283,7 @@ export const modelLanguage: Language = {
   },
   load: () => Promise.resolve(),
   validate: () => Promise.resolve({ value: undefined, problems: [] }),
+  importedProfiles: () => Promise.resolve(new Set()),
   describeInputs: () => Promise.resolve([]),
   listTypes: () => Promise.resolve([]),
   describeTypes: () => Promise.resolve([]),

@@ -116,6 +116,7 @@ export class ChildProposals {
       },
       // Keep the child's current template, which a user may have replaced.
       source: isSameTemplate ? now!.template : (await readTemplate(packages, found)).ref,
+      keepsVersions: isSameTemplate,
       state,
       parent: {
         service: asked.parent.service,

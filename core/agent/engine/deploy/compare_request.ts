@@ -6,11 +6,11 @@ import * as z from "zod";
 import { type JsonObject, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import { packageDigest, type ServiceSpec, type Store } from "../../../store/mod.ts";
 import { type Infer, texts } from "../../runtime/api/schemas.ts";
-import { pinnedRefs } from "../../services/packages/substitutes.ts";
+import { pinnedRefs } from "../../services/packages/pins.ts";
 import { entryOf, readUpload } from "../../services/packages/upload.ts";
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import { requireService } from "../../services/state/service_state.ts";
-import { pinnedRequest } from "../../services/state/substitute_pins.ts";
+import { pinnedRequest } from "../../services/state/package_pins.ts";
 import { findTemplate } from "./find_template.ts";
 import { proposedInputNames } from "./proposed_inputs.ts";
 import { deployBody } from "./requests.ts";
@@ -47,7 +47,7 @@ export async function compareRequest(
     );
   const isSame = {
     template: await isSameTemplate(store, ref, template, asked.spec) &&
-      await hasCurrentSubstitutes(store, pinnedRequest(state)!),
+      await hasCurrentPins(store, pinnedRequest(state)!),
     inputs: sameJson(comparable(inputs), comparable(asked.spec.inputs)),
     scale: sameJson(scale, asked.spec.scale ?? {}),
   };
@@ -57,11 +57,11 @@ export async function compareRequest(
   };
 }
 
-async function hasCurrentSubstitutes(
+async function hasCurrentPins(
   { packages }: Store,
-  { substitutes }: ServiceSpec,
+  { substitutes, profiles }: ServiceSpec,
 ): Promise<boolean> {
-  for (const ref of pinnedRefs(substitutes)) {
+  for (const ref of [...pinnedRefs("template", substitutes), ...pinnedRefs("profile", profiles)]) {
     if ((await packages.current(ref))?.digest !== ref.digest) return false;
   }
   return true;

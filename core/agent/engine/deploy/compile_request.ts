@@ -17,17 +17,20 @@ import {
   type Vertex,
 } from "../../../clout/mod.ts";
 import { withApplicableTargets, withQualifiedReferences, withStorage } from "../../../plan/mod.ts";
-import type { GraphSpec, SubstitutePins } from "../../../store/mod.ts";
+import type { GraphSpec } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
-import { scriptsOf } from "../../services/packages/profile_files.ts";
+import { pinsOf } from "../../services/packages/pins.ts";
+import { profilePrefix, scriptsOf } from "../../services/packages/profile_files.ts";
+import type { ProfileSelection } from "../../services/packages/profiles.ts";
 import {
   mentions,
-  pinsOf,
   substituteFile,
   type SubstituteFiles,
+  substitutesIn,
 } from "../../services/packages/substitutes.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
+import type { RequestPins } from "../../services/state/package_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { withInnerAliases } from "./inner_aliases.ts";
 import { withPackedImages } from "./packed_folders.ts";
@@ -42,13 +45,14 @@ export interface TemplateRequest {
   readonly entry: string;
   readonly inputs: JsonObject;
   readonly rebuilt?: number;
-  /** The substituting templates to keep. The default is the current version of each registered template. */
-  readonly substitutes?: SubstitutePins;
+  /** The versions to keep. If absent, the current version of each registered package applies. */
+  readonly kept?: RequestPins;
   /** A user has sent the template. Other changes, such as an upgrade, apply no new defaults. */
   readonly isDeploy?: boolean;
 }
 
-interface ResolvedRequest extends Omit<TemplateRequest, "substitutes"> {
+interface ResolvedRequest extends Omit<TemplateRequest, "kept"> {
+  readonly selection: ProfileSelection;
   readonly substitutes: readonly SubstituteFiles[];
 }
 
@@ -62,8 +66,8 @@ export interface Compiled {
   readonly comparable: Clout | undefined;
   /** The built-in profiles that the graph was compiled with. */
   readonly profiles: GraphSpec["profiles"];
-  /** Absent if the template requests no substitution. */
-  readonly substitutes?: SubstitutePins;
+  /** The registered packages that the graph was compiled with. */
+  readonly pins?: RequestPins;
   readonly problems: readonly Problem[];
 }
 
@@ -71,33 +75,61 @@ export interface Compiled {
 export async function compileRequest(
   context: EngineContext,
   ref: ServiceRef,
-  { substitutes: pins, ...request }: TemplateRequest,
+  { kept, ...request }: TemplateRequest,
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
-  const compile = (candidates: readonly SubstituteFiles[]): Promise<Compiled> =>
-    compileWith(context, ref, { ...request, substitutes: candidates }, deployed);
+  const selection = await context.profiles.select(
+    ref.namespace,
+    kept && { pins: kept.profiles, builtIn: deployed?.profiles },
+  );
+  const compile = async (substitutes: readonly SubstituteFiles[]): Promise<Compiled> => {
+    const resolved = { ...request, selection, substitutes };
+    const compiled = await compileWith(context, ref, resolved, deployed);
+    return {
+      ...compiled,
+      pins: compiled.clout && await usedPins(context, resolved, compiled.clout),
+    };
+  };
   if (!mentions(request.files, "substitute")) return await compile([]);
-  const pinned = await context.substitutes.pinned(ref.namespace, pins ?? {});
-  let compiled = pins && await compile(pinned);
+  const pinned = await context.substitutes.pinned(ref.namespace, kept?.substitutes ?? {});
+  const compiled = kept?.substitutes && await compile(pinned);
   // Another input value may create a node that no pinned template matches.
-  if (!compiled || compiled.problems.some(({ code }) => code === "TOSCA_SUBSTITUTE")) {
-    const others = (await context.substitutes.current(ref.namespace))
-      .filter(({ name }) => !pinned.some((each) => each.name === name));
-    compiled = await compile([...pinned, ...others]);
+  if (compiled && !compiled.problems.some(({ code }) => code === "TOSCA_SUBSTITUTE")) {
+    return compiled;
   }
-  return { ...compiled, substitutes: compiled.clout && pinsOf(compiled.clout) };
+  const others = (await context.substitutes.current(ref.namespace))
+    .filter(({ name }) => !pinned.some((each) => each.name === name));
+  return await compile([...pinned, ...others]);
+}
+
+/** Pins only the packages that a graph needs, so that an unrelated package is no change and can be removed. */
+async function usedPins(
+  { language }: EngineContext,
+  { files, entry, selection: { profiles, registered }, substitutes: candidates }: ResolvedRequest,
+  clout: Clout,
+): Promise<RequestPins> {
+  const used = substitutesIn(clout);
+  const substitutes = candidates.filter(({ prefix }) => used.some((it) => it.prefix === prefix));
+  const prefixes = registered.length > 0
+    ? await language.importedProfiles({ files, entry, profiles, substitutes })
+    : new Set();
+  const imported = registered.filter((ref) => prefixes.has(profilePrefix(ref)));
+  return {
+    ...(mentions(files, "substitute") && { substitutes: pinsOf(used.map(({ ref }) => ref)) }),
+    ...(imported.length > 0 && { profiles: pinsOf(imported) }),
+  };
 }
 
 async function compileWith(
   context: EngineContext,
   ref: ServiceRef,
-  { isDeploy, rebuilt, ...request }: ResolvedRequest,
+  { isDeploy, rebuilt, selection, ...request }: ResolvedRequest,
   deployed: GraphSpec | undefined,
 ): Promise<Compiled> {
-  const { language, profiles: catalog, store } = context;
+  const { language, store } = context;
   const { namespace } = ref;
   const earlierDefaults = isDeploy ? undefined : deployed?.clout;
-  const { current, digests: profiles, asRecorded } = await catalog.forDeploy(namespace);
+  const { profiles: selected, digests: profiles, asRecorded } = selection;
   // A deployed service may work without one of its scripts, and must stay changeable.
   const mustRun = (file: string): boolean =>
     isDeploy === true && !(deployed && hasScript(deployed.clout, file));
@@ -125,7 +157,7 @@ async function compileWith(
       problems,
     };
   };
-  const { clout, problems } = await compile(current);
+  const { clout, problems } = await compile(selected);
   const earlier = clout && deployed &&
     await asRecorded(deployed.profiles);
   if (!earlier) return { clout, comparable: clout, profiles, problems };
@@ -162,7 +194,7 @@ function templateWarnings({ service }: Clout): Problem[] {
  */
 function withPrivateArtifacts(
   clout: Clout,
-  { files, substitutes, isDeploy }: ResolvedRequest,
+  { files, substitutes, isDeploy }: Omit<ResolvedRequest, "selection">,
   current: Clout | undefined,
 ): Clout {
   const listed = new Map(

@@ -24,7 +24,7 @@ import {
   requireService,
   type ServiceState,
 } from "../../services/state/service_state.ts";
-import { pinnedRequest } from "../../services/state/substitute_pins.ts";
+import { pinnedRequest } from "../../services/state/package_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { HarmPolicy, Viewed } from "../impact/assessment.ts";
 
@@ -277,10 +277,10 @@ export class Deployer {
 
   async #deployOnce(
     request: DeployRequest,
-    { plan: saved, state, source, viewer, ...options }: ChangeOptions & DraftBasis,
+    { plan: saved, state, source, keepsVersions, viewer, ...options }: ChangeOptions & DraftBasis,
   ): Promise<DeployAnswer> {
     const { confirm: _, dryRun, ...origin } = options;
-    const draft = await this.#drafter.draft(request, { state, source });
+    const draft = await this.#drafter.draft(request, { state, source, keepsVersions });
     const reviewing = { harms: harmPolicyOf(options), viewer, isRequested: true };
     const { assessment, plan } = await reviewDraft(this.#context, request, draft, reviewing);
     const generation = draft.state.graph?.generation ?? 0;

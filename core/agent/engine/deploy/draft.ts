@@ -29,7 +29,11 @@ import { entryOf, type PackageFiles, readUpload } from "../../services/packages/
 import { usedPlugins, withPluginsOfNewTypes } from "../../services/packages/used_plugins.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
-import { isSamePins, pinnedRequest } from "../../services/state/substitute_pins.ts";
+import {
+  commonProfilePins,
+  hasSamePins,
+  pinnedRequest,
+} from "../../services/state/package_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { childServiceWarnings } from "./child_services.ts";
 import { type Compiled, compileRequest, type TemplateRequest } from "./compile_request.ts";
@@ -55,6 +59,7 @@ import {
 import { planLocalHost } from "./local_plan.ts";
 import { type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
+import { isSameGraph } from "./same_graph.ts";
 import { selfConnectionProblems } from "./self_connections.ts";
 import { type PlacedDraft, planUpdate } from "./start_first.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
@@ -65,7 +70,7 @@ import { accountSecrets, requireCreatedAccounts } from "./accounts.ts";
 const askedHostsMax = 16;
 
 /** A planned deploy that has not been written yet. */
-export interface Draft extends Compiled, Pick<PlacedDraft, "restarting"> {
+export interface Draft extends Omit<Compiled, "pins">, Pick<PlacedDraft, "restarting"> {
   readonly state: ServiceState;
   readonly template: PackageRef & { readonly entry: string };
   /** Template files that came with the request and must be stored first. */
@@ -93,7 +98,7 @@ export interface PreparedDraft {
 
 export type RequestSettings = Pick<
   ServiceSpec,
-  "scale" | "update" | "rolledBack" | "rebuilt" | "substitutes"
+  "scale" | "update" | "rolledBack" | "rebuilt" | "substitutes" | "profiles"
 >;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
@@ -121,6 +126,8 @@ export interface DraftBasis {
   readonly state?: ServiceState;
   /** The stored package to use, instead of resolving the request's template. */
   readonly source?: TemplateSource["ref"];
+  /** Keeps the service's plugins, profiles and substituting templates, instead of taking their current versions. */
+  readonly keepsVersions?: boolean;
 }
 
 /**
@@ -159,10 +166,14 @@ export class Drafter {
       });
     }
     const { namespace } = request.ref;
-    const [{ ref: template, files, upload }, available] = await Promise.all([
+    const isDeploy = request.template !== undefined;
+    const isScaling = request.scale && !isDeploy && !request.inputs;
+    const kept = isScaling || known.keepsVersions ? pinnedRequest(state) : undefined;
+    const [{ ref: template, files, upload }, current] = await Promise.all([
       known.source ? this.#stored(known.source) : this.#source(request, state),
       catalog.current(namespace, state.asked?.spec.plugins),
     ]);
+    const available = kept ? await catalog.pinned(namespace, kept.plugins) : current;
     const { entry } = template;
     // An update, or a request without a template, inherits earlier inputs and instance counts, but not update settings.
     const inherited = !request.template || request.update ? state.asked?.spec : undefined;
@@ -172,9 +183,6 @@ export class Drafter {
       ? (state.asked?.generation ?? 0) + 1
       : state.asked?.spec.rebuilt;
     const update = request.turns ?? request.update;
-    const isDeploy = request.template !== undefined;
-    const isScaling = request.scale && !isDeploy && !request.inputs;
-    const pins = isScaling ? pinnedRequest(state)?.substitutes : undefined;
     const compile = (inputs: JsonObject) =>
       this.#compile({ state, template, resolver: available }, {
         files,
@@ -182,20 +190,24 @@ export class Drafter {
         inputs,
         rebuilt,
         isDeploy,
-        substitutes: pins,
+        kept,
       });
     const { inputs, ...compiled } = await compileWithProposedInputs(
       state.asked?.spec,
       { given },
       compile,
     );
-    const { clout, comparable, profiles, substitutes } = compiled;
-    const resolver = clout ? usedPlugins(available, state, clout, catalog.builtIn) : available;
+    const { clout, comparable, profiles, pins } = compiled;
+    const resolver = clout === undefined
+      ? available
+      : kept
+      ? withPluginsOfNewTypes(available, current, state, clout)
+      : usedPlugins(available, state, clout, catalog.builtIn);
     const settings = {
       ...(Object.keys(scale).length > 0 && { scale }),
       ...(rebuilt && { rebuilt }),
       ...(update && { update }),
-      ...(substitutes && { substitutes }),
+      ...pins,
     };
     const parts = { state, template, upload, inputs, settings, resolver, comparable, profiles };
     const warnings = request.template && !known.source ? childServiceWarnings(state) : [];
@@ -209,6 +221,10 @@ export class Drafter {
       inputs,
       plugins: resolver.pins,
       ...settings,
+      // A pin that an older request lacks is no change by itself.
+      ...(pins?.profiles && state.graph &&
+        isSameGraph(comparable ?? clout, state.graph.spec.clout) &&
+        { profiles: commonProfilePins(pins.profiles, pinnedRequest(state)?.profiles) }),
     });
     await requireCreatedAccounts(this.#context.store, state, clout);
     const values = { ...request.secrets, ...await accountSecrets(this.#context, state.ref, clout) };
@@ -229,7 +245,7 @@ export class Drafter {
     });
   }
 
-  /** Plans a change to a deployed service. Compiles only if the change has different templates, inputs or plugins. */
+  /** Plans a change to a deployed service. Compiles only if the change has different packages or inputs. */
   async draftChange(
     state: ServiceState,
     { isFailover, ...change }: ServiceChange = {},
@@ -257,23 +273,24 @@ export class Drafter {
         entry: template.entry,
         inputs,
         rebuilt,
-        substitutes: spec.substitutes,
+        // An older request may lack the pin of a profile. The deployed version is then nearer than the current version.
+        kept: { ...spec, profiles: { ...pinnedRequest(state)?.profiles, ...spec.profiles } },
       };
       return await this.#compile({ state, template, resolver: pinned }, request);
     };
     const keptFrom = keepsProposedInputs ? state.asked!.spec : undefined;
-    const { clout, comparable, profiles, problems, inputs, substitutes } =
-      hasSameSources(state, spec)
-        ? {
-          ...deployed!,
-          comparable: deployed!.clout,
-          problems: [],
-          inputs: spec.inputs,
-          substitutes: spec.substitutes,
-        }
-        : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
-    const isAsBefore = hasSameSources(state, { ...spec, inputs, substitutes });
-    const settings = settingsOf({ ...spec, substitutes });
+    const { clout, comparable, profiles, problems, inputs, pins } = hasSameSources(state, spec)
+      ? {
+        ...deployed!,
+        comparable: deployed!.clout,
+        problems: [],
+        inputs: spec.inputs,
+        pins: { substitutes: spec.substitutes, profiles: spec.profiles },
+      }
+      : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
+    const next = { ...spec, inputs, substitutes: pins?.substitutes, profiles: pins?.profiles };
+    const isAsBefore = hasSameSources(state, next);
+    const settings = settingsOf(next);
     const resolver = clout && !isAsBefore
       ? withPluginsOfNewTypes(pinned, await catalog.current(state.ref.namespace), state, clout)
       : pinned;
@@ -484,18 +501,18 @@ function uniqueProblems(problems: readonly Problem[]): readonly Problem[] {
   return [...new Map(problems.map((each) => [JSON.stringify(each), each])).values()];
 }
 
-/** Whether the deployed graph was compiled from the same templates, inputs and plugins. Instance counts may differ. */
+/** Whether the deployed graph was compiled from the same packages and inputs. Instance counts may differ. */
 function hasSameSources(
   state: ServiceState,
-  { template, inputs, plugins, rebuilt, substitutes }: Pick<
+  { template, inputs, plugins, rebuilt, ...pins }: Pick<
     ServiceSpec,
-    "template" | "inputs" | "plugins" | "rebuilt" | "substitutes"
+    "template" | "inputs" | "plugins" | "rebuilt" | "substitutes" | "profiles"
   >,
 ): boolean {
   const { asked, graph } = state;
   if (asked === undefined || graph?.spec.serviceGeneration !== asked.generation) return false;
   const spec = pinnedRequest(state)!;
-  return rebuilt === spec.rebuilt && isSamePins(substitutes, spec.substitutes) &&
+  return rebuilt === spec.rebuilt && hasSamePins(pins, spec) &&
     sameJson([template, inputs, plugins], [spec.template, spec.inputs, spec.plugins]);
 }
 
@@ -520,7 +537,7 @@ function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef
 }
 
 export function settingsOf(
-  { scale, update, rebuilt, rolledBack, substitutes }: ServiceSpec,
+  { scale, update, rebuilt, rolledBack, substitutes, profiles }: ServiceSpec,
 ): RequestSettings {
   return {
     ...(scale && { scale }),
@@ -528,6 +545,7 @@ export function settingsOf(
     ...(update && { update }),
     ...(rolledBack && { rolledBack }),
     ...(substitutes && { substitutes }),
+    ...(profiles && { profiles }),
   };
 }
 

@@ -17,6 +17,7 @@ import {
   maskInputs,
   secretInputsOf,
 } from "../../services/state/secret_inputs.ts";
+import { commonProfilePins } from "../../services/state/package_pins.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import { proposedInputNames } from "./proposed_inputs.ts";
 import type { GenerationView } from "./requests.ts";
@@ -139,7 +140,7 @@ export async function hasUserRequestAfter(
 }
 
 /**
- * Returns the request that a rollback restores, with the plugins and substituting templates that it had. Without `to`, that is the newest request that differs
+ * Returns the request that a rollback restores, with the packages that it had. Without `to`, that is the newest request that differs
  * from the current one and was not itself rolled back. Inputs that instances have set do not count as a difference.
  */
 export async function earlierSpec(
@@ -219,14 +220,20 @@ function changesOf(
   } else if (before.template.digest !== after.template.digest) {
     changes.push(`template ${short(before.template.digest)} → ${short(after.template.digest)}`);
   }
+  const show = (digest: Json): string => short(String(digest));
   // The pins of an older version's request may be unknown.
   if (before.substitutes && after.substitutes) {
-    const show = (digest: Json): string => short(String(digest));
     changes.push(
       ...differences("substituting template", before.substitutes, after.substitutes, show),
     );
   }
   changes.push(
+    ...differences(
+      "profile",
+      commonProfilePins(before.profiles, after.profiles),
+      commonProfilePins(after.profiles, before.profiles),
+      show,
+    ),
     ...differences(
       "input",
       before.inputs,
@@ -237,7 +244,7 @@ function changesOf(
       ? []
       : [(after.rebuilt ?? 0) > (before.rebuilt ?? 0) ? "rebuilt images" : "earlier images"],
     ...differences("scale", before.scale ?? {}, after.scale ?? {}, String),
-    ...differences("plugin", before.plugins, after.plugins, (value) => short(String(value))),
+    ...differences("plugin", before.plugins, after.plugins, show),
   );
   if (!before.deleting && after.deleting) changes.push("deleted");
   if (!before.rolledBack && after.rolledBack) changes.push("a failed update was rolled back");

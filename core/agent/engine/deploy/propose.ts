@@ -3,7 +3,7 @@ import type { Clout } from "../../../clout/mod.ts";
 import { decide, type Proposal } from "../../../mesh/mod.ts";
 import { readControls } from "../../../plan/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import { pinnedRequest } from "../../services/state/substitute_pins.ts";
+import { pinnedRequest } from "../../services/state/package_pins.ts";
 import { valueToJson } from "../../services/state/values.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { ChangeAges } from "./change_ages.ts";

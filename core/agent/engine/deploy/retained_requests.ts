@@ -1,7 +1,7 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import { type ServiceSpec, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import { earlierPinsOf } from "../../services/state/substitute_pins.ts";
+import { earlierPinsOf, type RequestPins } from "../../services/state/package_pins.ts";
 
 export interface RetainedRequest {
   readonly generation: number;
@@ -24,8 +24,7 @@ export async function readRetainedRequests(
   for (const generation of await requestGenerations(store, ref)) {
     const stored = (await store.asked(ref).at(generation))?.spec;
     if (stored === undefined) continue; // pruned since it was listed
-    const substitutes = recorded.find((each) => each?.generation === generation)?.substitutes;
-    const spec = { ...stored, ...(substitutes && { substitutes }) };
+    const spec = withPins(stored, recorded.find((each) => each?.generation === generation));
     recorded.push(spec.asked.earlierPins);
     const isSkipped = skipped.some(({ first, last }) => generation >= first && generation <= last);
     // A deletion that was skipped may still have written its graph afterwards.
@@ -43,13 +42,15 @@ export async function readRequest(
   generation: number,
 ): Promise<ServiceSpec | undefined> {
   const spec = (await store.asked(state.ref).at(generation))?.spec;
-  if (spec === undefined || spec.substitutes) return spec;
+  if (spec === undefined) return undefined;
   // An unreadable successor must not prevent a rollback.
   const next = await store.asked(state.ref).at(generation + 1).catch(skipDamaged);
   const { earlierPins } = next?.spec.asked ?? earlierPinsOf(state);
-  return earlierPins?.generation === generation
-    ? { ...spec, substitutes: earlierPins.substitutes }
-    : spec;
+  return earlierPins?.generation === generation ? withPins(spec, earlierPins) : spec;
+}
+
+function withPins(spec: ServiceSpec, { substitutes, profiles }: RequestPins = {}): ServiceSpec {
+  return { ...spec, ...(substitutes && { substitutes }), ...(profiles && { profiles }) };
 }
 
 /** Lists the generations of a service's requests, newest first. */

@@ -13,7 +13,7 @@ import type { ServiceSpec } from "../../../store/mod.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../services/state/rolled_back.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
-import { pinnedRequest } from "../../services/state/substitute_pins.ts";
+import { pinnedRequest } from "../../services/state/package_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { requireOfferedAccounts } from "./accounts.ts";
 import { parentRolledBack } from "./child_requests.ts";
@@ -182,7 +182,7 @@ export async function rollBackTo(
     const service = formatServiceRef(ref);
     fail("AGENT_GENERATION_INCOMPLETE", {
       what: `Cannot roll service "${service}" back to request ${generation}`,
-      why: "A template or plugin that the request uses has been removed",
+      why: "A template, profile or plugin that the request uses has been removed",
       fix: message(
         "Register the same version of the package again, or choose another request: ",
         suggest(`service history ${service}`),

@@ -1,10 +1,10 @@
 import { type JsonObject, sameJson } from "../../../base/mod.ts";
-import { type Clout, cloutToJson } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
 import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
-import { pinnedRequest } from "../../services/state/substitute_pins.ts";
+import { commonProfilePins, pinnedRequest } from "../../services/state/package_pins.ts";
 import type { Draft } from "./draft.ts";
+import { isSameGraph } from "./same_graph.ts";
 
 /** Whether two requests are equal, ignoring author and time. */
 export function isSameRequest(before: ServiceSpec | undefined, now: ServiceSpec): boolean {
@@ -20,9 +20,9 @@ export function isDeployed(state: ServiceState, request: ServiceSpec): boolean {
 
 /** Drops the author, the time and the difference between absent and empty settings. */
 function comparableRequest(
-  { asked: _, update = {}, substitutes = {}, ...spec }: ServiceSpec,
+  { asked: _, update = {}, substitutes = {}, profiles = {}, ...spec }: ServiceSpec,
 ): JsonObject {
-  return { ...spec, update, substitutes } as unknown as JsonObject;
+  return { ...spec, update, substitutes, profiles } as unknown as JsonObject;
 }
 
 /** Whether writing the draft would change nothing. */
@@ -30,26 +30,28 @@ export function isUpToDate({ state, service, comparable, ...draft }: Draft): boo
   const { graph, asked } = state;
   if (graph === undefined || asked === undefined || comparable === undefined) return false;
   if (draft.secrets?.changes.length) return false;
+  const before = pinnedRequest(state)!;
   const spec = {
     template: draft.template,
     inputs: draft.inputs,
     plugins: draft.resolver.pins,
     ...draft.settings,
+    profiles: commonProfilePins(draft.settings.profiles, before.profiles),
     // Update settings are irrelevant once the service is ready.
     ...(serviceProgress(state).phase === "ready" && { update: asked.spec.update }),
     asked: asked.spec.asked,
   };
-  return isSameRequest(pinnedRequest(state), spec) &&
+  return isSameRequest(before, spec) &&
     graph.spec.serviceGeneration === asked.generation &&
     service.changes.every(({ change }) => change === "unchanged") &&
     isSamePlacement(wanted(service.instances), wanted(state.instances)) &&
-    sameJson(graphText(comparable), graphText(graph.spec.clout));
+    isSameGraph(comparable, graph.spec.clout);
 }
 
 /** Whether the draft changes the deployed graph. A change of a policy, such as a health check, may need no step. */
 export function changesGraph({ comparable, state: { graph } }: Draft): boolean {
   return graph !== undefined && comparable !== undefined &&
-    !sameJson(graphText(comparable), graphText(graph.spec.clout));
+    !isSameGraph(comparable, graph.spec.clout);
 }
 
 /** Whether the instances are unchanged. Clearing `stranded` because a host has returned does not count as a change. */
@@ -59,11 +61,6 @@ export function isSamePlacement(now: readonly Instance[], before: readonly Insta
     was && stranded.has(each.id) ? { ...each, stranded: was } : each
   );
   return sameJson(now, known);
-}
-
-/** Omits source positions, which are not part of the desired state. */
-function graphText(clout: Clout): JsonObject {
-  return cloutToJson(clout, { withoutSources: true });
 }
 
 function wanted(instances: readonly Instance[]): readonly Instance[] {

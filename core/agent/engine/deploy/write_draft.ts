@@ -22,7 +22,7 @@ import {
 } from "../../services/state/rolled_back.ts";
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import { earlierPinsOf, isSamePins, pinnedRequest } from "../../services/state/substitute_pins.ts";
+import { earlierPinsOf, hasSamePins, pinnedRequest } from "../../services/state/package_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { Assessment } from "../impact/assessment.ts";
 import { mayHaveChildren } from "./child_services.ts";
@@ -72,7 +72,7 @@ export async function writeDraft(
   const { instances } = service;
   const planned = { state, clout: draft.clout!, instances, secrets: draft.secrets?.changes ?? [] };
   const hasNewTemplate = state.asked?.spec.template.digest !== spec.template.digest ||
-    !isSamePins(before?.substitutes, spec.substitutes) ||
+    !hasSamePins(before, spec) ||
     state.asked.generation !== state.graph?.spec.serviceGeneration;
   const taken = await takeClaims(context, state.ref, { instances, before: state.instances });
   let generation: number;

@@ -26,17 +26,22 @@ interface TemplateFiles {
   readonly profiles: readonly ProfileFiles[];
 }
 
+export interface ServiceFiles extends TemplateFiles {
+  /** Registered templates that may substitute for nodes. */
+  readonly substitutes?: readonly SubstituteFiles[];
+}
+
 /** The agent's interface to the template language. The implementation is loaded on first use. */
 export interface Language {
   compile(
-    template: TemplateFiles & {
+    template: ServiceFiles & {
       readonly inputs: JsonObject;
-      /** Registered templates that may substitute for nodes. */
-      readonly substitutes?: readonly SubstituteFiles[];
       /** Whether it is an error that the script in a file cannot run. */
       readonly mustRun?: (file: string) => boolean;
     },
   ): Promise<Outcome<Clout | undefined>>;
+  /** Returns the `prefix` of each profile that the template or a substituting template imports, directly or indirectly. */
+  importedProfiles(template: ServiceFiles): Promise<ReadonlySet<string | undefined>>;
   validate(template: TemplateFiles): Promise<Outcome<unknown>>;
   describeInputs(template: TemplateFiles): Promise<InputDefinition[]>;
   listTypes(profiles: readonly ProfileFiles[]): Promise<TypeSummary[]>;

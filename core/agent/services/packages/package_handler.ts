@@ -21,6 +21,7 @@ import { PluginInvoker } from "../../../plugin_host/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
 import { refuseUnknownContract } from "./host_versions.ts";
 import { isPackageMissing, manifestOf, moduleFile } from "./plugin_catalog.ts";
+import { pinnedRefs } from "./pins.ts";
 import { mentions, substitutesIn } from "./substitutes.ts";
 import { requireFolders } from "./folder_index.ts";
 import { entryOf, type PackageFiles, readUpload } from "./upload.ts";
@@ -185,14 +186,16 @@ export class PackageHandler {
       const sees = ref.namespace === commonNamespace || ref.namespace === service.namespace;
       const asked = sees ? await store.asked(service).listed() : undefined;
       if (asked === undefined) continue;
-      const { template, plugins } = asked.spec;
+      const { template, plugins, profiles } = asked.spec;
       const isUsed = ref.kind === "plugin"
         ? plugins[ref.name] !== undefined &&
           await catalog.effectiveDigest(plugins[ref.name]) === ref.digest
         : ref.kind === "template"
         ? template.name === ref.name && template.digest === ref.digest ||
           await this.#isSubstituteFor(service, ref)
-        : await this.#imports(template, ref);
+        : pinnedRefs("profile", profiles).some((each) =>
+          each.namespace === ref.namespace && each.name === ref.name
+        ) || await this.#imports(template, ref);
       if (isUsed) users.push(formatServiceRef(service));
     }
     return users;

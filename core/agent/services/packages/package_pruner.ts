@@ -11,7 +11,8 @@ import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { leaderOrder, liveHosts } from "../../runtime/controllers/leader_order.ts";
 import { parseFolderIndex } from "./folder_index.ts";
-import { pinnedRefs, substitutesIn } from "./substitutes.ts";
+import { pinnedRefs } from "./pins.ts";
+import { substitutesIn } from "./substitutes.ts";
 
 const hourMs = 60 * 60 * 1_000;
 const intervalMs = 6 * hourMs;
@@ -67,7 +68,8 @@ async function unusedVersions(store: Store): Promise<PackageRef[]> {
     for (const generation of await asked.history()) {
       const spec = (await asked.at(generation))?.spec;
       if (spec === undefined) continue;
-      const pinned = [spec.substitutes, spec.asked.earlierPins?.substitutes].flatMap(pinnedRefs);
+      const pinned = [spec.substitutes, spec.asked.earlierPins?.substitutes]
+        .flatMap((pins) => pinnedRefs("template", pins));
       for (const ref of [spec.template, ...pinned]) needed.add(keyOf(ref));
     }
     const graph = await store.graph(service).listed();

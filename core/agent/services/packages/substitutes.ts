@@ -1,7 +1,8 @@
 import { commonNamespace, fail, type JsonObject } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import type { PackageRef, Store, SubstitutePins } from "../../../store/mod.ts";
+import type { PackagePins, PackageRef, Store } from "../../../store/mod.ts";
 import { PackageCache } from "./package_cache.ts";
+import { pinnedRefs } from "./pins.ts";
 import type { PackageFiles } from "./upload.ts";
 
 /** A registered template that may substitute for nodes of other templates. */
@@ -38,9 +39,9 @@ export class SubstituteCatalog {
   }
 
   /** Returns the pinned versions, in the same order as `current`. Fails if a version has been removed. */
-  async pinned(namespace: string, pins: SubstitutePins): Promise<SubstituteFiles[]> {
+  async pinned(namespace: string, pins: PackagePins): Promise<SubstituteFiles[]> {
     const found: SubstituteFiles[] = [];
-    const refs = pinnedRefs(pins);
+    const refs = pinnedRefs("template", pins);
     for (const each of new Set([namespace, commonNamespace])) {
       if (!refs.some((ref) => ref.namespace === each)) continue;
       for (const { name, digest, facts } of await this.store.packages.list(each, "template")) {
@@ -65,19 +66,6 @@ export class SubstituteCatalog {
       ? { name: ref.name, prefix: prefixOf(ref), files, entry }
       : undefined;
   }
-}
-
-export function pinsOf(clout: Clout): SubstitutePins {
-  return Object.fromEntries(
-    substitutesIn(clout).map(({ ref }) => [`${ref.namespace}/${ref.name}`, ref.digest]),
-  );
-}
-
-export function pinnedRefs(pins: SubstitutePins = {}): PackageRef[] {
-  return Object.entries(pins).map(([key, digest]) => {
-    const [namespace, name] = key.split("/");
-    return { namespace, kind: "template", name, digest };
-  });
 }
 
 /** Returns the packages that substitute for nodes of a graph, each with its path prefix. */

@@ -16,7 +16,7 @@ import { hasFiles, isTlsPathsAttribute, ownPaths, pathFor } from "../state/trust
 import { jsonToValue } from "../state/values.ts";
 import { instanceKey } from "../state/wiring.ts";
 import { folderIndexOf } from "./folder_index.ts";
-import type { Language, ProfileFiles } from "./language.ts";
+import type { Language, ProfileFiles, ServiceFiles } from "./language.ts";
 import type { PackageFiles } from "./upload.ts";
 
 type Tosca = typeof import("../../../tosca/mod.ts");
@@ -32,24 +32,34 @@ export function toscaLanguage(): Language {
     cache ??= new tosca.ToscaFileCache();
     return { tosca, sources: { profiles: profileSources(tosca, profiles), cache } };
   };
+  const loadService = async ({ files, entry, profiles, substitutes = [] }: ServiceFiles) => {
+    const { tosca, sources } = await load(profiles);
+    const source = { ...sources, files: tosca.memoryFiles(bytesOf(files)), entry };
+    const others = tosca.otherDefinitions(bytesOf(files))
+      .map((entry) => ({ files: source.files, entry }));
+    const registered = substitutes.map(({ files, prefix, entry }) => ({
+      files: tosca.memoryFiles(bytesOf(files), { prefix, artifactPrefix: prefix }),
+      entry,
+    }));
+    return { tosca, request: { ...source, substitutes: [...others, ...registered] } };
+  };
   return {
-    async compile({ files, entry, inputs, profiles, substitutes = [], mustRun }) {
-      const { tosca, sources } = await load(profiles);
-      const source = { ...sources, files: tosca.memoryFiles(bytesOf(files)), entry };
-      const others = tosca.otherDefinitions(bytesOf(files))
-        .map((entry) => ({ files: source.files, entry }));
-      const registered = substitutes.map(({ files, prefix, entry }) => ({
-        files: tosca.memoryFiles(bytesOf(files), { prefix, artifactPrefix: prefix }),
-        entry,
-      }));
+    async compile(template) {
+      const { files, inputs, profiles, substitutes = [], mustRun } = template;
+      const { tosca, request } = await loadService(template);
       const all = [{ prefix: "", files }, ...substitutes, ...profiles];
       return await tosca.compile({
-        ...source,
+        ...request,
         inputs,
         mustRun,
-        substitutes: [...others, ...registered],
         findArtifact: (path) => Promise.resolve(findArtifact(all, path)),
       });
+    },
+
+    async importedProfiles(template) {
+      const { tosca, request } = await loadService(template);
+      const imported = await tosca.importedProfiles(request);
+      return new Set(imported.map(({ files }) => files.artifactPrefix));
     },
 
     async validate({ files, entry, profiles }) {

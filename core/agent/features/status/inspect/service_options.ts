@@ -1,6 +1,7 @@
 import type { JsonObject, ServiceRef } from "../../../../base/mod.ts";
 import { scalableNodes } from "../../../../plan/mod.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
+import { pinnedRequest } from "../../../services/state/package_pins.ts";
 import {
   hideSecretInputs,
   maskInputs,
@@ -36,10 +37,11 @@ async function readInputs(
 ): Promise<ServiceInput[]> {
   if (asked === undefined) return [];
   const { entry, ...template } = asked.spec.template;
+  const kept = { pins: pinnedRequest({ asked, graph })?.profiles, builtIn: graph?.spec.profiles };
   const definitions = await language.describeInputs({
     files: await store.packages.files(template),
     entry,
-    profiles: await profiles.of(ref.namespace),
+    profiles: await profiles.of(ref.namespace, kept),
   });
   const values = graph?.spec.clout.service.inputs;
   return definitions.map((each) => {

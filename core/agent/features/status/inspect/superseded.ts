@@ -7,7 +7,12 @@ import {
   type ServiceRef,
   suggest,
 } from "../../../../base/mod.ts";
-import { isUserRequest, type ServiceSpec, type Store } from "../../../../store/mod.ts";
+import {
+  isUserRequest,
+  type PackagePins,
+  type ServiceSpec,
+  type Store,
+} from "../../../../store/mod.ts";
 
 /**
  * Returns an error if `generation` is a release, and a user has since deployed another release or deleted the service.
@@ -48,8 +53,13 @@ export async function supersededProblem(
 
 function isRelease(
   before: ServiceSpec | undefined,
-  { asked, inputs, template }: ServiceSpec,
+  { asked, inputs, template, substitutes, profiles }: ServiceSpec,
 ): boolean {
   return before === undefined || before.deleting || asked.replacedSecrets !== undefined ||
-    !sameJson([before.template, before.inputs], [template, inputs]);
+    !sameJson([before.template, before.inputs], [template, inputs]) ||
+    isReplaced(before.substitutes, substitutes) || isReplaced(before.profiles, profiles);
+}
+
+function isReplaced(before: PackagePins = {}, after: PackagePins = {}): boolean {
+  return Object.entries(after).some(([key, digest]) => (before[key] ?? digest) !== digest);
 }
