@@ -30,12 +30,12 @@ export function describeChanges(
 }
 
 /**
- * Whether only the version in the path of a substituting template's file differs, as in `default/store@sha256:…/run.sh`. The hosts'
- * steps show whether the content has changed, as for the files of any template.
+ * Whether only the version in the path of a substituting template's or a profile's file differs, as in
+ * `default/store@sha256:…/run.sh`. The hosts' steps show whether the content has changed, as for the files of any template.
  */
 function isSameFile({ from = null, to = null, path: [part] }: Change): boolean {
   const withoutVersions = (json: Json): string =>
-    stableJson(json).replaceAll(/("[^"/]+\/[^"/]+)@sha256:[0-9a-f]{64}\//g, "$1/");
+    stableJson(json).replaceAll(/("[^"/]+\/(?:profile\/)?[^"/]+)@sha256:[0-9a-f]{64}\//g, "$1/");
   return ["artifacts", "interfaces", "edges"].includes(part) && from !== null &&
     withoutVersions(from) === withoutVersions(to);
 }
