@@ -34,6 +34,7 @@ import type {
 } from "./views.ts";
 
 type Kind = PackageRef["kind"];
+type PackageName = Omit<PackageRef, "digest">;
 
 /** Registers, shows and removes packages. A package is validated before it is stored. */
 export class PackageHandler {
@@ -76,12 +77,13 @@ export class PackageHandler {
     const views: PackageView[] = [];
     for (const each of namespace === undefined ? await store.namespaces() : [namespace]) {
       const current = new Map<string, string | undefined>();
-      for (const found of await store.packages.list(each, kind)) {
+      const all = await store.packages.list(each, kind);
+      for (const found of all) {
         if (!current.has(found.name)) {
           const where = { namespace: each, kind, name: found.name };
           current.set(found.name, (await store.packages.current(where))?.digest);
         }
-        if (current.get(found.name) === found.digest) views.push(await this.#view(found));
+        if (current.get(found.name) === found.digest) views.push(await this.#view(found, all));
       }
     }
     return views;
@@ -91,7 +93,7 @@ export class PackageHandler {
     const found = await this.#require(kind, name, namespace);
     const files = await this.context.store.packages.files(refOf(found));
     return {
-      ...await this.#view(found),
+      ...await this.#view(found, await this.context.store.packages.list(namespace, kind)),
       facts: found.facts,
       files: [...files].map(([path, file]) => ({ path, sizeBytes: sizeOfFile(file) })),
     };
@@ -107,14 +109,11 @@ export class PackageHandler {
     const { packages } = this.context.store;
     await this.#require(kind, name, namespace);
     const versions = (await packages.list(namespace, kind)).filter((each) => each.name === name);
-    const users = new Set<string>();
-    for (const version of versions) {
-      for (const user of await this.#usedBy(refOf(version))) users.add(user);
-    }
-    if (users.size > 0) {
+    const users = await this.#usedBy({ namespace, kind, name }, versions);
+    if (users.length > 0) {
       fail("AGENT_PACKAGE_USED", {
         what: `Cannot remove ${kind} "${name}"`,
-        why: `It is used by ${[...users].map((each) => `"${each}"`).join(", ")}`,
+        why: `It is used by ${users.map((each) => `"${each}"`).join(", ")}`,
         fix: "Delete these services first, or redeploy them without the package",
       });
     }
@@ -168,19 +167,21 @@ export class PackageHandler {
 
   async #view(
     found: PackageRef & { readonly facts: JsonObject; readonly registered: string },
+    all: readonly PackageRef[],
   ): Promise<PackageView> {
     const { description } = found.facts;
     return {
       ...refOf(found),
       registered: found.registered,
       ...(typeof description === "string" && { description }),
-      usedBy: await this.#usedBy(refOf(found)),
+      usedBy: await this.#usedBy(found, all.filter(({ name }) => name === found.name)),
     };
   }
 
-  /** Returns the services that use this exact version. */
-  async #usedBy(ref: PackageRef): Promise<string[]> {
+  /** Returns the services that use any version of a package. */
+  async #usedBy(ref: PackageName, versions: readonly PackageRef[]): Promise<string[]> {
     const { catalog, store } = this.context;
+    const digests = new Set(versions.map(({ digest }) => digest));
     const users: string[] = [];
     for (const service of await store.services()) {
       const sees = ref.namespace === commonNamespace || ref.namespace === service.namespace;
@@ -189,9 +190,9 @@ export class PackageHandler {
       const { template, plugins, profiles } = asked.spec;
       const isUsed = ref.kind === "plugin"
         ? plugins[ref.name] !== undefined &&
-          await catalog.effectiveDigest(plugins[ref.name]) === ref.digest
+          digests.has(await catalog.effectiveDigest(plugins[ref.name]))
         : ref.kind === "template"
-        ? template.name === ref.name && template.digest === ref.digest ||
+        ? template.name === ref.name && digests.has(template.digest) ||
           await this.#isSubstituteFor(service, ref)
         : pinnedRefs("profile", profiles).some((each) =>
           each.namespace === ref.namespace && each.name === ref.name
@@ -204,17 +205,17 @@ export class PackageHandler {
   /** Whether a template substitutes for nodes of a service, which then needs the template's artifacts. */
   async #isSubstituteFor(
     service: ServiceRef,
-    { namespace, name, digest }: PackageRef,
+    { namespace, name }: PackageName,
   ): Promise<boolean> {
     const graph = await this.context.store.graph(service).listed();
     return graph !== undefined &&
       substitutesIn(graph.spec.clout).some(({ ref }) =>
-        ref.namespace === namespace && ref.name === name && ref.digest === digest
+        ref.namespace === namespace && ref.name === name
       );
   }
 
   /** Whether a template mentions a profile, which a redeploy would then need. */
-  async #imports(template: PackageRef, profile: PackageRef): Promise<boolean> {
+  async #imports(template: PackageRef, profile: PackageName): Promise<boolean> {
     const files = await this.context.store.packages.files(refOf(template)).catch((error) => {
       // After any other error, the template's imports are unknown.
       if (!isPackageMissing(error)) throw error;

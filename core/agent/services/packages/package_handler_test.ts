@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { ProblemError } from "../../../base/mod.ts";
+import { openStore } from "../../../store/mod.ts";
 import { helloGraph } from "../../../../tests/support/fixtures/hello_graph.ts";
 import { TestCluster } from "../../../../tests/support/simulation/test_cluster.ts";
 import { helloRef, helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
@@ -142,5 +143,27 @@ Deno.test("a service is pinned to a registered plugin only while it has nodes of
   await deploy();
   await host.clock.run(packages.remove("plugin", "extra", "common"));
   await deploy();
+  await life.stop();
+});
+
+Deno.test("scaling keeps a service's plugin version, and list() names the users of earlier versions", async () => {
+  const host = await SimulatedHost.seeded();
+  const life = await host.start();
+  const { packages, services } = life.agent.handlers;
+  const run = <T>(work: Promise<T>) => host.clock.run(work);
+  const writer = { host: "test", boot: "test" };
+  const store = await run(openStore({ ...host.ports().ports, writer, root: "/state" }));
+  const pins = async () => (await run(store.asked(helloRef).newest()))!.spec.plugins;
+  await run(services.deploy(helloRequest()));
+  const before = await pins();
+  const where = { namespace: "common", kind: "plugin", name: "process" } as const;
+  const files = await run(store.packages.files({ ...where, digest: before.process }));
+  const manifest = `${new TextDecoder().decode(files.get("plugin.yaml")!.bytes)}\n# changed\n`;
+  const changed = { bytes: new TextEncoder().encode(manifest), executable: false };
+  await run(store.packages.put(where, new Map([...files, ["plugin.yaml", changed]]), {}));
+  const listed = await run(packages.list("plugin", "common"));
+  const usedBy = listed.find(({ name }) => name === "process")!.usedBy;
+  assert((await run(services.deploy({ ref: helloRef, scale: { web: 2 } }))).changed);
+  assert.deepEqual([await pins(), usedBy], [before, ["hello"]]);
   await life.stop();
 });
