@@ -101,7 +101,9 @@ function resultsOf(
     const to = after.get(id)?.host;
     const isPlaced = to !== undefined && !left.has(to);
     const problem = problems.find((each) => isPlacementFailure(each) && isAbout(each, id)) ??
-      problems.find((each) => isPlacementFailure(each) && each.where?.host === to);
+      problems.find((each) => isPlacementFailure(each) && each.where?.host === to) ??
+      // Any error stops the whole plan, so that no instance moves.
+      problems.find(({ severity }) => severity === "error");
     ends.set(id, {
       instance: there ?? instance,
       ...(there && { from: there.host }),

@@ -117,7 +117,7 @@ class OutcomeDescriber {
       clout: clout!,
       isLost: outcome.from !== undefined && this.#down.has(outcome.from),
       isRebooted: this.scope.rebooted?.includes(outcome.from ?? ""),
-      movesData: placing.unbound !== undefined &&
+      movesData: placing.unbound?.has(outcome.instance.id) === true &&
         (placing.held ?? []).some(({ users }) => users.includes(outcome.instance.id)),
       others: this.#hasQuorum(outcome) === false
         ? 0

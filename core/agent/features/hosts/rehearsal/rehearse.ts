@@ -84,7 +84,8 @@ async function rehearseAll(
   const hosts = await takeInventory(context);
   const changes = changesOf(request, hosts);
   const memory = request.memory ? await measureMemory(context) : undefined;
-  const preparer = new ServicePreparer(context, { memory, withData: request.withData, checkTime });
+  const movesDataFrom = request.withData ? changes.drain : undefined;
+  const preparer = new ServicePreparer(context, { memory, movesDataFrom, checkTime });
   const { service } = request;
   const deployed = service && await preparer.deployed(service);
   if (service && !deployed) return emptyRehearsal(preparer.problems);

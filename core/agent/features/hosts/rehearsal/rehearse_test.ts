@@ -95,3 +95,21 @@ Deno.test("rehearse() reports that data stays on its host, and changes nothing",
   assert.equal(await generation(), before);
   await cluster.close();
 });
+
+Deno.test("rehearse() with data moves the data of a service that also has an each_host node", async () => {
+  const policies = [{
+    name: "everywhere",
+    types: ["org.khutulun:1.0::Placement"],
+    targets: ["client"],
+    properties: { each_host: true },
+  }];
+  const cluster = await pair({ content: "data", policies });
+  const { hosts } = cluster.agent("alpha").handlers;
+  const rehearsal = hosts.rehearse({ drain: ["alpha"], withData: true });
+  const { instances } = await cluster.clock.run(rehearsal);
+  assert.deepEqual(instances.map(({ instance, fate, to }) => [instance, fate, to]), [
+    ["client-0", "spare", []],
+    ["web-0", "moves", ["bravo"]],
+  ]);
+  await cluster.close();
+});

@@ -6,7 +6,13 @@ import {
   Redactor,
 } from "../../../../base/mod.ts";
 import { secretInputValues } from "../../../../clout/mod.ts";
-import { type Instance, type ServiceHostUsage, usageByHost } from "../../../../plan/mod.ts";
+import {
+  type Instance,
+  nodesOnEachHost,
+  partsOfInstanceId,
+  type ServiceHostUsage,
+  usageByHost,
+} from "../../../../plan/mod.ts";
 import { type RehearsedService, withMemory } from "../../../../rehearse/mod.ts";
 import { Drafter, type PreparedDraft } from "../../../engine/deploy/draft.ts";
 import { withUnmetRequirements } from "../../../engine/deploy/host_requirements.ts";
@@ -21,12 +27,14 @@ import {
   readServiceStates,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import { movedWith } from "../../data/directories/moved_data.ts";
 import type { MeasuredMemory } from "./memory_used.ts";
 
 interface PreparerOptions {
   /** Measured memory use, which applies if a template declares none. */
   readonly memory?: MeasuredMemory;
-  readonly withData?: boolean;
+  /** The drained hosts whose data moves with its users. */
+  readonly movesDataFrom?: readonly string[];
   /** Throws if the rehearsal has timed out. */
   readonly checkTime: () => void;
 }
@@ -124,15 +132,36 @@ export class ServicePreparer {
       await takeInventory(this.context, known),
       requirements,
     );
-    const ids = state.instances.map(({ id }) => id);
+    const unbound = movingWithData(state, this.options.movesDataFrom ?? []);
     const rehearsed = {
-      placing: { ...placing, ...(this.options.withData && { unbound: new Set(ids) }) },
+      placing: { ...placing, ...(unbound.size > 0 && { unbound }) },
       hosts,
       countsRequests: requests !== undefined,
       ...options,
     };
     return { prepared, state, rehearsed };
   }
+}
+
+/** Returns the instances that a drain moves with their data. The replicas of an `each_host` node never move, and leave their data behind. */
+function movingWithData(state: ServiceState, hosts: readonly string[]): ReadonlySet<string> {
+  const drained = state.instances.filter(({ host, want }) =>
+    want !== "absent" && hosts.includes(host)
+  );
+  if (state.graph === undefined || drained.length === 0) return new Set();
+  const onEachHost = nodesOnEachHost(state.graph.spec.clout);
+  const groups = drained.map((each) => movedWith(state, each)).filter((
+    { directories, instances },
+  ) =>
+    directories.length > 0 &&
+    !instances.some(({ id }) => onEachHost.includes(partsOfInstanceId(id).node))
+  );
+  return new Set(
+    groups.flatMap(({ directories, instances }) => [
+      ...instances,
+      ...directories.map(({ directory }) => directory),
+    ]).map(({ id }) => id),
+  );
 }
 
 /** Returns the services with instances on `hosts`, plus the `each_host` services if a host is added. */
