@@ -11,6 +11,7 @@ export {
   describeLock,
   type Repository,
   RepositoryCommands,
+  sortBackups,
   type StoredBackup,
   whyFailed,
   withoutLogin,

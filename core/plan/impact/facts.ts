@@ -16,6 +16,9 @@ export interface Facts {
     readonly node: string;
     readonly to: string;
     readonly isScheduled: boolean;
+    /** The tool that the policy names. Without a name, the password determines the tool. */
+    readonly tool?: string;
+    readonly hasPassword: boolean;
   }[];
 }
 

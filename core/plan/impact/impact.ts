@@ -70,7 +70,11 @@ function withoutLostServersOfAccounts(all: readonly Consequence[]): Consequence[
 }
 
 function backupImpact(before: Facts, after: Facts): Consequence[] {
-  return [...endedBackups(before, after), ...disconnectedBackups(before, after)];
+  return [
+    ...endedBackups(before, after),
+    ...disconnectedBackups(before, after),
+    ...changedBackupTools(before, after),
+  ];
 }
 
 function endedBackups(before: Facts, after: Facts): Consequence[] {
@@ -94,6 +98,23 @@ function disconnectedBackups(before: Facts, after: Facts): Consequence[] {
     if (successor === undefined) return [];
     const message =
       `The existing backups of "${node}" keep that name, and cannot be restored to "${successor.node}"`;
+    return [{ level: "warning", kind: "backup", node, message }];
+  });
+}
+
+/** Each tool has its own repository at a destination, so the retention rules no longer reach the earlier backups. */
+function changedBackupTools(before: Facts, after: Facts): Consequence[] {
+  type Backup = Facts["backups"][number];
+  const toolsOf = ({ hasPassword, tool }: Backup): string[] =>
+    tool ? [tool] : hasPassword ? ["restic", "borg"] : ["tar"];
+  return before.backups.flatMap((old): Consequence[] => {
+    const { node, to } = old;
+    const tools = after.backups.filter((it) => it.node === node && it.to === to).flatMap(toolsOf);
+    if (tools.length === 0 || toolsOf(old).some((each) => tools.includes(each))) return [];
+    const earlier = toolsOf(old).includes("tar")
+      ? "The existing tar files stay unencrypted and restorable until you delete them"
+      : "To restore an existing backup, change the policy back";
+    const message = `The backups of "${node}" start over with another tool. ${earlier}`;
     return [{ level: "warning", kind: "backup", node, message }];
   });
 }

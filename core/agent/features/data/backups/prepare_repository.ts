@@ -11,10 +11,12 @@ import {
   formatServiceRef,
   message,
   suggest,
+  toProblem,
 } from "../../../../base/mod.ts";
 import { readServiceStates } from "../../../services/state/service_state.ts";
 import { type BackupContext, repositoryOf } from "./backup_context.ts";
 import type { ReportWait } from "./backup_queue.ts";
+import { lastToolOf, listWithTool } from "./other_tools.ts";
 import { readRecord, type Series, seriesOf, storedName } from "./series.ts";
 
 const lockPollIntervalMs = 5_000;
@@ -48,11 +50,9 @@ export async function prepareRepository(
   }
   if (!options.newRepository) {
     const empty = group.filter((series) => listed.get(series)!.length === 0);
-    for (const series of empty) await refuseIfRecorded(context, series, group[0]);
-    for (const series of exists ? [] : await localSeriesAt(context, group[0].rule.to)) {
-      await refuseIfRecorded(context, series, group[0]).catch(async (error) => {
-        if (!await hasBackups(context, series)) throw error;
-      });
+    const neighbours = exists ? [] : await localSeriesAt(context, group[0].rule.to);
+    for (const series of [...empty, ...neighbours]) {
+      await refuseIfMissing(context, series, group[0]);
     }
   }
   if (!exists) await repository.create();
@@ -85,31 +85,43 @@ async function localSeriesAt({ host, own, store }: BackupContext, to: string): P
     .filter(({ rule, directory }) => rule.to === to && directory.host === host);
 }
 
-/** Whether a series has backups in its own repository, which may be of another tool in the same folder. */
-async function hasBackups(context: BackupContext, series: Series): Promise<boolean> {
-  const repository = await repositoryOf(context, series, context.shutdown.signal);
-  return await repository.open() &&
-    (await repository.list(storedName(context.cluster.name, series))).length > 0;
-}
-
-/** Fails if recorded backups are missing. An unmounted disk leaves an empty folder, which is on the wrong disk. */
-async function refuseIfRecorded(
-  { store }: BackupContext,
+/**
+ * Fails if recorded backups are missing. An unmounted disk leaves an empty folder, which is on the wrong disk. The backups may be
+ * those of another tool in the same folder, because policies can share a folder or change their tool.
+ */
+async function refuseIfMissing(
+  context: BackupContext,
   missing: Series,
   { ref, rule }: Series,
 ): Promise<void> {
-  const { kept = [], last } = await readRecord(store, missing) ?? {};
+  const { kept = [], last } = await readRecord(context.store, missing) ?? {};
   const to = withoutLogin(rule.to);
   if (kept.length === 0 || (last?.to ?? to) !== to) return;
   const directory = `${missing.directory.id} of ${formatServiceRef(missing.ref)}`;
+  const earlier = `The earlier backups of ${describeOtherService(missing.ref, ref, directory)}`;
+  const startOver = suggest(
+    `data backup ${formatServiceRef(ref)} --policy ${rule.policy} --new-repository`,
+  );
+  const { signal } = context.shutdown;
+  const tool = lastToolOf(missing, { last });
+  const { backups } = await listWithTool(context, missing, tool, signal).catch(async (error) => {
+    signal.throwIfAborted();
+    if (!tool || tool === (await repositoryOf(context, missing, signal)).tool) throw error;
+    return fail("AGENT_BACKUP_FAILED", {
+      what: `Cannot use "${to}"`,
+      why: `${earlier} were made with ${tool}, and the changed policy cannot read them`,
+      fix: message("Change the policy back, or start over with the new tool: ", startOver),
+      cause: toProblem(error, "list the earlier backups"),
+    });
+  });
+  if (backups.length > 0) return;
   fail("AGENT_BACKUP_FAILED", {
     what: `Cannot use "${to}"`,
-    why: `The earlier backups of ${describeOtherService(missing.ref, ref, directory)} ` +
-      `are missing there; the last was ${kept.at(-1)}`,
+    why: `${earlier} are missing there; the last was ${kept.at(-1)}`,
     fix: message(
       `${to.startsWith("/") ? "Mount the disk" : "Check the server"} that has the backups. `,
       "If they are lost, start over: ",
-      suggest(`data backup ${formatServiceRef(ref)} --policy ${rule.policy} --new-repository`),
+      startOver,
     ),
   });
 }

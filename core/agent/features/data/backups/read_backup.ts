@@ -4,6 +4,7 @@ import {
   madeAt,
   ownBackups,
   type Repository,
+  sortBackups,
   type StoredBackup,
   whyFailed,
   withoutLogin,
@@ -15,6 +16,7 @@ import {
   message,
   parentOf,
   suggest,
+  toProblem,
   visibleLine,
 } from "../../../../base/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
@@ -31,6 +33,7 @@ import {
   repositoryOf,
 } from "./backup_context.ts";
 import { hasNoFiles, noFilesFix } from "./missing_content.ts";
+import { lastToolOf, type ListedRepository, listWithTool } from "./other_tools.ts";
 import { changeSeries, readRecord, type Series, storedName } from "./series.ts";
 
 const checkMsMax = 6 * 60 * 60 * 1_000;
@@ -73,16 +76,22 @@ async function readClaimed(
   context: BackupContext,
   state: ServiceState,
   series: Series,
-  { backup: wanted, isTrial, signal, repository }: ReadOptions & {
+  { backup: wanted, isTrial, signal, repository: current }: ReadOptions & {
     readonly repository: Repository;
   },
 ): Promise<BackupResult> {
   const { clock, setAsideStore: copies, copying, host, options, recorder } = context;
   const { ref, rule, directory: { id } } = series;
   const startMs = clock.monotonicMs();
-  const exists = await repository.open({ isRestore: !isTrial });
-  const all = exists ? await repository.list(storedName(context.cluster.name, series)) : [];
+  const exists = await current.open({ isRestore: !isTrial });
+  const own = exists ? await current.list(storedName(context.cluster.name, series)) : [];
+  const earlier = await earlierRepository(context, series, { repository: current, backups: own }, {
+    backup: wanted,
+    signal,
+  });
+  const all = earlier ? sortBackups([...earlier.backups, ...own]) : own;
   const stored = await selectBackup(context, series, all, wanted);
+  const repository = earlier?.backups.includes(stored) ? earlier.repository : current;
   const { backup } = stored;
   const path = series.isShared
     ? await requireVolumePath(context, state, series.directory)
@@ -112,6 +121,34 @@ async function readClaimed(
   await changeSeries(context, [series], (before) => ({ ...before, tried }));
   await recorder.record({ ref, item: id, type: "backup-tried", data: { backup, tookMs } });
   return { ...result, ...found };
+}
+
+/**
+ * Returns the repository of the policy's earlier tool, if the current repository lacks the wanted backup. Tar files are not
+ * authenticated, so `latest` selects one only if the last recorded backup is a tar file.
+ */
+async function earlierRepository(
+  context: BackupContext,
+  series: Series,
+  { repository, backups }: ListedRepository,
+  { backup: wanted, signal }: Pick<ReadOptions, "backup" | "signal">,
+): Promise<ListedRepository | undefined> {
+  if (backups.some(({ backup }) => backup === wanted)) return undefined;
+  const lastTool = lastToolOf(series, await readRecord(context.store, series));
+  const mayBeTar = wanted !== "latest" && series.rule.to.startsWith("/");
+  const tool = [lastTool, mayBeTar ? "tar" as const : undefined]
+    .find((each) => each !== undefined && each !== repository.tool);
+  if (tool === undefined) return undefined;
+  return await listWithTool(context, series, tool, signal).catch((error) => {
+    signal.throwIfAborted();
+    if (tool !== lastTool) throw error;
+    return fail("AGENT_BACKUP_FAILED", {
+      what: `Cannot read the earlier backups of ${series.directory.id}`,
+      why: `They were made with ${tool}, and the policy now uses ${repository.tool}`,
+      fix: "Change the policy back, deploy the service, and repeat the restore",
+      cause: toProblem(error, "list the earlier backups"),
+    });
+  });
 }
 
 async function selectBackup(

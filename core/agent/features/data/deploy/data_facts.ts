@@ -121,7 +121,13 @@ function backupsOf(version: PlacedGraph | undefined): Facts["backups"] {
   const { clout, instances } = version;
   const isPlaced = (node: string): boolean =>
     instances.some((it) => it.want !== "absent" && clout.vertexes.get(it.vertex)?.name === node);
-  return readBackups(clout).flatMap(({ schedule, templates, to }) =>
-    templates.filter(isPlaced).map((node) => ({ node, to, isScheduled: schedule !== "by-hand" }))
+  return readBackups(clout).flatMap(({ password, schedule, templates, to, tool }) =>
+    templates.filter(isPlaced).map((node) => ({
+      node,
+      to,
+      isScheduled: schedule !== "by-hand",
+      ...(tool && { tool }),
+      hasPassword: password !== undefined,
+    }))
   );
 }
