@@ -62,8 +62,10 @@ async function kitOf(env: CliEnvironment, language: string): Promise<FileTree> {
   const kits = await (await env.workbench()).kits();
   return kits.get(language) ?? fail("CLI_FILE", {
     what: `Cannot find the kit for ${language}`,
-    why: "This program was not built with it",
-    fix: "In a checkout, build it first: deno task build",
+    why: `This program was built with ${
+      kits.size > 0 ? `only these kits: ${[...kits.keys()].sort().join(", ")}` : "no kit"
+    }`,
+    fix: "Choose another language, or build the kit in a checkout: deno task build",
   });
 }
 
