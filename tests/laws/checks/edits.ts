@@ -3,6 +3,7 @@ import { sameJson } from "../../../core/base/mod.ts";
 import { edited } from "../cases/changes.ts";
 import type { Edit, Nodes } from "../cases/model.ts";
 import { holdsData } from "../cases/queries.ts";
+import { registerProfile } from "../project/profile_versions.ts";
 import type { Resource } from "../world.ts";
 import { serversOfSites } from "./declared.ts";
 import { addedResources } from "./history.ts";
@@ -50,6 +51,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
   });
   if (isDeployed) await service.builds.check("history", after, before);
   if (!isDeployed || !edit.isRolledBack) return isDeployed;
+  await registerProfile(session, service.generated.packaging, "incompatible");
   await underLoad(service, service.command("service", "rollback"), before, async () => {
     [service.declared, service.current] = [after, after];
     const { isConfirmed } = await rollBack(service);

@@ -3,6 +3,7 @@ import { withChanges } from "../cases/changes.ts";
 import type { Operation, OperationKind } from "../cases/model.ts";
 import { candidatesFor } from "../cases/operands.ts";
 import { hosts, isJob, isProgram, listenerOf, replicasOf, sourcesOf } from "../cases/queries.ts";
+import { registerProfile } from "../project/profile_versions.ts";
 import { workflowOf } from "../project/tosca.ts";
 import { isGenerated, recordDifferences, withFittingCounts } from "./declared.ts";
 import { isRefusal, type Service, tokensOf } from "./service.ts";
@@ -30,6 +31,7 @@ const players: Readonly<Record<OperationKind, Player>> = {
 export async function playOperation(service: Service, operation: Operation): Promise<boolean> {
   if (!candidatesFor(service.current, operation.operation).includes(operation.node)) return false;
   service.session.note(`Operation: ${operation.operation}`);
+  await registerProfile(service.session, service.generated.packaging, "incompatible");
   return await players[operation.operation](service, operation);
 }
 

@@ -5,6 +5,7 @@ import { existingOf } from "../project/companions.ts";
 import { composeFiles } from "../project/compose.ts";
 import { qualifiedNameOf, serviceName } from "../project/names.ts";
 import { toscaFiles } from "../project/tosca.ts";
+import { registerProfile } from "../project/profile_versions.ts";
 import type { Files, Observation } from "../world.ts";
 import { Builds } from "./builds.ts";
 import {
@@ -62,6 +63,7 @@ export class Service {
     const running = existingOf(this.declared).map(({ name }) => name);
     const needed = existingOf(nodes).filter(({ name }) => !running.includes(name));
     for (const each of needed) await session.startExisting(each);
+    await registerProfile(session, packaging, "deployable");
     if (packaging.isSubstituted) {
       const register = session.scoped(
         "template",

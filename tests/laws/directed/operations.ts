@@ -33,6 +33,27 @@ export const operationCases: DirectedCases = {
     }),
   }, { operation: "backup-restore", node: "n2" }),
 
+  "backups-continue-with-another-tool": tosca(
+    {
+      n0: node("Process", { links: { n1: "Uses" } }),
+      n1: node("Directory", { policies: { Backup: { to: backupFolder } } }),
+    },
+    { operation: "backup-restore", node: "n1" },
+    edit("property", {
+      "n1.policies.Backup.properties": { to: backupFolder, tool: "borg", password: "token-a" },
+    }),
+    { operation: "backup-restore", node: "n1" },
+  ),
+
+  "rollback-and-scaling-ignore-a-newer-profile": {
+    ...tosca(
+      { n0: node("Process", { links: { n1: "Reserves" } }), n1: node("Port") },
+      edit("rename", { "n0.renames": 1 }, { isRolledBack: true }),
+      { operation: "scale", node: "n0", replicas: 2 },
+    ),
+    packaging: { isSubstituted: true },
+  },
+
   "arriving-replica-waits-for-a-fixed-port": tosca({
     n0: node("Process", {
       policies: { Colocation: { mode: "strict", partner: "n1" } },

@@ -5,7 +5,7 @@ import { hosts, sitesOf } from "../cases/queries.ts";
 import { secrets } from "../cases/values.ts";
 import type { Session } from "../checks/session.ts";
 import type { Existing } from "../world.ts";
-import { formatYaml, profileText } from "./tosca.ts";
+import { formatYaml } from "./tosca.ts";
 
 export const stockRole = "stock";
 
@@ -54,7 +54,6 @@ export async function prepareCompanions(
   await once("labels", async () => {
     await session.writeFolder("common", {
       ...secrets,
-      "profile.yaml": profileText,
       "stock.yaml": stockText,
     });
     for (const host of hosts) {
@@ -72,12 +71,6 @@ export async function prepareCompanions(
     await once(
       `${namespace} ${name}`,
       () => session.succeed(session.scoped("secret", "set", name, "--file", `common/${name}`)),
-    );
-  }
-  if (packaging.isSubstituted) {
-    await once(
-      `${namespace} profile`,
-      () => session.succeed(session.scoped("profile", "register", "common/profile.yaml")),
     );
   }
   if (nodes.some(({ policies }) => policies.Control)) {
