@@ -53,6 +53,9 @@ const published = {
     // Both capabilities came with the same release.
     legacy: (host) => host.surges,
   },
+  "job-secrets": {
+    without: "cannot repeat a job of a confined namespace if one of its secrets changes",
+  },
   "jobs": { without: "does not support jobs", legacy: (host) => supportsContract(host, 2) },
   "kept-data": { without: "neither records nor deletes the volumes of deleted services" },
   "mirror": { without: "takes no part in a restore of the state", legacy: (host) => host.mirrors },

@@ -10,6 +10,8 @@ import type { ServiceState } from "../services/state/service_state.ts";
 export interface SecretChange extends Pick<SecretRef, "name"> {
   readonly change: "create" | "update";
   readonly base64: string;
+  /** See `SecretSpec.valueId`. */
+  readonly valueId?: number;
   /** The instances whose processes have this value already, because a rollback restores it. */
   readonly unaffected?: readonly string[];
 }

@@ -13,11 +13,11 @@ const attemptsMax = 20;
  */
 export async function changeDocument<Spec>(
   document: Pick<Generations<Spec>, "newest" | "write">,
-  decide: (before: Spec | undefined) => Spec | undefined | Promise<Spec | undefined>,
+  decide: (before: Spec | undefined, next: number) => Spec | undefined | Promise<Spec | undefined>,
 ): Promise<StateDocument<Spec> | undefined> {
   for (let attempt = 1;; attempt++) {
     const before = await document.newest();
-    const spec = await decide(before?.spec);
+    const spec = await decide(before?.spec, (before?.generation ?? 0) + 1);
     if (spec === undefined) return before;
     try {
       return await document.write(spec, before?.generation ?? 0, { read: before });

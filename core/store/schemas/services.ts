@@ -18,6 +18,8 @@ export interface ServiceSpec {
   readonly scale?: Readonly<Record<string, number>>;
   /** The generation of the last request with `rebuild`. It is an input of all builds. */
   readonly rebuilt?: number;
+  /** The `valueId` of each secret that a `once` job reads. The numbers are part of the jobs' versions. */
+  readonly jobSecrets?: Readonly<Record<string, number>>;
   /** Rolling update settings that override the template's Update policies. */
   readonly update?: Partial<UpdateSpec>;
   /** Set if this request was restored by the automatic rollback of a failed update. */

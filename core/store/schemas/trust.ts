@@ -28,6 +28,8 @@ export interface SecretSpec {
   readonly by: string;
   /** The time at which the secret got this value, if the same value was set again later. */
   readonly unchangedSince?: string;
+  /** Identifies the value: the generation that first had it. A rollback restores the number with the value. Older versions wrote none. */
+  readonly valueId?: number;
   /** The service whose deploy set the value. Absent after `secret set`. */
   readonly service?: string;
   /** The processes that were running with an earlier value when the secret was set, by service. */

@@ -8,6 +8,7 @@ import { indexKeyOf } from "../../services/items/artifact_names.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import { profileFile, scriptsOf } from "../../services/packages/profile_files.ts";
 import { substituteFile } from "../../services/packages/substitutes.ts";
+import { jobSecretsProperty } from "../../services/state/job_secrets.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { Draft } from "./draft.ts";
 
@@ -84,8 +85,13 @@ function partsOfNode(vertex: Vertex, files: ArtifactIndex): Parts {
     string,
     Record<string, object> | undefined
   >;
-  const { [property]: image, environment, secret_values: secrets, ...properties } =
-    json.properties ?? {};
+  const {
+    [property]: image,
+    environment,
+    secret_values: secrets,
+    [jobSecretsProperty]: _,
+    ...properties
+  } = json.properties ?? {};
   const artifacts = Object.groupBy(
     [...vertex.artifacts].map(([name, each]) => ({
       name,

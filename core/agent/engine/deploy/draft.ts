@@ -27,6 +27,7 @@ import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
 import { usedPlugins, withPluginsOfNewTypes } from "../../services/packages/used_plugins.ts";
+import { withJobSecrets } from "../../services/state/job_secrets.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import {
@@ -57,7 +58,7 @@ import {
   preparePlacement,
 } from "./placement.ts";
 import { planLocalHost } from "./local_plan.ts";
-import { type PlannedSecrets, planSecrets } from "./request_secrets.ts";
+import { plannedJobSecrets, type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
 import { isSameGraph } from "./same_graph.ts";
 import { selfConnectionProblems } from "./self_connections.ts";
@@ -98,7 +99,7 @@ export interface PreparedDraft {
 
 export type RequestSettings = Pick<
   ServiceSpec,
-  "scale" | "update" | "rolledBack" | "rebuilt" | "substitutes" | "profiles"
+  "scale" | "update" | "rolledBack" | "rebuilt" | "substitutes" | "profiles" | "jobSecrets"
 >;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
@@ -197,7 +198,10 @@ export class Drafter {
       { given },
       compile,
     );
-    const { clout, comparable, profiles, pins } = compiled;
+    const { secrets, jobSecrets } = compiled.clout
+      ? await this.#planSecrets(request, state, compiled.clout, Boolean(isScaling))
+      : {};
+    const { clout, comparable, profiles, pins } = withSecretVersions(compiled, jobSecrets);
     const resolver = clout === undefined
       ? available
       : kept
@@ -208,6 +212,7 @@ export class Drafter {
       ...(rebuilt && { rebuilt }),
       ...(update && { update }),
       ...pins,
+      ...(jobSecrets && { jobSecrets }),
     };
     const parts = { state, template, upload, inputs, settings, resolver, comparable, profiles };
     const warnings = request.template && !known.source ? childServiceWarnings(state) : [];
@@ -226,11 +231,6 @@ export class Drafter {
         isSameGraph(comparable ?? clout, state.graph.spec.clout) &&
         { profiles: commonProfilePins(pins.profiles, pinnedRequest(state)?.profiles) }),
     });
-    await requireCreatedAccounts(this.#context.store, state, clout);
-    const values = { ...request.secrets, ...await accountSecrets(this.#context, state.ref, clout) };
-    const secrets = request.secrets || Object.keys(values).length > 0
-      ? await planSecrets(this.#context, state, values)
-      : undefined;
     const change = { isAsBefore, restartReasons: secrets?.restarts };
     // A new version replaces a held update. Scaling, or repeating the same request, leaves the hold in place.
     const isNewVersion = !isAsBefore && (request.template ?? request.inputs) !== undefined;
@@ -243,6 +243,21 @@ export class Drafter {
     return await this.#unlessRefused({ parts: { ...parts, secrets }, problems, graph }, {
       isRequested: true,
     });
+  }
+
+  async #planSecrets(
+    request: DeployRequest,
+    state: ServiceState,
+    clout: Clout,
+    isScaling: boolean,
+  ): Promise<Pick<Draft, "secrets"> & Pick<ServiceSpec, "jobSecrets">> {
+    await requireCreatedAccounts(this.#context.store, state, clout);
+    const values = { ...request.secrets, ...await accountSecrets(this.#context, state.ref, clout) };
+    const secrets = request.secrets || Object.keys(values).length > 0
+      ? await planSecrets(this.#context, state, values)
+      : undefined;
+    const jobSecrets = await plannedJobSecrets(this.#context, state, clout, { secrets, isScaling });
+    return { secrets, jobSecrets };
   }
 
   /** Plans a change to a deployed service. Compiles only if the change has different packages or inputs. */
@@ -276,7 +291,8 @@ export class Drafter {
         // An older request may lack the pin of a profile. The deployed version is then nearer than the current version.
         kept: { ...spec, profiles: { ...pinnedRequest(state)?.profiles, ...spec.profiles } },
       };
-      return await this.#compile({ state, template, resolver: pinned }, request);
+      const compiled = await this.#compile({ state, template, resolver: pinned }, request);
+      return withSecretVersions(compiled, spec.jobSecrets);
     };
     const keptFrom = keepsProposedInputs ? state.asked!.spec : undefined;
     const { clout, comparable, profiles, problems, inputs, pins } = hasSameSources(state, spec)
@@ -491,6 +507,12 @@ export class Drafter {
   }
 }
 
+function withSecretVersions(compiled: Compiled, ids: ServiceSpec["jobSecrets"]): Compiled {
+  const [clout, comparable] = [compiled.clout, compiled.comparable]
+    .map((each) => each && withJobSecrets(each, ids));
+  return { ...compiled, clout, comparable };
+}
+
 function destinationsOf({ changes }: ServicePlan): string[] {
   const arriving = changes.filter(({ change }) => change === "move" || change === "create");
   return [...new Set(arriving.map(({ host }) => host))];
@@ -501,18 +523,19 @@ function uniqueProblems(problems: readonly Problem[]): readonly Problem[] {
   return [...new Map(problems.map((each) => [JSON.stringify(each), each])).values()];
 }
 
-/** Whether the deployed graph was compiled from the same packages and inputs. Instance counts may differ. */
+/** Whether the deployed graph was compiled from the same packages, inputs and secrets of jobs. Instance counts may differ. */
 function hasSameSources(
   state: ServiceState,
-  { template, inputs, plugins, rebuilt, ...pins }: Pick<
+  { template, inputs, plugins, rebuilt, jobSecrets = {}, ...pins }: Pick<
     ServiceSpec,
-    "template" | "inputs" | "plugins" | "rebuilt" | "substitutes" | "profiles"
+    "template" | "inputs" | "plugins" | "rebuilt" | "substitutes" | "profiles" | "jobSecrets"
   >,
 ): boolean {
   const { asked, graph } = state;
   if (asked === undefined || graph?.spec.serviceGeneration !== asked.generation) return false;
   const spec = pinnedRequest(state)!;
   return rebuilt === spec.rebuilt && hasSamePins(pins, spec) &&
+    sameJson(jobSecrets, spec.jobSecrets ?? {}) &&
     sameJson([template, inputs, plugins], [spec.template, spec.inputs, spec.plugins]);
 }
 
@@ -537,13 +560,14 @@ function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef
 }
 
 export function settingsOf(
-  { scale, update, rebuilt, rolledBack, substitutes, profiles }: ServiceSpec,
+  { scale, update, rebuilt, rolledBack, substitutes, profiles, jobSecrets }: ServiceSpec,
 ): RequestSettings {
   return {
     ...(scale && { scale }),
     ...(rebuilt && { rebuilt }),
     ...(update && { update }),
     ...(rolledBack && { rolledBack }),
+    ...(jobSecrets && { jobSecrets }),
     ...(substitutes && { substitutes }),
     ...(profiles && { profiles }),
   };

@@ -6,7 +6,9 @@
  *
  * If the deploy is interrupted between the two writes, the next deploy finds the instances that still have the earlier value.
  */
-import type { AskedSpec } from "../../../store/mod.ts";
+import { hasCapability } from "../../../base/mod.ts";
+import type { AskedSpec, ServiceSpec } from "../../../store/mod.ts";
+import { jobSecretNames } from "../../services/state/job_secrets.ts";
 import { outdatedIn, reads } from "../../services/state/outdated_secrets.ts";
 import { secretsNamedIn } from "../../services/state/secrets_read.ts";
 import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
@@ -42,7 +44,10 @@ export async function planSecrets(
     const isChanged = value?.toBase64() !== base64;
     const unaffected = unaffectedBy.get(name);
     generations[name] = generation + Number(isChanged);
-    if (isChanged) changes.push({ name, change: stored ? "update" : "create", base64, unaffected });
+    if (isChanged) {
+      const change = stored ? "update" : "create";
+      changes.push({ name, change, base64, unaffected, valueId: generations[name] });
+    }
     if (stored === undefined) continue;
     const outdated = outdatedIn(state, name, stored.readers ?? {});
     for (const instance of state.instances) {
@@ -55,6 +60,34 @@ export async function planSecrets(
     }
   }
   return { changes, restarts, generations };
+}
+
+/**
+ * Returns the values of secrets that count for the `once` jobs of a request. A scaling is no release, so it ignores the values that
+ * `secret set` has stored since the last deploy.
+ */
+export async function plannedJobSecrets(
+  { deployHooks, store }: Pick<EngineContext, "deployHooks" | "store">,
+  { asked, ref: { namespace } }: ServiceState,
+  clout: Clout,
+  { secrets, isScaling }: { readonly secrets?: PlannedSecrets; readonly isScaling: boolean },
+): Promise<ServiceSpec["jobSecrets"]> {
+  const names = jobSecretNames(clout);
+  if (names.length === 0) return undefined;
+  const recorded = asked?.spec.jobSecrets;
+  if (await deployHooks.first("hasConfinement", namespace)) {
+    const hosts = await Promise.all((await store.hosts()).map((host) => store.host(host).read()));
+    if (hosts.some((each) => each && !hasCapability(each, "job-secrets"))) return recorded;
+  }
+  const ids = new Map<string, number>();
+  for (const name of names) {
+    const id = secrets?.changes.find((each) => each.name === name)?.valueId ??
+      (isScaling
+        ? new Map(Object.entries(recorded ?? {})).get(name)
+        : (await store.secret({ namespace, name }).newest())?.spec.valueId);
+    if (id !== undefined) ids.set(name, id);
+  }
+  return ids.size > 0 ? Object.fromEntries(ids) : undefined;
 }
 
 /** Returns the generations that a request records, from which a rollback restores the values. */

@@ -142,7 +142,13 @@ async function earlierSecrets(
       );
     }
   }
-  const secrets = await planSecrets(context, state, values, unaffected);
+  const planned = await planSecrets(context, state, values, unaffected);
+  const changes = await Promise.all(planned.changes.map(async (each) => {
+    const earlier = await context.store.secret({ namespace, name: each.name })
+      .at(generations[each.name]);
+    return { ...each, valueId: earlier?.spec.valueId };
+  }));
+  const secrets = { ...planned, changes };
   // Cancel the restarts that the failed update has not reached.
   const spared = new Set([...unaffected.values()].flat());
   const revisions = new Map(

@@ -30,6 +30,7 @@ import {
   type Vertex,
 } from "../../../clout/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
+import { jobSecretsProperty } from "../../services/state/job_secrets.ts";
 import { fileNameOf, isFolder } from "../../services/items/artifact_names.ts";
 import type { PinnedPlugin, PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { profileFile } from "../../services/packages/profile_files.ts";
@@ -159,7 +160,11 @@ function* nodeViolations(vertex: Vertex, confined: Confined): Iterable<Violation
   // An abstract node has no instances. The nodes that substitute for it are vertexes of the same graph.
   if (vertex.substitution && !vertex.types.some(isBuiltIn)) return;
   const rule = ruleFor("node", vertex.types);
-  yield* elementViolations("node", vertex, {
+  // The agent adds this property, and no plugin reads it.
+  const properties = new Map(
+    [...vertex.properties].filter(([name]) => name !== jobSecretsProperty),
+  );
+  yield* elementViolations("node", { ...vertex, properties }, {
     grants,
     ref,
     artifacts: [...vertex.artifacts.keys()],

@@ -48,8 +48,8 @@ export function secretDeployHooks(
     },
     facts: (change) => replacedSecretFacts(store, change),
     async reserve({ secrets, state: { ref: { namespace, service } } }, by) {
-      for (const { name, base64, unaffected } of secrets) {
-        await trust.setSecret({ namespace, name }, { base64, service, unaffected }, by);
+      for (const { name, base64, unaffected, valueId } of secrets) {
+        await trust.setSecret({ namespace, name }, { base64, service, unaffected, valueId }, by);
       }
     },
     async afterCommit(result) {

@@ -9,6 +9,7 @@ import {
   type ServiceRef,
   suggest,
 } from "../../../base/mod.ts";
+import type { Clout, Vertex } from "../../../clout/mod.ts";
 import { type Instance, slotOf } from "../../../plan/mod.ts";
 import type { SecretRef, SecretSpec, Store } from "../../../store/mod.ts";
 import { argumentSecretsOf } from "./argument_secrets.ts";
@@ -120,11 +121,16 @@ function scriptsRead({ graph }: ServiceState, { vertex }: Instance, secret: stri
 }
 
 /** Whether an instance needs a restart to get a secret's new value, for its program or its setup scripts. */
-export function reads(state: ServiceState, instance: Instance, secret: string): boolean {
-  if (scriptsRead(state, instance, secret)) return true;
-  const node = state.graph?.spec.clout.vertexes.get(instance.vertex);
-  if (node && argumentSecretsOf(state.graph!.spec.clout, node).includes(secret)) return true;
-  return node !== undefined && secretPropertiesOf(node).some((property) => {
+export function reads({ graph }: ServiceState, instance: Instance, secret: string): boolean {
+  const node = graph?.spec.clout.vertexes.get(instance.vertex);
+  return node !== undefined && nodeReads(graph!.spec.clout, node, secret);
+}
+
+/** Whether a node's program or its setup scripts read a secret. */
+export function nodeReads(clout: Clout, node: Vertex, secret: string): boolean {
+  if (scriptSecretsOf(node, rerunsForSecret).some(([, name]) => name === secret)) return true;
+  if (argumentSecretsOf(clout, node).includes(secret)) return true;
+  return secretPropertiesOf(node).some((property) => {
     if (property === "build_secrets") return false;
     const properties = { [property]: valueToJson(node.properties.get(property) ?? null) };
     return secretsOf({ types: node.types, properties }, property).some(([, it]) => it === secret);

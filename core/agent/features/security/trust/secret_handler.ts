@@ -26,7 +26,7 @@ import type { SecretChange } from "../../../engine/deploy_hooks.ts";
 export type NewSecret =
   & SecretRequest
   & Pick<SecretSpec, "service">
-  & Pick<SecretChange, "unaffected">;
+  & Pick<SecretChange, "unaffected" | "valueId">;
 
 /** Handles secrets. Each secret is in shared storage, encrypted for the hosts that may read it. */
 export class SecretHandler {
@@ -55,7 +55,7 @@ export class SecretHandler {
     let impact: readonly ImpactEntry[] = [];
     const written = await changeDocument(
       this.#context.store.secret(ref),
-      async (before) => {
+      async (before, generation) => {
         const isSame = await this.#hasValue(ref, before, base64);
         // A deploy has computed its own impact.
         const isReplaced = before !== undefined && !isSame && service === undefined;
@@ -65,8 +65,11 @@ export class SecretHandler {
           : await runningReaders(ref, this.#context.store, request);
         // A deploy cannot list hosts, so it keeps the restriction.
         const only = service === undefined ? request.only : before?.only;
+        const newId = service === undefined ? generation : request.valueId;
+        const valueId = isSame ? before?.valueId : newId;
         return {
           ...await this.#seals.seal(nameOf(ref), value, only),
+          ...(valueId !== undefined && { valueId }),
           ...(only && { only }),
           at,
           by,
