@@ -31,6 +31,11 @@ export interface PacketPath {
   isRedirected(source: Endpoint, to: Endpoint): boolean | undefined;
   /** Returns those of the TCP ports on which a socket of this host listens at one of its addresses, whatever the firewall does. */
   listeningPorts(address: string, ports: readonly number[]): Promise<ReadonlySet<number>>;
+  /**
+   * Whether a socket in a container listens on a TCP port at an address other than loopback. `pid` is the main process of the container's
+   * unit. Returns `undefined` if the container's sockets cannot be read.
+   */
+  listensInContainer(pid: number, port: number): Promise<boolean | undefined>;
   /** Deletes the tracked UDP flows to these ports of this host: all flows, or those that were neither redirected nor answered. */
   deleteUdpFlows(ports: readonly number[], which: "all" | "unanswered"): number;
   /** Resets the TCP connections that wait for the listeners at these endpoints of this host to accept them. Returns their number. */

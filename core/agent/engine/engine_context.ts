@@ -1,3 +1,4 @@
+import type { PacketPath } from "../../ports/mod.ts";
 import type { HostCheckPlugins } from "../services/packages/host_check_plugins.ts";
 import type { RequirementChecker } from "../services/packages/requirement_checker.ts";
 import type { ServicesContext } from "../services/services_context.ts";
@@ -24,6 +25,7 @@ export interface EngineContext extends ServicesContext {
   readonly requirementChecker: RequirementChecker;
   readonly folders: HostFolders;
   readonly containerChecks: ContainerChecks;
+  readonly packetPath?: PacketPath;
   readonly rollouts: RolloutSummaries;
   readonly hooks: HookChain<ReconcileHooks>;
   readonly deployHooks: HookChain<DeployHooks>;

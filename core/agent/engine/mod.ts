@@ -84,6 +84,7 @@ export function createKernel(
     scripts,
     deployHooks: new HookChain(),
     rollouts: new RolloutSummaries(services),
+    packetPath: ports.packetPath,
     hostChecks: new HostCheckPlugins(services, ports.pluginRuntime),
     requirementChecker: new RequirementChecker(services),
     pluginResults,

@@ -160,6 +160,8 @@ export interface GraphSpec<Instances = readonly JsonObject[]> {
   readonly previous?: number;
   /** The `service` generation whose update was still in progress when a program made a newer request. */
   readonly trial?: number;
+  /** With `previous`: the vertex ids of the Ports that have a site that worked before the update. */
+  readonly workingPorts?: readonly string[];
   /** The generation that last changed each program, by instance id. A later graph omits the changes that hosts have applied. */
   readonly changedIn?: Readonly<Record<string, number>>;
   /**

@@ -6,12 +6,23 @@ import type { GraphSpec } from "../schemas/services.ts";
 export const graphCodec: SpecCodec<GraphSpec> = {
   kind: "clout",
   encode: (
-    { serviceGeneration, profiles, previous, trial, changedIn, instances, clout, isRemoved },
+    {
+      serviceGeneration,
+      profiles,
+      previous,
+      trial,
+      workingPorts,
+      changedIn,
+      instances,
+      clout,
+      isRemoved,
+    },
   ) => ({
     serviceGeneration,
     ...(profiles && { profiles }),
     ...(previous !== undefined && { previous }),
     ...(trial !== undefined && { trial }),
+    ...(workingPorts && { workingPorts }),
     ...(changedIn && { changedIn }),
     ...(isRemoved && { isRemoved }),
     instances,
@@ -22,6 +33,7 @@ export const graphCodec: SpecCodec<GraphSpec> = {
     ...(json.profiles !== undefined && { profiles: json.profiles as GraphSpec["profiles"] }),
     ...(json.previous !== undefined && { previous: json.previous as number }),
     ...(json.trial !== undefined && { trial: json.trial as number }),
+    ...(json.workingPorts !== undefined && { workingPorts: json.workingPorts as string[] }),
     ...(json.changedIn !== undefined && { changedIn: json.changedIn as GraphSpec["changedIn"] }),
     instances: json.instances as readonly JsonObject[],
     clout: jsonToClout(json.clout as Json),

@@ -39,6 +39,14 @@ export class SimPacketPaths {
         Promise.resolve(
           new Set(ports.filter((port) => this.network.probe(host, address, port) === "open")),
         ),
+      listensInContainer: (pid, port) => {
+        const name = host.programs.all().find(({ process }) => process.pid === pid)?.launch
+          .namespace?.name;
+        const listens = host.programs.witnesses().some(({ launch, sockets }) =>
+          launch.namespace?.name === name && sockets.includes(`tcp/${port}`)
+        );
+        return Promise.resolve(name === undefined ? undefined : listens);
+      },
       deleteUdpFlows: (ports, which) => (this.onDelete(ports, which), 0),
       resetUnaccepted: (endpoints) => (this.onReset(endpoints.map(({ port }) => port)), 0),
       rulesGeneration: () => undefined,

@@ -23,6 +23,7 @@ import {
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { earlierPinsOf, hasSamePins, pinnedRequest } from "../../services/state/package_pins.ts";
+import { workingPortsOf } from "../../services/state/working_sites.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { Assessment } from "../impact/assessment.ts";
 import { mayHaveChildren } from "./child_services.ts";
@@ -74,6 +75,17 @@ export async function writeDraft(
   const hasNewTemplate = state.asked?.spec.template.digest !== spec.template.digest ||
     !hasSamePins(before, spec) ||
     state.asked.generation !== state.graph?.spec.serviceGeneration;
+  const target = draft.settings.rolledBack ? {} : rollbackTargetOf(state, asked.generation, {
+    changes,
+    changedChecks: nodesWithChangedCheck(state.graph?.spec.clout, draft.clout!),
+    isProposed: origin.isProposed,
+  });
+  const workingPorts = await workingPortsOf(
+    store,
+    state,
+    { clout: draft.clout!, ...target },
+    async () => await context.hooks.first("frontServices"),
+  );
   const taken = await takeClaims(context, state.ref, { instances, before: state.instances });
   let generation: number;
   try {
@@ -86,12 +98,8 @@ export async function writeDraft(
         instances: instances as unknown as JsonObject[],
         ...(draft.profiles && { profiles: draft.profiles }),
         ...changedInOf(state, { ...planned, changes, hosts: draft.hosts, hasNewTemplate }),
-        ...(!draft.settings.rolledBack &&
-          rollbackTargetOf(state, asked.generation, {
-            changes,
-            changedChecks: nodesWithChangedCheck(state.graph?.spec.clout, draft.clout!),
-            isProposed: origin.isProposed,
-          })),
+        ...target,
+        ...workingPorts,
       },
       { isPart: true },
     );

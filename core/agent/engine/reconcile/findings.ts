@@ -15,12 +15,15 @@ import { withoutNode } from "../host_plan/released.ts";
 import { type Finding, type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import { hasPendingMigration } from "../../services/state/pending_changes.ts";
+import { findClosedSite } from "./rolling_update/closed_sites.ts";
 import { findingOfUnknown } from "./unknown_state.ts";
 
 /** The delay before retrying a configuration update that failed. */
 const staleRetryMs = 30_000;
 /** The poll interval for a server's update, in case its notification is lost. */
 const serverPollMs = 2_000;
+/** No event reports that a program has begun to listen. */
+const closedSitePollMs = 1_000;
 
 export async function collectFindings(pass: PassState): Promise<Findings> {
   const findings = new Map<string, Finding>();
@@ -137,7 +140,14 @@ async function findingOfReady(
     pass.requeueAfter(pass.watch.health.checkOf(id)?.intervalMs);
     return { phase: "ready", attributes, outdated: `the changed health check fails: ${failure}` };
   }
-  if (verdict === undefined || verdict.ok) return { phase: "ready", attributes, outdated };
+  if (verdict === undefined || verdict.ok) {
+    const isUpdated = outdated === undefined && !pass.records.has(id, "held");
+    const closed = isUpdated ? await findClosedSite(pass, id) : undefined;
+    if (closed === undefined) return { phase: "ready", attributes, outdated };
+    pass.records.of(id).closedSite = closed;
+    pass.requeueAfter(closedSitePollMs);
+    return { phase: "starting", why: closed.why, code: "WAIT_READY", attributes };
+  }
   const before = servingPhase(pass.previous(id));
   // An unhealthy replica does not have to wait for its turn in the rolling update.
   if (outdated !== undefined && before === "ready") pass.requeueAfter(0);

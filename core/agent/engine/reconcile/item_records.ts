@@ -40,6 +40,8 @@ export interface ItemRecord {
   failedChecks?: number;
   /** Set if the instance is up to date and passes its previous health check, but fails the changed check. */
   failsChangedCheck?: boolean;
+  /** Set if the updated instance does not listen on the port of a site that worked before the update. */
+  closedSite?: Problem;
   /** The number of failed health checks that caused a restart in this pass. */
   restartedAfterChecks?: number;
   /** The item had exited, and is being restarted. */

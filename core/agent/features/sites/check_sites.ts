@@ -1,5 +1,13 @@
 /** Asks the hosts of the live fronts whether a service's sites work, for a deploy and for `why`. */
-import { formatServiceRef, message, type Problem, problem, suggest } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  message,
+  messageOf,
+  type Problem,
+  problem,
+  suggest,
+  withParts,
+} from "../../../base/mod.ts";
 import { sitesIn } from "../../../plan/mod.ts";
 import { askHosts, isOlderAgent, unknownHostWarning } from "../../runtime/members/ask_hosts.ts";
 import type { UpkeepAnswer } from "../../runtime/members/maintenance_requests.ts";
@@ -67,7 +75,18 @@ export async function checkSites(
       unknown.push(unknownHostWarning(what, host, answer.unknown));
     } else confirmed?.add(host);
   }
-  return { failure, unknown };
+  return { failure: failure && withRollback(failure, state), unknown };
+}
+
+/** No agent rolls back for a failure that only a front observes, because the front or the network may be its cause. */
+function withRollback(failure: Problem, { asked, ref }: ServiceState): Problem {
+  if (!asked || asked.generation === 1 || asked.spec.rolledBack) return failure;
+  const fix = message(
+    messageOf(failure, "fix") ?? "",
+    "\nIf the site worked before the last update: ",
+    suggest(`service rollback ${formatServiceRef(ref)}`),
+  );
+  return withParts({ ...failure, fix });
 }
 
 function hasStarted(front: Front): boolean {

@@ -10,7 +10,7 @@ import type {
 } from "../../../ports/mod.ts";
 import { libc } from "../../libc.ts";
 import { deleteUdpFlows, isRedirected } from "./conntrack.ts";
-import { listeningPorts } from "./listening_sockets.ts";
+import { listeningPorts, listensInContainer } from "./listening_sockets.ts";
 import { NetworkNamespaces } from "./network_namespaces.ts";
 import { probeKinds } from "./probe_sockets.ts";
 import { rulesGeneration } from "./rules_generation.ts";
@@ -24,6 +24,7 @@ const pollDelaysMs = { first: 10, max: 100 };
 export class SystemPacketPath implements PacketPath {
   readonly isRedirected = isRedirected;
   readonly listeningPorts = listeningPorts;
+  readonly listensInContainer = listensInContainer;
   readonly rulesGeneration = rulesGeneration;
   readonly #namespaces: NetworkNamespaces;
   readonly #unaccepted = new UnacceptedConnections();

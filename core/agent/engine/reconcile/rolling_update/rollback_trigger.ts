@@ -86,11 +86,15 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
     }
     const since = unreadySince.get(key) ?? inheritedUnreadySince(pass, item) ?? nowMs;
     unreadySince.set(key, since);
-    const waitMs = since + (pass.watch.health.checkOf(item)?.startMs ?? defaultUnreadyTimeoutMs) -
-      nowMs;
+    const startMs = pass.watch.health.checkOf(item)?.startMs ?? defaultUnreadyTimeoutMs;
+    // A check that does not use the port may allow less time than the program needs to listen.
+    const minMs = pass.records.has(item, "closedSite") ? defaultUnreadyTimeoutMs : 0;
+    const waitMs = since + Math.max(startMs, minMs) - nowMs;
     if (waitMs < (first?.waitMs ?? Infinity)) first = { item, why, waitMs };
   }
   if (first === undefined || first.waitMs > 0) return void pass.requeueAfter(first?.waitMs);
+  const { closedSite } = pass.records.of(first.item);
+  if (closedSite) return [first.item, closedSite];
   const subject = describeFailed(pass.subject.state, first.item);
   const what = pass.records.has(first.item, "failsChangedCheck")
     ? `${subject} passes only its previous health check`
