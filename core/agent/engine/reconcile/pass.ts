@@ -15,7 +15,7 @@ import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
 import { markBusy, releaseRemoved, runPlan, settlePlan } from "./plan_run.ts";
 import { delayRestart, markUnhealthy, recordFailure } from "./restarts/restarts.ts";
-import { holdForDependencies } from "./release_order.ts";
+import { holdForDependencies, withDownloadsFirst } from "./release_order.ts";
 import { recordRepairs } from "./repair_events.ts";
 
 /** The delay before repeating a pass during which the service changed. */
@@ -195,7 +195,7 @@ async function beforeStart(pass: PassState, isIncluded: (id: string) => boolean)
 async function runRound(pass: PassState, interimStatus: InterimStatus) {
   const snapshot = await pass.snapshot();
   const { items, answers, plan: unblocked } = await planRound(pass, snapshot);
-  const plan = await withEarlySteps(pass, snapshot, unblocked);
+  const plan = withDownloadsFirst(pass, await withEarlySteps(pass, snapshot, unblocked));
   pass.update(snapshot, items);
   recordAnswers(pass, plan, answers);
   if (plan.steps.length === 0 || pass.signal.aborted) return { plan, isDone: true };

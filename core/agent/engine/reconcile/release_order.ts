@@ -6,11 +6,16 @@
 import { lowerFirst, problem, upperFirst } from "../../../base/mod.ts";
 import {
   durationMs,
+  type HostPlan,
   type Instance,
+  isLongDownload,
   isProgram,
   partsOfInstanceId,
+  scheduleOf,
+  type Step,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
+import { stopsProgram } from "../../services/items/replica_clients.ts";
 import { leadsToDependentPod } from "../../services/items/start_order.ts";
 import { pendingHandovers } from "../../services/state/handovers.ts";
 import {
@@ -18,6 +23,7 @@ import {
   isOnceJob,
   statusOfChange,
 } from "../../services/state/pending_changes.ts";
+import { servingPhaseOf } from "../../services/state/service_state.ts";
 import { instanceKey, isOrdering, wire } from "../../services/state/wiring.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
@@ -65,6 +71,32 @@ export function holdForDependencies(pass: PassState): void {
   }
 }
 
+/** Makes the steps that stop a changed program wait for all pulls and builds of the plan, which may be slow or fail. */
+export function withDownloadsFirst(pass: PassState, plan: HostPlan): HostPlan {
+  const { context: { host }, subject: { state } } = pass;
+  const downloads = plan.steps.filter(isLongDownload).map(({ key }) => key);
+  if (downloads.length === 0) return plan;
+  // The steps are in execution order, so a backward scan finds their transitive dependencies.
+  const needed = new Set(downloads);
+  for (const { key, needs } of plan.steps.toReversed()) {
+    if (needed.has(key)) { for (const need of needs) needed.add(need); }
+  }
+  const first = plan.steps.filter(({ key }) => needed.has(key));
+  // A gated step may wait for a restart.
+  if (first.some(({ gate }) => gate !== undefined)) return plan;
+  const changed = new Set(
+    state.instances.filter((each) =>
+      each.host === host && pass.isReady(each.id) && hasPendingChange(state, each)
+    ).map(({ id }) => id),
+  );
+  const isDelayed = (step: Step): boolean => changed.has(step.item) && stopsProgram(step);
+  if (!plan.steps.some(isDelayed)) return plan;
+  const others = plan.steps.filter(({ key }) => !needed.has(key)).map((step) =>
+    isDelayed(step) ? { ...step, needs: [...new Set([...step.needs, ...downloads])] } : step
+  );
+  return { ...plan, steps: [...first, ...others] };
+}
+
 /** Describes the direct or indirect dependency for which an instance must wait. The most distant one is the cause. */
 function findWait(pass: PassState, instance: Instance): string | undefined {
   const { graph, instances } = pass.subject.state;
@@ -86,10 +118,46 @@ function findWait(pass: PassState, instance: Instance): string | undefined {
       }
     }
   }
+  const direct = new Set(
+    outgoing.get(instanceKey(instance))?.filter(isOrdering).map(({ target }) => target),
+  );
   for (const each of [...needed].slice(1).reverse()) {
-    const why = whyUnfinished(pass, each, turns);
+    if (awaitsNetworkMove(pass, each)) continue;
+    const why = whyUnfinished(pass, each, turns) ??
+      (direct.has(each) ? undefined : whyUnready(pass, each, turns));
     if (why !== undefined) return `It waits for ${each.id}: ${lowerFirst(why.split("\n")[0])}`;
   }
+}
+
+/** A dependency, or a replica that is updated before it, may be waiting for its clients to move to a new network. */
+function awaitsNetworkMove({ networkWaits }: PassState, dependency: Instance): boolean {
+  const { node } = partsOfInstanceId(dependency.id);
+  return networkWaits.keys().some((id) => partsOfInstanceId(id).node === node);
+}
+
+/** Describes the wait for a changed or new indirect dependency, which neither a start gate nor the order of the steps covers. */
+function whyUnready(
+  pass: PassState,
+  dependency: Instance,
+  turns: "all" | "none" | "remote",
+): string | undefined {
+  const { state } = pass.subject;
+  const { changedIn, clout } = state.graph!.spec;
+  const isAwaited = changedIn?.[dependency.id] !== undefined && dependency.want === "running" &&
+    !dependency.onHold && !state.away.has(dependency.host) &&
+    scheduleOf(clout.vertexes.get(dependency.vertex)) === undefined;
+  if (!isAwaited) return undefined;
+  const { node } = partsOfInstanceId(dependency.id);
+  const hasReadyReplica = state.instances.some((each) =>
+    each.want === "running" && partsOfInstanceId(each.id).node === node &&
+    servingPhaseOf(state, each) === "ready"
+  );
+  if (hasReadyReplica && (turns === "none" || !hasPendingChange(state, dependency))) {
+    return undefined;
+  }
+  pass.requeueAfter(statusPollMs);
+  const { busy, outdated, why } = statusOfChange(state, dependency) ?? {};
+  return busy ?? outdated ?? why ?? "It does not have the new version yet";
 }
 
 /** @param turns The turns of a rolling update that the dependent waits for. */
@@ -100,9 +168,6 @@ function whyUnfinished(
 ): string | undefined {
   const { context: { host }, records, subject: { state } } = pass;
   if (dependency.onHold || !hasPendingChange(state, dependency)) return undefined;
-  // The dependency, or a replica that is updated before it, may be waiting for its clients to move to a new network.
-  const { node } = partsOfInstanceId(dependency.id);
-  if (pass.networkWaits.keys().some((id) => partsOfInstanceId(id).node === node)) return undefined;
   const isJob = isOnceJob(state.graph!.spec.clout, dependency);
   if (dependency.host === host) {
     if (turns === "all" && !isJob) {

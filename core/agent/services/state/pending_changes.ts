@@ -8,6 +8,7 @@ import {
   type Instance,
   type InstanceChange,
   isProgram,
+  partsOfInstanceId,
   scheduleOf,
 } from "../../../plan/mod.ts";
 import type { GraphSpec, ObservedItem } from "../../../store/mod.ts";
@@ -68,12 +69,16 @@ export function changedInOf(state: ServiceState, next: NextGraph): Pick<GraphSpe
       plan.host === host && plan.later.every(({ item }) => item !== id) &&
       plan.problems.every(({ code }) => code !== "AGENT_HOST_UNKNOWN")
     );
+  const isOfNewNode = ({ id }: Instance): boolean =>
+    !state.instances.some((each) =>
+      each.want !== "absent" && partsOfInstanceId(each.id).node === partsOfInstanceId(id).node
+    );
   const isChanged = (each: Instance): boolean => {
     const mayHaveNewFiles = hasNewTemplate && clout.vertexes.get(each.vertex)!.artifacts.size > 0;
     return isOnceJob(clout, each)
       ? changes.get(each.id) !== "unchanged" || mayHaveNewFiles
       : changes.get(each.id) === "update" || tombstones.has(instanceKey(each)) ||
-        generation > 0 && mayHaveNewFiles && isUnplanned(each);
+        generation > 0 && (isOfNewNode(each) || mayHaveNewFiles && isUnplanned(each));
   };
   const entries = programs.flatMap((each) =>
     isChanged(each)
