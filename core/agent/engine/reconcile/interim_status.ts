@@ -53,8 +53,11 @@ export class InterimStatus {
     const trial = memory.uptimeChecks.isPending(id, request) && { trial: request };
     const status = { id, phase: "starting", why, since, attributes, epoch, revision } as const;
     this.#updates.set(id, { ...status, ...(code && { code }), ...trial });
-    if (before === undefined || clock.monotonicMs() - this.#writtenMs >= writeEveryMs) {
-      this.#write();
+    if (before !== undefined && clock.monotonicMs() - this.#writtenMs < writeEveryMs) return;
+    const written = this.#write();
+    // An unhealthy replica restarts without a drain, so the fronts may still list it.
+    if (before === undefined && this.#pass.previous(id)?.phase === "degraded") {
+      this.#followed.push(written.then(() => this.#pass.notifyStatus()));
     }
   }
 

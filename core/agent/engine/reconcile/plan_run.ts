@@ -12,6 +12,7 @@ import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
+import { stopsProgram } from "../../services/items/replica_clients.ts";
 import { replicaIdOf } from "../../services/state/rolled_back.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
@@ -69,7 +70,9 @@ export function runPlan(
   return executePlan(context, state.ref, { ...plan, steps }, {
     items: pass.items.map(({ item }) => item),
     before: async (step) => {
-      if (pass.retriesUpdate(step.item)) await requireDrain(pass, step);
+      const drainsLate = stopsProgram(step) &&
+        (pass.retriesUpdate(step.item) || pass.drainer.isLastOfSite(step.item));
+      if (drainsLate) await requireDrain(pass, step);
       await pass.drainer.awaitIdle(step, signal);
       await pass.fenced.admit(step);
       if (step.gate === "start") await checkStart?.(step.item);
@@ -145,7 +148,9 @@ function causeOfStep(built: BuiltItem | undefined): InvalidationCause {
 
 /** Starts the drain of a replica that a step would stop, and throws so that a later pass runs the step. */
 async function requireDrain(pass: PassState, step: Step): Promise<void> {
-  const used = (await pass.drainer.stillUsed([step], (id) => pass.isReady(id))).get(step.item);
+  const used = (await pass.drainer.stillUsed([step], (id) => pass.isReady(id), true)).get(
+    step.item,
+  );
   if (used === undefined) return;
   pass.requeueAfter(0);
   throw new ProblemError(

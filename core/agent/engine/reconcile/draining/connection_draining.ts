@@ -6,6 +6,10 @@
  *    network counts as a client, whose configuration is its DNS names.
  * 3. After the last acknowledgement, the replica's host waits for open connections to close, then stops the replica.
  *
+ * A site's last serving replica is drained from the fronts too if it restarts and has a health check, because the new process must get
+ * no request before it has passed the check. The site is down meanwhile, so this drain begins only when the restart is due, and does not
+ * wait for open connections.
+ *
  * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway.
  * `ConnectionDrainer` implements steps 1 and 3, and `drainAcknowledgements` implements step 2.
  */
@@ -19,9 +23,16 @@ import {
   type ServiceRef,
   type WaitReason,
 } from "../../../../base/mod.ts";
-import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
+import {
+  durationMs,
+  hasSites,
+  type Instance,
+  partsOfInstanceId,
+  type Step,
+} from "../../../../plan/mod.ts";
 import type { ObservedSpec } from "../../../../store/mod.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
+import { readHealthChecks } from "../../../services/items/health.ts";
 import { networksListing, resolvesNames } from "../../../services/items/network_members.ts";
 import {
   clientsOfReplica,
@@ -142,10 +153,14 @@ export class ConnectionDrainer {
     return { ...this.#state, observed };
   }
 
-  /** Returns the replicas that `steps` would stop although clients still use them, each with its wait reason. */
+  /**
+   * Returns the replicas that `steps` would stop although clients still use them, each with its wait reason. `isDue` means that the steps
+   * wait for nothing else.
+   */
   async stillUsed(
     steps: readonly Step[],
     isReady: (id: string) => boolean,
+    isDue = false,
   ): Promise<ReadonlyMap<string, WaitReason>> {
     const found = new Map<string, WaitReason>();
     const stopping = new Set(steps.filter(stopsProgram).map(({ item }) => item));
@@ -160,10 +175,24 @@ export class ConnectionDrainer {
     for (const id of stopping) {
       const replica = this.#localInstance(id);
       if (replica === undefined || replica.want === "running" && !isReady(id)) continue;
+      if (!isDue && !this.#memory.draining.has(id) && this.isLastOfSite(id)) continue;
       const why = this.#waitReason(replica);
       if (why !== undefined) found.set(id, why);
     }
     return found;
+  }
+
+  /** Whether a local replica has a health check, and is the only one that serves its sites. */
+  isLastOfSite(id: string): boolean {
+    const replica = this.#localInstance(id);
+    if (replica?.want !== "running") return false;
+    const { clout } = this.#state.graph!.spec;
+    const server = podOf(placedServiceOf(this.#state), replica) ?? replica;
+    const vertex = clout.vertexes.get(server.vertex);
+    if (vertex === undefined || !hasSites(clout, vertex)) return false;
+    const checks = readHealthChecks(clout);
+    return [replica, server].some((each) => checks.has(partsOfInstanceId(each.id).node)) &&
+      !hasOthersServing(this.currentState, replica);
   }
 
   /** The delay until the draining replicas are checked again. */
@@ -178,7 +207,7 @@ export class ConnectionDrainer {
    */
   async awaitIdle(step: Step, signal: AbortSignal): Promise<void> {
     const replica = this.#acknowledged.has(step.item) ? this.#localInstance(step.item) : undefined;
-    if (replica === undefined || !stopsProgram(step)) return;
+    if (replica === undefined || !stopsProgram(step) || this.isLastOfSite(replica.id)) return;
     const withinMs = Math.min(this.#leftMs(replica), connectionWaitMaxMs);
     const idle = this.#idleWaits.get(replica.id) ??
       waitForConnectionsToClose(
@@ -331,12 +360,15 @@ export class ConnectionDrainer {
   #clientsOf(replica: Instance): Client[] {
     const owner = placedServiceOf(this.#state);
     const hasOthers = hasOthersServing(this.currentState, replica);
+    const isLast = this.isLastOfSite(replica.id);
     const fronts = frontsOfReplica(
       podOf(owner, replica) ?? replica,
       owner,
       this.#fronts,
-      hasOthers,
-    );
+      hasOthers || isLast,
+    ).map((front) => ({ ...front, isFront: true }));
+    // Other clients keep the last replica.
+    if (isLast) return fronts;
     const networks = hasOthers ? networksListing(this.#state, replica) : [];
     const connected = [this.#state, ...this.#consumers].flatMap((service) =>
       clientsOfReplica(replica, owner, placedServiceOf(service), this.#context.planner.host)
@@ -345,7 +377,7 @@ export class ConnectionDrainer {
     );
     return [
       ...connected,
-      ...fronts.map((front) => ({ ...front, isFront: true })),
+      ...fronts,
       ...networks.map((instance) => ({ instance, service: this.#state, isNetwork: true })),
     ];
   }
