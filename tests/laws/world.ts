@@ -41,10 +41,10 @@ export interface Observation {
 /** A record of a source folder's command, or of a witness. */
 export interface BuildEvent {
   /**
-   * `install` and `build`: that command has started. `built`: either command has succeeded. `stop`: a witness has stopped.
+   * `install` and `build`: that command has started. `built`: either command has succeeded. `start`, `stop`: a witness has started or stopped.
    * `incomplete`: a program has started or run without its whole folder.
    */
-  readonly kind: "install" | "build" | "built" | "stop" | "incomplete";
+  readonly kind: "install" | "build" | "built" | "start" | "stop" | "incomplete";
   /** The id of the source folder, the role of the witness, or the unit that could not start. */
   readonly role: string;
   readonly host: string;
@@ -71,6 +71,9 @@ export interface Resource {
   /** The text of a unit file. */
   readonly text?: string;
 }
+
+/** The start of the answer of a witness that has never passed its health check. */
+export const unprovenAnswer = "! unproven";
 
 export interface LostRequest {
   /** The role of a witness, or `client` for a request to a site. */

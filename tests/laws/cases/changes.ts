@@ -39,7 +39,17 @@ export function edited(nodes: Nodes, edit: Edit, format: Case["format"]): Nodes 
     return undefined;
   }
   if (edit.breaks === undefined) return result;
-  return withChanges(result, [{ path: [edit.breaks, "isBroken"], value: true }]);
+  const { breaks: id, fault } = edit;
+  const check = { command: [String(fault === "deaf")], interval: "1 s", start: "20 s" };
+  return withChanges(result, [
+    { path: [id, "isBroken"], value: true },
+    ...fault
+      ? [
+        { path: [id, "fault"], value: fault },
+        { path: [id, "policies", "HealthCheck"], value: { properties: check } },
+      ]
+      : [],
+  ]);
 }
 
 export function isKept({ isRolledBack, breaks }: Edit): boolean {

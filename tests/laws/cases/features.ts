@@ -1,6 +1,7 @@
 /** The features of cases, and the pairs of features that a run has covered. */
 import {
   editKinds,
+  faults,
   type Nodes,
   nodeTypes,
   operationKinds,
@@ -15,7 +16,7 @@ export const allFeatures: readonly string[] = [
   ...relationshipTypes,
   ...Object.keys(policyValues),
   ...["scripts", "relationship-scripts", "substitution", "confinement", "shared-volume"],
-  ...[...editKinds, "rollback", "failure"].map((kind) => `edit:${kind}`),
+  ...[...editKinds, "rollback", "failure", ...faults].map((kind) => `edit:${kind}`),
   ...operationKinds.map((kind) => `operation:${kind}`),
 ];
 
@@ -40,7 +41,7 @@ export function featuresOfStep(step: Step): string[] {
   const kinds = [
     step.edit,
     ...step.isRolledBack ? ["rollback"] : [],
-    ...step.breaks ? ["failure"] : [],
+    ...step.breaks ? [step.fault ?? "failure"] : [],
   ];
   return kinds.map((kind) => `edit:${kind}`);
 }

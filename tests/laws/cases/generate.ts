@@ -8,15 +8,16 @@ import {
   type Change,
   type Edit,
   editKinds,
+  faults,
   type Nodes,
   type Operation,
   operationKinds,
   programTypes,
   type Step,
 } from "./model.ts";
-import { candidatesFor, mayBreak } from "./operands.ts";
+import { candidatesFor, keepsSite, mayBreak } from "./operands.ts";
 import { Proposals } from "./proposals.ts";
-import { idsOf, tcpPortsOf } from "./queries.ts";
+import { idsOf, isOnceJob, tcpPortsOf } from "./queries.ts";
 import { isValid, nodesMax, nodesMin } from "./rules.ts";
 
 /** The number of proposals for one change, after which the generator omits the change. */
@@ -123,6 +124,8 @@ function generateEdit(proposals: Proposals, nodes: Nodes): Edit | undefined {
     const frequent = ["rename", "property", "package", "network"] as const;
     const kind = idsOf(nodes, "SourceFolder").length > 0 && random.chance(0.35)
       ? "source"
+      : Object.values(nodes).some(isOnceJob) && random.chance(0.3)
+      ? "secret"
       : random.pick([...editKinds, ...frequent]);
     const propose = proposals.editor(nodes, kind);
     for (let attempt = 0; attempt < proposalsMax; attempt++) {
@@ -133,6 +136,10 @@ function generateEdit(proposals: Proposals, nodes: Nodes): Edit | undefined {
       if (isConfined && !mayBeConfined(next, format)) continue;
       proposals.accept(next);
       const victims = Object.keys(next).filter((id) => mayBreak(next, id));
+      const servers = victims.filter((id) => keepsSite(nodes, next, id));
+      if (servers.length > 0 && random.chance(0.2)) {
+        return { ...edit, breaks: random.pick(servers), fault: random.pick(faults) };
+      }
       const outcome = random.next();
       if (outcome < 0.12 && victims.length > 0) return { ...edit, breaks: random.pick(victims) };
       return outcome > 0.82 ? { ...edit, isRolledBack: true } : edit;

@@ -30,6 +30,10 @@ export const relationshipTypes = [
 ] as const;
 export type RelationshipType = typeof relationshipTypes[number];
 
+/** `unhealthy`: the program answers, but never passes its health check. `deaf`: it passes the check, but does not listen. */
+export const faults = ["unhealthy", "deaf"] as const;
+export type Fault = typeof faults[number];
+
 /** A requirement. */
 export interface Link {
   readonly type: RelationshipType;
@@ -71,10 +75,14 @@ export interface Node {
   readonly isInOwnFolder?: boolean;
   /** The secret that is part of one of the program's arguments. */
   readonly secretArgument?: string;
+  /** The version of the value of a `once` job's own secret. The secret's name never changes. */
+  readonly secretVersion?: number;
   /** The program listens only after a delay. */
   readonly isSlow?: boolean;
   /** The program exits with an error at once, or the last command of the source folder fails. */
   readonly isBroken?: boolean;
+  /** The broken program keeps running instead. */
+  readonly fault?: Fault;
 }
 
 /** Nodes by id. An id, such as `n3`, survives a rename, and is the only identity that witnesses know. */
@@ -92,7 +100,7 @@ export interface Packaging {
 
 export const editKinds = [
   ...["add", "remove", "rename", "property", "file", "package"],
-  ...["port", "mount", "network", "policy", "count", "source", "folder"],
+  ...["port", "mount", "network", "policy", "count", "source", "folder", "secret"],
 ] as const;
 export type EditKind = typeof editKinds[number];
 
@@ -109,6 +117,7 @@ export interface Edit {
   readonly isRolledBack?: boolean;
   /** The id of a program or a source folder that the edit also breaks, so that the edit fails. */
   readonly breaks?: string;
+  readonly fault?: Fault;
 }
 
 export const operationKinds = [

@@ -1,6 +1,6 @@
 /** Decides which nodes an operation or a deliberate failure can apply to. */
 import { isOneOf, type Nodes, type OperationKind, resourceTypes } from "./model.ts";
-import { enclosingOf, isJob, isProgram, sourcesOf } from "./queries.ts";
+import { enclosingOf, isJob, isProgram, sitesOf, sourcesOf, targetsOf } from "./queries.ts";
 
 export function candidatesFor(nodes: Nodes, operation: OperationKind): string[] {
   return Object.keys(nodes).filter((id) => {
@@ -22,6 +22,16 @@ export function candidatesFor(nodes: Nodes, operation: OperationKind): string[] 
 function isWritten(nodes: Nodes, directory: string): boolean {
   return sourcesOf(nodes, directory)
     .some((user) => !isJob(nodes[user]) && !nodes[user].links[directory].properties.read_only);
+}
+
+/** Whether a program serves a site before and after an edit, so that a `Fault` is visible to the site's clients. */
+export function keepsSite(before: Nodes, after: Nodes, id: string): boolean {
+  const [old, now] = [before, after].map((nodes) =>
+    id in nodes && isProgram(nodes[id])
+      ? targetsOf(nodes, id, "Port").flatMap((port) => sitesOf(nodes[port]))
+      : []
+  );
+  return old.some((site) => now.includes(site));
 }
 
 /** Whether a deploy fails if the node's program, or a command of the source folder, exits with an error. */

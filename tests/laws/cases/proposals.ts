@@ -13,7 +13,15 @@ import {
   resourceTypes,
   watchTypes,
 } from "./model.ts";
-import { carriesRequests, idsOf, isProgram, sourcesOf, tcpPortsOf } from "./queries.ts";
+import {
+  carriesRequests,
+  dependenciesOf,
+  idsOf,
+  isOnceJob,
+  isProgram,
+  sourcesOf,
+  tcpPortsOf,
+} from "./queries.ts";
 import { nodeValues, policyValues } from "./values.ts";
 
 /** The types of the nodes that can use each resource. */
@@ -141,7 +149,7 @@ export class Proposals {
     const { draws, draws: { random } } = this;
     const ids = Object.keys(nodes);
     const increment = (
-      key: "renames" | "version" | "revision",
+      key: "renames" | "version" | "revision" | "secretVersion",
       among: readonly string[],
     ): Change[] => {
       const id = this.#pick(among);
@@ -157,7 +165,15 @@ export class Proposals {
     const editors: Readonly<Record<EditKind, () => Change[]>> = {
       add: () => isFirstChoice ? this.addNode(nodes, type) : this.addLink(nodes, relationship),
       remove: () => [{ path: [random.pick(ids)] }],
-      rename: () => increment("renames", isFirstChoice ? active : ids),
+      rename: () => {
+        const renamed = increment("renames", isFirstChoice ? active : ids);
+        // A release often changes a client together with its dependency.
+        const clients = active.filter((id) =>
+          dependenciesOf(nodes, id).includes(renamed[0]?.path[0])
+        );
+        return [...renamed, ...random.chance(0.5) ? increment("version", clients) : []];
+      },
+      secret: () => increment("secretVersion", ids.filter((id) => isOnceJob(nodes[id]))),
       property: () =>
         isFirstChoice
           ? increment("version", active)

@@ -1,5 +1,13 @@
 /** Questions about the nodes of a generated service. */
-import { isOneOf, type Link, type Node, type Nodes, type NodeType, programTypes } from "./model.ts";
+import {
+  connectionTypes,
+  isOneOf,
+  type Link,
+  type Node,
+  type Nodes,
+  type NodeType,
+  programTypes,
+} from "./model.ts";
 
 export const hosts: readonly string[] = ["h1", "h2", "h3"];
 
@@ -38,6 +46,21 @@ export function isProgram({ type }: Node): boolean {
 
 export function isJob({ properties }: Node): boolean {
   return properties.schedule !== undefined;
+}
+
+export function isOnceJob({ properties }: Node): boolean {
+  return properties.schedule === "once";
+}
+
+/** Returns the ids of the nodes that must be ready before a node starts, directly or indirectly. */
+export function dependenciesOf(nodes: Nodes, id: string): string[] {
+  const found = new Set([id]);
+  for (const each of found) {
+    for (const [to, { type }] of Object.entries(nodes[each].links)) {
+      if (type === "Dependency" || isOneOf(connectionTypes, type)) found.add(to);
+    }
+  }
+  return [...found].slice(1);
 }
 
 /** Whether the source sends requests to the target. */

@@ -19,6 +19,7 @@ import {
   folderOf,
   holdsData,
   isJob,
+  isOnceJob,
   isProgram,
   listenerOf,
   outermostOf,
@@ -178,6 +179,9 @@ function isValidProgram(nodes: Nodes, id: string): boolean {
       ? has("may_exit", "replaces", "serves_sites", "restart")
       : has("retries", "retry_delay", "time_limit")
   ) {
+    return false;
+  }
+  if (node.secretVersion !== undefined && (!isOnceJob(node) || isInContainer(nodes, id))) {
     return false;
   }
   if (has("site_features") && !has("serves_sites")) return false;

@@ -25,7 +25,7 @@ export function* smallerCases(whole: Case): Generator<readonly [string, Case]> {
     yield [keys.join(), withChanges(whole, keys.map((each) => ({ path: ["packaging", each] })))];
   }
   for (const [at, step] of steps.entries()) {
-    for (const key of ["isRolledBack", "breaks"].filter((each) => each in step)) {
+    for (const key of ["isRolledBack", "fault", "breaks"].filter((each) => each in step)) {
       yield [
         `${key} ${JSON.stringify(step)}`,
         withChanges(whole, [{ path: ["steps", String(at), key] }]),

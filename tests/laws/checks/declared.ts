@@ -16,7 +16,7 @@ import {
 } from "../cases/queries.ts";
 import { secrets } from "../cases/values.ts";
 import { existingOf, stockRole } from "../project/companions.ts";
-import { fileTextOf, imageOf, packageVersionOf } from "../project/names.ts";
+import { fileTextOf, imageOf, ownSecretOf, packageVersionOf } from "../project/names.ts";
 import { marksOf, markTextOf, operationsOf, relationshipOperationsOf } from "../project/scripts.ts";
 import { releaseFiles } from "../project/source_folder.ts";
 import type { Observation, WitnessRecord } from "../world.ts";
@@ -131,12 +131,14 @@ export function recordDifferences(nodes: Nodes, record: WitnessRecord): Differen
   };
   const secret = (name: string): string => secrets[name];
   const folder = folderOf(nodes, id);
+  const ownSecret = ownSecretOf(nodes, id);
   const user = String(properties.user ?? "");
   const wanted = {
     version: String(node.version ?? 0),
     variables: {
       ...mapOf("environment"),
       ...mapOf("secret_values", secret),
+      ...ownSecret && { LAW_KEY: ownSecret.value },
       ...outer.properties.environment_files !== undefined &&
         { LAW_REVISION: String(outer.revision ?? 0) },
     },

@@ -2,6 +2,7 @@
 import { sameJson } from "../../../core/base/mod.ts";
 import { edited } from "../cases/changes.ts";
 import type { Edit, Nodes } from "../cases/model.ts";
+import { keepsSite } from "../cases/operands.ts";
 import { holdsData } from "../cases/queries.ts";
 import { registerProfile } from "../project/profile_versions.ts";
 import type { Resource } from "../world.ts";
@@ -10,12 +11,13 @@ import { addedResources } from "./history.ts";
 import { announcedDowntime, checkRequests } from "./requests.ts";
 import type { Service } from "./service.ts";
 import { failureOf, Violation } from "./session.ts";
+import { checkStartOrder } from "./start_order.ts";
 
 /** Returns whether the edit was deployed. It may be invalid after a refusal of an earlier edit, or be refused itself. */
 export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
   const { session, declared, current: before } = service;
   const after = edited(declared, edit, service.generated.format);
-  if (after === undefined) return false;
+  if (after === undefined || edit.fault && !keepsSite(before, after, edit.breaks!)) return false;
   // A compose file has no name for a port. A deploy without a change makes no version that could be rolled back.
   if (edit.isRolledBack && sameJson(service.filesOf(declared), service.filesOf(after))) {
     return false;
@@ -23,6 +25,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
   session.note(`Edit: ${edit.edit}${edit.breaks ? `, which breaks ${edit.breaks}` : ""}`);
   const deploy = await service.write(after);
   const resources = edit.breaks ? await session.world.resources() : [];
+  const earlierEvents = await session.world.buildEvents();
   let [isDeployed, keepsData] = [false, true];
   await underLoad(service, deploy, after, async () => {
     const outcome = await service.change(deploy);
@@ -38,7 +41,12 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
       if (outcome.errors.some((code) => !code.startsWith("AGENT_"))) {
         throw failureOf(deploy, outcome, "declared");
       }
-      if (!outcome.errors.includes("AGENT_ROLLED_BACK")) await rollBack(service);
+      if (!outcome.errors.includes("AGENT_ROLLED_BACK")) {
+        if (edit.fault && after[edit.breaks].policies.Update?.properties.rollback !== false) {
+          throw new Violation("history", "no rollback", "a release that broke a site has stayed");
+        }
+        await rollBack(service);
+      }
       isDeployed = true;
       service.forgetDataUnusedBy(after);
       await service.check("history", { keepsData, withinMs: 120_000 });
@@ -48,6 +56,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
     if (!isDeployed) return;
     [service.declared, service.current] = [after, after];
     await service.check("history", { keepsData });
+    checkStartOrder(earlierEvents, await session.world.buildEvents(), before, after);
   });
   if (isDeployed) await service.builds.check("history", after, before);
   if (!isDeployed || !edit.isRolledBack) return isDeployed;

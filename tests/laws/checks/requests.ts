@@ -12,7 +12,7 @@ import {
   tcpPortsOf,
 } from "../cases/queries.ts";
 import { qualifiedNameOf } from "../project/names.ts";
-import type { LostRequest } from "../world.ts";
+import { type LostRequest, unprovenAnswer } from "../world.ts";
 import { serversOfSites } from "./declared.ts";
 import { Violation } from "./session.ts";
 
@@ -81,6 +81,16 @@ export function checkRequests(
   announced: Announced,
   format: Case["format"],
 ): void {
+  const unproven = lost.find(({ from, why }) =>
+    from === "client" && why.startsWith(unprovenAnswer)
+  );
+  if (unproven) {
+    throw new Violation(
+      "makeBeforeBreak",
+      "unproven replica",
+      `a replica that has never passed its health check has served ${unproven.to}: ${unproven.why}`,
+    );
+  }
   const isBroken = Object.values(after).some((node) => node.isBroken);
   const counted = lost.filter(({ from, to }) => {
     const servers = [before, after].map((nodes) =>

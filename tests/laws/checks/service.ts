@@ -3,7 +3,7 @@ import type { Case, Nodes } from "../cases/model.ts";
 import { holdsData, idsOf, isJob, replicasOf } from "../cases/queries.ts";
 import { existingOf } from "../project/companions.ts";
 import { composeFiles } from "../project/compose.ts";
-import { qualifiedNameOf, serviceName } from "../project/names.ts";
+import { ownSecretOf, qualifiedNameOf, serviceName } from "../project/names.ts";
 import { toscaFiles } from "../project/tosca.ts";
 import { registerProfile } from "../project/profile_versions.ts";
 import type { Files, Observation } from "../world.ts";
@@ -60,6 +60,12 @@ export class Service {
     const isCompose = format === "compose";
     this.#written = nodes;
     await session.writeFolder(serviceName, this.filesOf(nodes));
+    for (
+      const { name, value } of Object.keys(nodes).flatMap((id) => ownSecretOf(nodes, id) ?? [])
+    ) {
+      await session.writeFolder("keys", { [name]: value });
+      await session.succeed(session.scoped("secret", "set", name, "--file", `keys/${name}`));
+    }
     const running = existingOf(this.declared).map(({ name }) => name);
     const needed = existingOf(nodes).filter(({ name }) => !running.includes(name));
     for (const each of needed) await session.startExisting(each);

@@ -4,6 +4,7 @@ import { networkCases } from "./networks.ts";
 import type { DirectedCases } from "./notation.ts";
 import { operationCases } from "./operations.ts";
 import { podCases } from "./pods.ts";
+import { releaseCases } from "./releases.ts";
 import { requestCases } from "./requests.ts";
 import { sourceFolderCases } from "./source_folders.ts";
 import { spreadingCases } from "./spreading.ts";
@@ -12,6 +13,7 @@ export const directedCases: DirectedCases = {
   ...declaredCases,
   ...operationCases,
   ...requestCases,
+  ...releaseCases,
   ...spreadingCases,
   ...networkCases,
   ...podCases,

@@ -49,7 +49,7 @@ export function inside(port: number): Link {
 export function edit(
   kind: EditKind,
   changes: Readonly<Record<string, Json | Node | Link | undefined>>,
-  outcome: Pick<Edit, "breaks" | "isRolledBack"> = {},
+  outcome: Pick<Edit, "breaks" | "fault" | "isRolledBack"> = {},
 ): Edit {
   const entries = Object.entries(changes);
   return {

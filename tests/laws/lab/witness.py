@@ -3,7 +3,8 @@
 
   witness ROLE VERSION [FLAG...] [KIND:LABEL=VALUE...]
 
-Flags: slow (listens after a delay), job (records once, and exits), reloads (needs every endpoint of its list).
+Flags: slow (listens after a delay), job (records once, and exits), reloads (needs every endpoint of its list),
+deaf (never listens), unhealthy (answers with an error).
 
   tcp, udp     a port to listen on           file  a file to record at the start
   write, read  a directory with a token      pem   a certificate file
@@ -104,6 +105,8 @@ def request_peers():
 
 
 def body_for(text):
+    if "unhealthy" in words:
+        return f"! unproven {role}"
     logins = [line.removeprefix("Login: ") for line in text.splitlines() if line.startswith("Login: ")]
     accepted = [f"{account}:{os.environ[name]}" for account, name in values("account") if name in os.environ]
     return f"{role} {version}" if set(logins) <= set(accepted) else f"! rejected by {role}"
@@ -176,9 +179,10 @@ def main():
     write_tokens(False)
     if "job" in words:
         return report("job", record | {"data": tokens(), "peers": {}})
+    report("event", {"kind": "start", "role": role})
     reload()
     time.sleep(SLOW_START_SECONDS if "slow" in words else 0)
-    _sockets = listen()
+    _sockets = [] if "deaf" in words else listen()
     memory = os.memfd_create("law-record")
     while True:
         check_folder(record)

@@ -70,7 +70,7 @@ function serviceOf(nodes: Nodes, id: string, packaging: Packaging): JsonObject {
   const ports = targetsOf(nodes, id, "Port");
   const portText = (port: string): string =>
     `${inside(port)}/${nodes[port].properties.protocol ?? "tcp"}`;
-  const { interval, timeout = "5 s" } = HealthCheck?.properties ?? {};
+  const { command: check, interval, timeout = "5 s" } = HealthCheck?.properties ?? {};
   const { order, parallel } = Update?.properties ?? {};
   return withoutEmpty({
     ...node.isBuilt
@@ -105,7 +105,7 @@ function serviceOf(nodes: Nodes, id: string, packaging: Packaging): JsonObject {
       name,
     ),
     healthcheck: HealthCheck && {
-      test: ["CMD", "probe", String(inside(tcpPortsOf(nodes, id)[0]))],
+      test: ["CMD", ...check as Json[] ?? ["probe", String(inside(tcpPortsOf(nodes, id)[0]))]],
       interval: duration(interval),
       timeout: duration(timeout),
       start_period: "30s",

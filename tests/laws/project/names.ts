@@ -1,5 +1,6 @@
 /** The names and the contents of a generated project, which the templates and the checks share. */
 import type { Node, Nodes, NodeType, Packaging } from "../cases/model.ts";
+import { enclosingOf, isOnceJob } from "../cases/queries.ts";
 import { shareFolder } from "../cases/values.ts";
 
 export const serviceName = "shop";
@@ -28,6 +29,16 @@ export function qualifiedNameOf(nodes: Nodes, id: string, packaging: Packaging):
 
 export function fileTextOf(id: string, { revision = 0 }: Node): string {
   return `${id} revision ${revision}\n`;
+}
+
+/** Returns the secret that only this node reads, if it has one. Each `once` job that can have variables has one. */
+export function ownSecretOf(
+  nodes: Nodes,
+  id: string,
+): { readonly name: string; readonly value: string } | undefined {
+  const node = nodes[id];
+  if (!isOnceJob(node) || node.type === "Process" && enclosingOf(nodes, id)) return undefined;
+  return { name: `key-${id}`, value: `key ${node.secretVersion ?? 0} of ${id}` };
 }
 
 export function packageNameOf(id: string): string {

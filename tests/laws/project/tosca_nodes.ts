@@ -6,6 +6,7 @@ import {
   fileTextOf,
   imageOf,
   nameOf,
+  ownSecretOf,
   packageNameOf,
   packageVersionOf,
   sharedPathOf,
@@ -61,7 +62,12 @@ export class ToscaNodes {
 
   #properties(id: string): JsonObject {
     const node = this.nodes[id];
-    const { properties } = node;
+    const secret = ownSecretOf(this.nodes, id);
+    const properties = {
+      ...node.properties,
+      ...secret &&
+        { secret_values: { ...node.properties.secret_values as JsonObject, LAW_KEY: secret.name } },
+    } as JsonObject;
     const command = isProgram(node) ? witnessCommand(this.nodes, id, this.#references(id)) : [];
     switch (node.type) {
       case "Process":

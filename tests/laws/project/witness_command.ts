@@ -39,7 +39,7 @@ export function listenedPortsOf(nodes: Nodes, id: string): string[] {
 
 export function witnessCommand(nodes: Nodes, id: string, refer: References): Json[] {
   const node = nodes[id];
-  if (node.isBroken) return ["false"];
+  if (node.isBroken && !node.fault) return ["false"];
   const { properties, links } = node;
   const isContainer = node.type === "Container";
   const words: Json[] = ["witness", id, String(node.version ?? 0)];
@@ -47,6 +47,7 @@ export function witnessCommand(nodes: Nodes, id: string, refer: References): Jso
     void words.push(
       typeof value === "string" ? `${key}=${value}` : { $concat: [`${key}=`, value] },
     );
+  if (node.fault) words.push(node.fault);
   if (node.isSlow) words.push("slow");
   if (isJob(node)) words.push("job");
   if (properties.reload_signal) words.push("reloads");

@@ -21,7 +21,23 @@ export interface CommandParts {
   answers(container: string, port: string): boolean;
 }
 
+/** A health check that runs `false` fails, whichever command wraps it. */
 export function hostCommands(parts: CommandParts): Record<string, FakeCommand> {
+  return Object.fromEntries(
+    Object.entries(commandModels(parts)).map(([name, run]): [string, FakeCommand] => [
+      name,
+      (argv, ...rest) => runsFalse(argv) ? { exit: 1 } : run(argv, ...rest),
+    ]),
+  );
+}
+
+/** A sandbox gets its command in a variable. */
+function runsFalse(argv: readonly string[]): boolean {
+  return argv.at(-1) === "false" ||
+    argv.some((word) => /^--setenv=KHUTULUN_COMMAND=.*\bfalse\W? <&3/s.test(word));
+}
+
+function commandModels(parts: CommandParts): Record<string, FakeCommand> {
   const { programs, nas, borg, builder } = parts;
   const shell = shellCommand(programs);
   const succeed: FakeCommand = () => ({});
@@ -33,6 +49,8 @@ export function hostCommands(parts: CommandParts): Record<string, FakeCommand> {
     ...Object.fromEntries(
       [
         "witness",
+        "true",
+        "false",
         "ip",
         "newuidmap",
         "setpriv",

@@ -139,6 +139,7 @@ export class HostPrograms {
     }
     this.#started.add({ process, launch, witness });
     if (witness && !witness.has("job")) {
+      this.record({ kind: "start", role: witness.role });
       this.machine.onExit((ended) =>
         ended === process && this.record({ kind: "stop", role: witness.role })
       );

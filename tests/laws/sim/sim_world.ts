@@ -209,6 +209,10 @@ export class SimWorld implements World {
     return this.#hostNamed(name).builder;
   }
 
+  podmanOf(name: string): HostPrograms["podman"] {
+    return this.#hostNamed(name).programs.podman;
+  }
+
   #hostNamed(name: string): WorldHost {
     return this.#hosts.find((each) => each.name === name)!;
   }

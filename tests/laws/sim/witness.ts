@@ -1,6 +1,6 @@
 /** The model of `lab/witness.py`. */
 import type { MemoryDisk } from "../../../core/sim/mod.ts";
-import type { LostRequest, WitnessRecord } from "../world.ts";
+import { type LostRequest, unprovenAnswer, type WitnessRecord } from "../world.ts";
 import { readText, writeText } from "./disk.ts";
 import type { Launch } from "./launch.ts";
 
@@ -65,7 +65,7 @@ export class Witness {
 
   /** The sockets on which the witness listens in its network namespace, such as `tcp/8000`. */
   get sockets(): string[] {
-    if (this.host.nowMs() < this.#listensAtMs) return [];
+    if (this.has("deaf") || this.host.nowMs() < this.#listensAtMs) return [];
     return ["tcp", "udp"].flatMap((kind) =>
       this.#values(kind).map(([, port]) => `${kind}/${port}`)
     );
@@ -84,6 +84,7 @@ export class Witness {
   /** `login` is `NAME:PASSWORD`, if the client has an account. */
   answer(login?: string): string {
     const { role, version, launch: { env } } = this;
+    if (this.has("unhealthy")) return `${unprovenAnswer} ${role}`;
     const isAccepted = login === undefined ||
       this.#values("account").some(([account, name]) =>
         name in env && login === `${account}:${env[name]}`
