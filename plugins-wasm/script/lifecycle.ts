@@ -2,6 +2,7 @@ import { Item, Json, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { packageFilesOf } from "../_shared/package_files";
 import { bootOfStart, currentBoot, recordBoot, withBoot, withoutBoot } from "./boot";
 import { OperationsFolder, recordFiles } from "./folder";
+import { voidPrefix } from "./once";
 import { Operation, operationsOf } from "./operation";
 import { creating, Roles, rolesOf, starting } from "./roles";
 import { SecretVersions } from "./secret_versions";
@@ -107,10 +108,11 @@ export class Lifecycle {
       const call = isLeaving ? this.folder.teardown.at(name) : this.operations.get(name).call();
       const key = `${name} ${this.folder.path}`;
       const argv = [`${this.folder.path}/once`, name, this.markOf(name)];
+      const records = this.undoneBy(name).concat(this.voidedBy(name));
       this.folder.step(key, `run "${name}" of ${this.item.id}`, recordFiles(name))
         .needingAll(needs).gated(gate).lasting().within(scriptMsMax).fix(this.fixOf(name))
         .having(this.withIdentity(call.at("variables")))
-        .exec(argv.concat([call.at("script").asText()]).concat(this.undoneBy(name)));
+        .exec(argv.concat([call.at("script").asText()]).concat(records));
       needs = [key];
     }
     return needs;
@@ -156,7 +158,8 @@ export class Lifecycle {
       if (this.has(names[i]) && (due.length > 0 || this.isOutdated(names[i]))) due.push(names[i]);
     }
     const undoing = this.roles.undoing;
-    const isUp = this.folder.isDone(this.last()) && !this.folder.isDone(undoing);
+    const isUp = this.folder.isDone(this.last()) && !this.folder.isDone(undoing) &&
+      !this.folder.markOf(starting).startsWith(voidPrefix);
     if (due.length > 0 && isUp && !this.isBeside && this.folder.teardown.has(undoing)) {
       due.unshift(undoing);
     }
@@ -227,6 +230,26 @@ export class Lifecycle {
     if (this.has(this.roles.undoing)) others.push(this.roles.undoing);
     if (this.has(this.roles.deleting)) others.push(this.roles.deleting);
     return others;
+  }
+
+  /**
+   * Returns the wrapper's arguments for the records whose effects this operation may overwrite, even if it fails. A rollback then
+   * reruns their scripts. The records are not deleted, because the item would look new.
+   */
+  private voidedBy(name: string): string[] {
+    const changing = this.roles.changing;
+    const names = this.roles.settingUp;
+    if (name == creating || name != changing && !names.includes(name)) return [];
+    const voided = [voidPrefix + name];
+    // The version that a rollback restores may have an operation for changes although this version has none, or the reverse.
+    if (name == changing) {
+      for (let i = 0; i < names.length; i++) {
+        if (names[i] != creating && names[i] != starting) voided.push(voidPrefix + names[i]);
+      }
+    } else if (!this.has(changing) && this.folder.isDone(changing)) {
+      voided.push(voidPrefix + changing);
+    }
+    return voided;
   }
 
   /** Returns the version marker that is recorded when the operation succeeds. */

@@ -1,3 +1,6 @@
+/** Starts the marker of a success whose effect a later script may have overwritten, and the wrapper's argument that sets this marker. */
+export const voidPrefix = "void:";
+
 /**
  * The wrapper that runs an operation's script. The wrapper records the success itself, so after an agent restart the
  * agent either finds the record or waits for the running script.
@@ -5,6 +8,7 @@
 export const once = `#!/bin/sh
 # once OPERATION MARK SCRIPT [UNDONE...]
 # Runs the script, unless the operation has succeeded with this mark. What it undoes has to run again after that.
+# An UNDONE of the form void:OPERATION keeps that record, but changes its mark, so that the mark matches no inputs.
 # A second call waits for the first. What operations have given is in the script's variables.
 set -eu
 cd "$(dirname "$0")"
@@ -16,7 +20,19 @@ if [ -e "$1.done" ] && [ "$(head -n 1 "$1.done")" = "$2" ]; then exit; fi
 given=$(export -p)
 operation=$1 mark=$2 script=$3
 shift 3
-for each; do rm -f "$each.done"; done
+for each; do
+  case $each in
+    void:*)
+      [ -e "\${each#void:}.done" ] || continue
+      sed '1{/^void:/!s/^/void:/;}' "\${each#void:}.done" >"$operation.new"
+      sync "$operation.new"
+      mv "$operation.new" "\${each#void:}.done"
+      ;;
+    *) rm -f "$each.done" ;;
+  esac
+done
+# A power cut must not bring the records back after the script has had an effect.
+sync .
 # What "create" had made before it was cut short has to be found again.
 if [ "$operation" = create ]; then touch create.out; else : >"$operation.out"; fi
 set -- "$operation" "$mark" "$script"

@@ -223,6 +223,54 @@ Deno.test("a successful script does not run twice, even with concurrent calls", 
     equal(await run("configure", "b"), "ran 0");
   }));
 
+/** Deploys the first version, then fails in `failing` of the second version. Returns the operations that the rollback runs. */
+async function rollbackAfterFailure(first: Item, second: Item, failing: string): Promise<string> {
+  let operations = "";
+  await onHost(async (host) => {
+    boot(host, "first");
+    await run(host, first);
+    const { disk } = host.machine;
+    const { steps } = await host.call("script", "reconcile", [second]);
+    const records = disk.list(folder).filter((name) => name.endsWith(".done"));
+    await withOnce('[ -z "${FAILS-}" ]', async (_run, path) => {
+      for (const name of records) {
+        await Deno.writeFile(`${path}/${name}`, disk.readBytes(`${folder}/${name}`));
+        disk.remove(`${folder}/${name}`);
+      }
+      for (const { do: effect } of steps) {
+        if (!("exec" in effect)) continue;
+        const [, name, mark, , ...undone] = effect.exec.argv;
+        const env = { FAILS: name === failing ? "1" : "" };
+        const args = [name, mark, "./it.sh", ...undone];
+        if (!(await new Deno.Command(`${path}/once`, { args, env }).output()).success) break;
+      }
+      for await (const { name } of Deno.readDir(path)) {
+        if (!name.endsWith(".done")) continue;
+        disk.writeNew(`${folder}/${name}`, await Deno.readFile(`${path}/${name}`), 0o644);
+      }
+    });
+    operations = await run(host, first);
+  });
+  return operations;
+}
+
+for (
+  const [first, second, failing, expected] of [
+    ["create configure start stop", "create configure start stop", "configure", "configure start"],
+    ["start", "start", "start", "start"],
+    ["modify", "modify", "modify", "modify"],
+    ["configure", "configure modify", "modify", "configure"],
+    ["configure modify", "configure", "configure", "modify"],
+  ]
+) {
+  Deno.test(`after ${failing} of "${second}" has failed, a rollback to "${first}" runs ${expected}`, async () => {
+    const version = (names: string, inputs: JsonObject): Item =>
+      tables(Object.fromEntries(names.split(" ").map((name) => [name, inputs])));
+    const [before, after] = [version(first, { port: 80 }), version(second, { port: 81 })];
+    equal(await rollbackAfterFailure(before, after, failing), expected);
+  });
+}
+
 Deno.test("a failed script is retried, and receives the outputs of its failed run", () =>
   withOnce(
     'echo "id=$id"; [ "$id" = 7 ] || { echo id=7 >>"$KHUTULUN_OUTPUTS"; exit 3; }',

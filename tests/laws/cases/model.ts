@@ -65,6 +65,8 @@ export interface Node {
   readonly revision?: number;
   /** The operations that have scripts, as a key of `nodeScripts`. */
   readonly scripts?: string;
+  /** If the node is broken, the script of this operation writes a wrong mark, and then fails. */
+  readonly failingOperation?: string;
   /** The type of an artifact that the program reads. */
   readonly artifact?: string;
   /** The node has an operation, and a workflow that calls the operation. */

@@ -13,6 +13,9 @@ export const markFolders = {
 /** A teardown is slow, so that it ends after a setup that runs at the same time. */
 export const teardownSeconds = 2;
 
+/** A script with this version fails after it has written its mark. */
+export const brokenVersion = "broken";
+
 type Effect = readonly [action: string, mark: string, folder: keyof typeof markFolders];
 
 /** No script removes a mark whose name ends in `-once`. */
@@ -52,6 +55,7 @@ else
   mkdir -p "\${MARK%/*}"
   echo "$VERSION.$revision" > "$file"
 fi
+[ "$VERSION" != ${brokenVersion} ]
 `;
 }
 
@@ -88,7 +92,9 @@ export function toscaOperations(
       inputs: {
         ACTION: action,
         MARK: `${markFolders[place]}/${owner}-${mark}`,
-        VERSION: String(node.version ?? 0),
+        VERSION: node.isBroken && node.failingOperation === operation
+          ? brokenVersion
+          : String(node.version ?? 0),
       },
     };
   };

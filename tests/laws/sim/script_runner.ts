@@ -1,6 +1,6 @@
 /** The model of the script plugin's runner, and of the generated scripts that it runs. */
 import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
-import { markFolders, teardownSeconds } from "../project/scripts.ts";
+import { brokenVersion, markFolders, teardownSeconds } from "../project/scripts.ts";
 import { namesIn, readText, writeText } from "./disk.ts";
 
 const scriptMs = 100;
@@ -18,10 +18,18 @@ export function onceCommand(nas: MemoryDisk): FakeCommand {
     const text = readText(disk, `${folder}/${script.slice(2)}`);
     if (text === undefined) return { exit: 127, stderr: `${script}: not found\n` };
     const begin = (): void => {
-      for (const each of undone) disk.removeAll(`${folder}/${each}.done`);
+      for (const each of undone) {
+        const record = `${folder}/${each.replace(/^void:/, "")}.done`;
+        const before = readText(disk, record);
+        if (!each.startsWith("void:")) disk.removeAll(record);
+        else if (before !== undefined) {
+          writeText(disk, record, before.replace(/^(void:)?/, "void:"));
+        }
+      }
       writeText(disk, `${folder}/${operation}.out`, "");
     };
     if (waitMs === 0) begin();
+    const fails = env.VERSION === brokenVersion;
     const end = (): void => {
       if (waitMs > 0 && (isDone() || !disk.find(folder))) return;
       if (waitMs > 0) begin();
@@ -29,11 +37,13 @@ export function onceCommand(nas: MemoryDisk): FakeCommand {
         ...env,
         PWD: folder,
       });
-      if (disk.find(folder)) writeText(disk, `${folder}/${operation}.done`, `${version}\n`);
+      if (!fails && disk.find(folder)) {
+        writeText(disk, `${folder}/${operation}.done`, `${version}\n`);
+      }
     };
     const forMs = waitMs + (env.ACTION === "clear" ? teardownSeconds * 1_000 : scriptMs);
     lockedUntilMs.set(folder, clock.monotonicMs() + forMs);
-    return { lasts: { forMs, end } };
+    return { exit: fails ? 1 : 0, lasts: { forMs, end } };
   };
 }
 
