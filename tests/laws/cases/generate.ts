@@ -19,6 +19,7 @@ import { candidatesFor, keepsSite, mayBreak } from "./operands.ts";
 import { Proposals } from "./proposals.ts";
 import { idsOf, isOnceJob, tcpPortsOf } from "./queries.ts";
 import { isValid, nodesMax, nodesMin } from "./rules.ts";
+import { generateScriptFailure } from "./script_failures.ts";
 
 /** The number of proposals for one change, after which the generator omits the change. */
 const proposalsMax = 20;
@@ -120,6 +121,8 @@ function generateService(proposals: Proposals): Nodes {
 
 function generateEdit(proposals: Proposals, nodes: Nodes): Edit | undefined {
   const { random, format, isConfined } = proposals.draws;
+  const failure = generateScriptFailure(random, nodes);
+  if (failure !== undefined) return failure;
   for (let round = 0; round < editKinds.length; round++) {
     const frequent = ["rename", "property", "package", "network"] as const;
     const kind = idsOf(nodes, "SourceFolder").length > 0 && random.chance(0.35)

@@ -6,6 +6,7 @@ import { operationCases } from "./operations.ts";
 import { podCases } from "./pods.ts";
 import { releaseCases } from "./releases.ts";
 import { requestCases } from "./requests.ts";
+import { scriptCases } from "./scripts.ts";
 import { sourceFolderCases } from "./source_folders.ts";
 import { spreadingCases } from "./spreading.ts";
 
@@ -18,4 +19,5 @@ export const directedCases: DirectedCases = {
   ...networkCases,
   ...podCases,
   ...sourceFolderCases,
+  ...scriptCases,
 };
