@@ -174,7 +174,7 @@ case $verb in
     mkdir -p "$kept"
     touch "$kept/.keep" "$kept/applying"
     save_lock
-    sync "$kept"
+    sync "$kept" "$folder"
     try apply -no-color ../plan.used || :
     [ ! -f "$state" ] || sync "$state"
     [ $code -lt 128 ] || fail "$program was ended by signal $((code - 128))"
