@@ -8,6 +8,7 @@ import { refOf, WebCluster } from "./web_cluster.ts";
 
 const teardownMs = 4_000;
 const setupMs = 100;
+const onDemandMs = 180_000;
 
 const program: Program = (_argv, { PASSWORD, PORT }) =>
   PASSWORD === "crash"
@@ -24,7 +25,7 @@ export class ScriptedCluster {
   static async with(hosts: number, work: (cluster: ScriptedCluster) => Promise<void>) {
     const scripted = new ScriptedCluster();
     await IncludedPluginsHost.withCluster(async (cluster) => {
-      const commands = { once: scripted.#once, flock: () => ({}) };
+      const commands = { once: scripted.#once, run: scripted.#run, flock: () => ({}) };
       scripted.web = await WebCluster.started(hosts, undefined, {}, { cluster, commands });
       await work(scripted);
     }, program);
@@ -55,6 +56,17 @@ export class ScriptedCluster {
       this.scripts.push(`end ${name}`);
     };
     return { lasts: { forMs, end } };
+  };
+
+  /** Simulates the runner of a script on demand. */
+  readonly #run: FakeCommand = ([path], { disk }) => {
+    const name = `run ${/%2f([^/]+)/.exec(path)![1]}`;
+    this.scripts.push(`begin ${name}`);
+    const end = (): void => {
+      disk.writeNew(path.replace(/run$/, "done"), new Uint8Array(), 0o644);
+      this.scripts.push(`end ${name}`);
+    };
+    return { lasts: { forMs: onDemandMs, end } };
   };
 
   async request(template: string, service = "shop"): Promise<DeployAnswer> {

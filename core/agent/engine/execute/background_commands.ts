@@ -198,6 +198,14 @@ export class BackgroundCommandTracker {
     return this.#runs.values().some(({ outcome, step }) => step.key === key && !outcome);
   }
 
+  /** Returns the steps of a service whose commands have begun and not ended, including the commands of an earlier agent. */
+  async runningSteps(ref: ServiceRef): Promise<Step[]> {
+    await this.#reattach();
+    const key = formatServiceRef(ref);
+    return [...this.#runs].filter(({ outcome, requesters }) => !outcome && requesters.has(key))
+      .map(({ step }) => step);
+  }
+
   /** Waits briefly for the commands that are about to start, because systemd starts nothing while it reloads. */
   async awaitStarts(signal: AbortSignal): Promise<void> {
     const starts = [...this.#runs].flatMap(({ starting }) => starting ?? []);

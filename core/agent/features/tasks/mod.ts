@@ -11,6 +11,7 @@ import { taskHandlers } from "./operations.ts";
 import { PersistedRunState } from "./runs/persisted_run_state.ts";
 import { RunHandler } from "./runs/run_handler.ts";
 import { RunController } from "./runs/run_controller.ts";
+import { ScriptLocks } from "./runs/script_locks.ts";
 import { TaskRunner } from "./runs/task_runner.ts";
 import { TriggerController } from "./runs/trigger_controller.ts";
 
@@ -18,7 +19,8 @@ export function tasksFeature(kernel: Kernel) {
   const jobs = new JobHandler(kernel);
   const runs = new RunHandler(kernel);
   const runState = new PersistedRunState(kernel);
-  const runner = new RunController(kernel, new TaskRunner(kernel, runState));
+  const locks = new ScriptLocks(kernel);
+  const runner = new RunController(kernel, new TaskRunner(kernel, runState), locks);
   const triggers = new TriggerController(kernel, runs, runState);
   return {
     controllers: [...runner.controllers(), triggers.controller()],
@@ -28,7 +30,10 @@ export function tasksFeature(kernel: Kernel) {
       beforeRelease: async (ref, items) => {
         if (items.length > 0) await pruneScriptLogs(kernel, ref);
       },
+      beforeEffect: (ref, step) => Promise.try(() => locks.beforeStep(ref, step)),
+      afterEffect: (ref, step) => locks.afterStep(ref, step),
       onService(state) {
+        locks.onServiceChanged(state);
         runner.onServiceChanged(state);
         triggers.onServiceChanged(state);
       },

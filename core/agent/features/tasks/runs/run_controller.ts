@@ -23,7 +23,8 @@ import { taskHostResolver } from "./task_hosts.ts";
 import { LocalRunResults } from "./local_run_results.ts";
 import { pruneRuns } from "./prune_runs.ts";
 import { describeTask, readRun, type RunState } from "./run_state.ts";
-import type { TaskRunner } from "./task_runner.ts";
+import type { ScriptLocks } from "./script_locks.ts";
+import type { Prepared, TaskRunner } from "./task_runner.ts";
 
 /** The delay between polls for the progress of other hosts, because the gossip notification can be lost. */
 const pollBackoff = new Backoff(5_000, 60_000);
@@ -45,6 +46,7 @@ const announcedRunsMax = 20;
 export class RunController {
   readonly #context: EngineContext;
   readonly #tasks: TaskRunner;
+  readonly #locks: ScriptLocks;
   readonly #queue: WorkQueue<ServiceRef>;
   /** By service with an unfinished run: the number of polls since the last notification. */
   readonly #polls = new Map<string, number>();
@@ -59,9 +61,10 @@ export class RunController {
   readonly #busy = new Set<string>();
   readonly #working = new Set<Promise<void>>();
 
-  constructor(context: EngineContext, tasks: TaskRunner) {
+  constructor(context: EngineContext, tasks: TaskRunner, locks: ScriptLocks) {
     this.#context = context;
     this.#tasks = tasks;
+    this.#locks = locks;
     this.#queue = new WorkQueue(context.clock, formatServiceRef);
   }
 
@@ -237,7 +240,7 @@ export class RunController {
 
   /** Executes a task. Returns whether its result has changed. */
   async #execute(run: RunState, task: RunTask, results: LocalRunResults): Promise<boolean> {
-    const { clock, store, host } = this.#context;
+    const { clock } = this.#context;
     const at = () => formatRfc3339(clock.nowMs());
     const before = results.resultOf(task);
     // The task has ended, but writing its result failed, so retry only the write.
@@ -248,6 +251,29 @@ export class RunController {
       const outcome = results.applyTimeout(task, prepared.outcome);
       return await results.write(task, { ...outcome, at: at() });
     }
+    const lock = prepared.state && await this.#locks.acquire(prepared.state, run.id, task);
+    if (lock && "why" in lock) {
+      // A task that an earlier agent has started stays `running`, so that no other host takes it.
+      return before?.state !== "running" &&
+        await results.write(task, { state: "waiting", why: lock.why, at: at() });
+    }
+    try {
+      return await this.#begin(run, task, results, prepared.begin);
+    } finally {
+      lock?.release();
+    }
+  }
+
+  /** Claims a prepared task for this host, and runs the task. Returns whether its result has changed. */
+  async #begin(
+    run: RunState,
+    task: RunTask,
+    results: LocalRunResults,
+    begin: Extract<Prepared, { begin: unknown }>["begin"],
+  ): Promise<boolean> {
+    const { clock, store, host } = this.#context;
+    const at = (): string => formatRfc3339(clock.nowMs());
+    const before = results.resultOf(task);
     if (before?.state !== "running") {
       await results.write(task, { state: "running", at: at() });
       const now = await store.runs.of(run.ref, run.id).newest();
@@ -257,7 +283,7 @@ export class RunController {
       }
     }
     const sinceMs = clock.monotonicMs();
-    const outcome = await prepared.begin(this.#context.shutdown.signal);
+    const outcome = await begin(this.#context.shutdown.signal);
     // A task that the shutdown has interrupted stays `running`, and runs again after the agent restarts.
     if (this.#context.shutdown.signal.aborted && outcome.state !== "done") return false;
     const tookMs = Math.round(clock.monotonicMs() - sinceMs);

@@ -40,7 +40,11 @@ export type Prepared =
   | { readonly outcome: Outcome }
   /** The instance has moved, so its new host executes the task. */
   | "moved"
-  | { readonly begin: (signal: AbortSignal) => Promise<Outcome> };
+  | {
+    readonly begin: (signal: AbortSignal) => Promise<Outcome>;
+    /** The service's state, if the task runs a script of the instance, and not of a relationship. */
+    readonly state?: ServiceState;
+  };
 
 /** Only outputs with such names become environment variables of later scripts. */
 const variableName = /^[A-Za-z_]\w*$/;
@@ -92,7 +96,8 @@ export class TaskRunner {
       const prepared = task.does === "check"
         ? { outcome: check(known, instance, task) }
         : this.#prepareCall(run, task, { known, instance, snapshot });
-      return "outcome" in prepared ? { outcome: redactor.view(prepared.outcome) } : prepared;
+      if ("outcome" in prepared) return { outcome: redactor.view(prepared.outcome) };
+      return task.link === undefined ? { ...prepared, state } : prepared;
     } catch (error) {
       if (error instanceof ProblemError && error.problem.code.startsWith("STATE_")) throw error;
       return { outcome: failed(error, task) };
