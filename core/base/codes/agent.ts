@@ -60,6 +60,7 @@ export const agentCodes = {
   AGENT_RUN_INPUT: "An input of a workflow or operation is missing or wrong",
   AGENT_RUN_REFUSED: "A workflow or operation is unsupported, or cannot run at this time",
   AGENT_RUN_FAILED: "A step of a workflow or operation failed",
+  AGENT_RUN_INCOMPLETE: "A workflow or operation has ended without running all its tasks",
   AGENT_PACKAGE_UNKNOWN: "The package is not registered",
   AGENT_TYPE_UNKNOWN: "No registered profile has such a type",
   AGENT_PACKAGE_USED: "The package is in use",

@@ -114,7 +114,7 @@ export function runListing(env: CliEnvironment): Listing<RunView> {
     columns: [
       { title: "RUN", of: (run) => run.id },
       { title: "WHAT", of: (run) => run.name },
-      { title: "STATE", of: (run) => run.state },
+      { title: "STATE", of: formatState },
       { title: "DONE", of: formatDoneCount },
       { title: "ASKED", of: (run) => ago(run.at, env.nowMs()) },
       { title: "AT", wide: true, of: (run) => run.at },
@@ -169,7 +169,9 @@ async function reportRun(env: CliEnvironment, flags: RunFlags, run: RunView): Pr
   else if (state === "running") {
     env.stdout.write(`The run continues in the agents. ${followHint(env, ref, id)}\n`);
   } else if (state === "done") {
-    env.stdout.write(`"${name}" of "${formatServiceRef(ref)}" is done (run ${id})\n`);
+    env.stdout.write(
+      `"${name}" of "${formatServiceRef(ref)}" is ${formatState(run)} (run ${id})\n`,
+    );
     for (const { instance, outputs = {} } of run.tasks) {
       for (const [output, value] of Object.entries(outputs)) {
         env.stdout.write(`  ${instance} ${output}: ${formatValue(value)}\n`);
@@ -207,8 +209,18 @@ function formatLogs({ tasks }: RunView): string {
   ).join("");
 }
 
-function formatDoneCount({ tasks }: RunView): string {
-  const open = tasks.filter(({ state }) => state === "waiting" || state === "running").length;
+/** A run that is done has a problem only if it could not run all its tasks. */
+function formatState({ state, problem }: RunView): RunView["state"] | "incomplete" {
+  return state === "done" && problem ? "incomplete" : state;
+}
+
+function formatDoneCount(run: RunView): string {
+  const { tasks } = run;
+  const isIncomplete = formatState(run) === "incomplete";
+  const open =
+    tasks.filter(({ state }) =>
+      state === "waiting" || state === "running" || isIncomplete && state === "skipped"
+    ).length;
   return `${tasks.length - open}/${tasks.length}`;
 }
 

@@ -496,6 +496,14 @@ AGENT_RUN_FAILED:
     Inspect the run with `khutulun service runs SERVICE RUN`. Fix the cause, check that the
     completed steps are safe to repeat, and start the run again with `khutulun service run`.
 
+AGENT_RUN_INCOMPLETE:
+  cause: >-
+    A task was skipped, because a deploy removed its instance or its script during the run, or
+    because a user skipped its host with `--forget`. This is a warning.
+  fix: >-
+    Inspect the run with `khutulun service runs SERVICE RUN`. If you still need the skipped tasks,
+    start the run again with `khutulun service run`.
+
 AGENT_PACKAGE_UNKNOWN:
   cause: >-
     No template, profile or plugin with this name is registered in the namespace, or the exact

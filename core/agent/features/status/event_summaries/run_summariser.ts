@@ -57,13 +57,16 @@ export class RunSummariser {
     }
     const state = textIn(data, "state");
     draft.until = event.at;
-    draft.state = state === "failed" ? "failed" : state === "cancelled" ? "stopped" : "ready";
+    const isStopped = state === "cancelled" || state === "incomplete";
+    draft.state = state === "failed" ? "failed" : isStopped ? "stopped" : "ready";
     draft.title = state === "failed"
       ? `${name} has failed`
       : state === "cancelled"
       ? `${name} was cancelled`
+      : state === "incomplete"
+      ? `${name} is incomplete`
       : `${name} ran successfully${formatTimes(runs.size)}`;
-    if (state === "failed") draft.setLine("why", event.message);
+    if (state === "failed" || state === "incomplete") draft.setLine("why", event.message);
   }
 }
 

@@ -311,7 +311,8 @@ export class RunController {
     await removeFolder(files, this.#tasks.folderOf(run));
     const last = run.tasks.filter((task) => run.resultOf(task)).at(-1);
     if (!hadResults || last === undefined || run.hostOf(last) !== host) return;
-    const { name, state, problem } = run.view();
+    const { name, state: end, problem } = run.view();
+    const state = end === "done" && problem ? "incomplete" : end;
     await recorder.record({
       ref: run.ref,
       type: "run-ended",

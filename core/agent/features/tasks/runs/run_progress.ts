@@ -93,7 +93,7 @@ export async function* followRun(
       if (run.state !== "running") {
         const isDone = run.state === "done";
         const { problem } = run;
-        const message = `"${run.name}" ${endText(run.state)}`;
+        const message = `"${run.name}" ${endText(isDone && problem ? "incomplete" : run.state)}`;
         const kind = isDone ? "settled" : "failed";
         return yield { at, kind, message, done, total, ...(problem && { problem }) };
       }

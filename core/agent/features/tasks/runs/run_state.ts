@@ -15,6 +15,7 @@ import type {
   TaskResult,
 } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { because } from "../../../runtime/context/event_text.ts";
 import { runHint } from "../../../runtime/members/hint_text.ts";
 import type { RunTaskView, RunView } from "./requests.ts";
 
@@ -69,7 +70,15 @@ export class RunState {
     const { name, asked, inputs, cancelled } = this.spec;
     const { state, leftOut } = this.progress;
     const isStopped = cancelled !== undefined && state !== "running";
-    const found = state === "failed" ? this.#problem(nameOf) : undefined;
+    const tasks = this.tasks.map((task) => this.#viewTask(task, leftOut.has(task.id), nameOf));
+    // A filter, or a branch that was not taken, skips tasks on purpose.
+    const missed = tasks.filter(({ id, state }, at) =>
+      state === "skipped" && !leftOut.has(id) && !this.tasks[at].isFilter
+    );
+    const isIncomplete = state === "done" && !isStopped && missed.length > 0;
+    const found = state === "failed"
+      ? this.#problem(nameOf)
+      : isIncomplete && incompleteWarning(name, missed);
     return {
       id: this.id,
       ref: this.ref,
@@ -79,7 +88,7 @@ export class RunState {
       by: asked.by,
       ...(asked.why !== undefined && { why: asked.why }),
       inputs,
-      tasks: this.tasks.map((task) => this.#viewTask(task, leftOut.has(task.id), nameOf)),
+      tasks,
       ...(found && { problem: found }),
     };
   }
@@ -121,6 +130,17 @@ export class RunState {
       fix: result?.problem?.fix ?? "Correct the cause, then run it again",
     });
   }
+}
+
+function incompleteWarning(name: string, [first, ...others]: readonly RunTaskView[]): Problem {
+  const more = others.length > 0 ? ` (and ${others.length} more)` : "";
+  return problem("AGENT_RUN_INCOMPLETE", {
+    severity: "warning",
+    what: `"${name}" has ended without running all its tasks`,
+    where: { host: first.host, subject: first.instance },
+    why: `"${first.what}" of ${first.instance} was skipped${more}${because(first.why)}`,
+    fix: "If you still need the skipped tasks, run it again",
+  });
 }
 
 export function describeTask({ does, name }: RunTask): string {
