@@ -1,6 +1,6 @@
 /** Tests that the names which a template has written work inside a substituting template, and beside a substituted node. */
 import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
-import { fail } from "../../core/base/mod.ts";
+import { fail, type Problem } from "../../core/base/mod.ts";
 import { withInnerAliases } from "../../core/agent/engine/deploy/inner_aliases.ts";
 import { mapVertexes } from "../../core/agent/engine/deploy/request_values.ts";
 import type { Clout } from "../../core/clout/mod.ts";
@@ -203,4 +203,23 @@ Deno.test("inner containers resolve each other by their local names, unless anot
     const aliases = (kept?: Clout) =>
       withInnerAliases(older, kept).vertexes.get("app.db")!.properties.get("aliases");
     deepEqual([aliases(), aliases(older)], [["db"], undefined]);
+  }));
+
+Deno.test("a plan warns of a new directory whose default path contains a backslash", () =>
+  withHost(async (cli) => {
+    await write(cli, {
+      inner: `
+    data: { type: Directory }
+    placed: { type: Directory, properties: { path: /srv/placed } }
+    web: { type: Process, properties: { command: [web], user: root }, requirements: [{ directory: data }, { directory: placed }] }`,
+    });
+    const warned = async (): Promise<string[]> => {
+      const { stdout } = await cli.succeed("service deploy shop shop --dry-run --output json");
+      const plan = JSON.parse(stdout);
+      return (plan.problems as Problem[]).filter(({ code }) => code === "PLAN_PATH_ESCAPED")
+        .map(({ where }) => where!.subject!);
+    };
+    deepEqual(await warned(), ["app.data"]);
+    await cli.succeed("service deploy shop shop");
+    deepEqual(await warned(), []);
   }));

@@ -7,6 +7,7 @@ export const planCodes = {
   PLAN_SECRET_IN_ARGUMENTS: "Users of the host can see a secret in the arguments of a program",
   PLAN_SECRET_KEPT: "A rollback or a purge leaves a secret unchanged",
   PLAN_PATH_SHARED: "Two services write to one path on a host",
+  PLAN_PATH_ESCAPED: "The default path of a directory contains a backslash",
   PLAN_DATA_KEPT: "A deploy would not return to the data that a deleted service or node has left",
   PLAN_DATA_UNCOPIED: "A volume moves to or from a share without its files",
   PLAN_DATA_LEFT: "An instance leaves its host, and its data stays there",

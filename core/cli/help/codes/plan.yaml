@@ -56,6 +56,12 @@ PLAN_PATH_SHARED:
   fix: >-
     Give each service its own path, or use a named volume. If one service only reads the files, mount the directory read-only.
 
+PLAN_PATH_ESCAPED:
+  cause: >-
+    A default path contains the node's name, escaped as in a unit name. The name of a substituting template's node has a dot, which becomes `\x2e`. Many configuration parsers interpret the backslash. This is a warning.
+  fix: >-
+    Set the property `path` of the directory before the directory holds data, or escape the backslash in the program's configuration.
+
 PLAN_SECRET_IN_ARGUMENTS:
   cause: >-
     A command, an entrypoint or a health check contains a secret. This is a warning: the host inserts the value at the start, so it is in no unit or plan, but `ps` shows the arguments of a running program to every user of the host.

@@ -8,6 +8,7 @@ import { readServiceState, type ServiceState } from "../../../services/state/ser
 import { unsupportedBackups } from "../backups/backup_support.ts";
 import { changedSources } from "./changed_sources.ts";
 import { dataFacts } from "./data_facts.ts";
+import { escapedPathWarnings } from "./escaped_paths.ts";
 import { sharedPathWarnings } from "./data_owners.ts";
 import { listKept } from "../../../services/data/kept_data.ts";
 import { stayingVolumes, volumesInState } from "./share_changes.ts";
@@ -30,6 +31,7 @@ export function dataDeployHooks(context: EngineContext): DeployHooks {
         ...state.graph === undefined
           ? await earlierDataWarnings(state.ref, store, await listKept(store, state.ref))
           : [],
+        ...isRequested ? escapedPathWarnings(state.graph?.spec.clout, clout) : [],
         ...changedSources(state, clout, instances),
         ...isRequested ? await sharedPathWarnings(store, { ...draft, instances }) : [],
       ];
