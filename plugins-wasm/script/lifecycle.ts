@@ -1,5 +1,6 @@
 import { Item, Json, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { packageFilesOf } from "../_shared/package_files";
+import { shellWords } from "../_shared/texts";
 import { bootOfStart, currentBoot, recordBoot, withBoot, withoutBoot } from "./boot";
 import { OperationsFolder, recordFiles } from "./folder";
 import { voidPrefix } from "./once";
@@ -148,7 +149,8 @@ export class Lifecycle {
     if (!isLeaving) {
       return "Correct the script or its inputs, then deploy the template again; the agent also retries automatically";
     }
-    return `Correct the cause; the agent retries automatically. To skip it: touch ${this.folder.path}/${name}.done`;
+    const skip = shellWords(["touch", `${this.folder.path}/${name}.done`]);
+    return `Correct the cause; the agent retries automatically. To skip it: ${skip}`;
   }
 
   private dueToRun(): string[] {

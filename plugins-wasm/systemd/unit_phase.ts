@@ -1,4 +1,5 @@
 import { Answer, Host, Item } from "../../plugin-pdk/assemblyscript/mod";
+import { shellWords } from "../_shared/texts";
 import { UnitState } from "./unit_state";
 
 /** Advice for a long-running program that exits with code 0. */
@@ -44,7 +45,7 @@ export function reportPhase(
   if (active == "failed" && !(item.want == "stopped" && isKilled(state))) {
     return reportExit(answer, state).phase(
       "failed",
-      `${describeExit(state)}; see journalctl ${unitOption(host)}=${unit}`,
+      `${describeExit(state)}; see journalctl ${unitOption(host)}=${shellWords([unit])}`,
     );
   }
   if (item.want == "stopped") return answer.phase("stopped");

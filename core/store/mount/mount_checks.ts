@@ -1,7 +1,7 @@
 /** Checks of the state's mount that need only the mount table and the directories above the mount point. */
 import type { Files } from "../../ports/mod.ts";
 import { leaseSecondsOf, type Mount, unfitOptions } from "./mount_table.ts";
-import { type Message, message, parentOf, suggest } from "../../base/mod.ts";
+import { type Message, message, parentOf, shellQuote, suggest } from "../../base/mod.ts";
 
 export interface CheckResult {
   readonly status: "ok" | "warning" | "failed" | "skipped";
@@ -60,7 +60,9 @@ export async function checkSquashed(
     message: `${squashed}, so file modes do not keep other users of this host out of "${at}"`,
     fix: message(
       "Mount it below a directory that only the agent's user can enter: unmount it, run ",
-      `"mkdir ${at}/state && chmod 700 ${at}", mount it at ${at}/state, and run "`,
+      `"mkdir ${shellQuote(at)}/state && chmod 700 ${
+        shellQuote(at)
+      }", mount it at ${at}/state, and run "`,
       suggest("seed"),
       '" or "',
       suggest("join"),
@@ -76,6 +78,6 @@ export function deniedByServer({ source }: Mount): CheckResult {
     message: `The server of "${source}" refuses new files. By default, an NFS server maps root ` +
       "to the unprivileged user 65534 (root_squash)",
     fix: "On the server, make the exported directory writable for the mapped user: " +
-      `chown 65534 ${source.slice(source.indexOf(":/") + 1)}`,
+      `chown 65534 ${shellQuote(source.slice(source.indexOf(":/") + 1))}`,
   };
 }

@@ -1,4 +1,4 @@
-import { message, type Problem, problem, theTemplate } from "../../../base/mod.ts";
+import { message, type Problem, problem, shellQuote, theTemplate } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
@@ -59,7 +59,9 @@ export async function unmetStartNeeds(
     if (await isUnknown("group", group)) {
       unmet.push([`group "${group}"`, `groupadd --system ${group}`]);
     }
-    if (await isMissing(path)) unmet.push([`directory "${path}"`, `mkdir -p ${path}`]);
+    if (await isMissing(path)) {
+      unmet.push([`directory "${path}"`, `mkdir -p ${shellQuote(String(path))}`]);
+    }
     return unmet.map(([what, command]) =>
       problem("AGENT_START_UNMET", {
         severity: "warning",

@@ -12,6 +12,7 @@ import {
   problem,
   ProblemError,
   type ProblemParts,
+  shellQuote,
   suggest,
   toProblem,
 } from "../../../../base/mod.ts";
@@ -225,7 +226,9 @@ export class Restore {
     this.#fail({
       why: `"${aside}" is on another file system than "${path}"`,
       fix: message(
-        `Stop the instances that use the directory, and copy the data: cp -a ${aside}/. ${path}; or continue without it: `,
+        `Stop the instances that use the directory, and copy the data: cp -a ${
+          shellQuote(`${aside}/.`)
+        } ${shellQuote(path)}; or continue without it: `,
         this.#restartCommand(),
       ),
     });
@@ -278,7 +281,9 @@ export class Restore {
       why: `"${path}" cannot be replaced: ${stays[0].why}`,
       fix: this.#copy
         ? message(
-          `Copy it by hand: cp -a ${this.#copy.aside}/. ${path}; or continue without it: `,
+          `Copy it by hand: cp -a ${shellQuote(`${this.#copy.aside}/.`)} ${
+            shellQuote(path)
+          }; or continue without it: `,
           this.#restartCommand(),
         )
         : message("Remove it by hand, then: ", this.#restartCommand()),

@@ -5,6 +5,7 @@ import {
   nfsSetupLines,
   type ProblemCode,
   ProblemError,
+  shellQuote,
   suggest,
 } from "../../../../base/mod.ts";
 import {
@@ -122,7 +123,9 @@ async function openJoined(
       why,
       fix:
         "Mount the same file system here as on the hosts of the cluster. To see which, run on one of them: " +
-        `findmnt --target ${root}. If it is mounted at another path here, add: --state DIR\n` +
+        `findmnt --target ${
+          shellQuote(root)
+        }. If it is mounted at another path here, add: --state DIR\n` +
         [
           "If the state is on the disk of one host, share it by NFS:",
           ...nfsSetupLines({ ...hosts, path: root }),

@@ -1,4 +1,11 @@
-import { fail, type Message, message, suggest, toProblem } from "../../../../base/mod.ts";
+import {
+  fail,
+  type Message,
+  message,
+  shellQuote,
+  suggest,
+  toProblem,
+} from "../../../../base/mod.ts";
 import { FileError, type Files } from "../../../../ports/mod.ts";
 import {
   type Authority,
@@ -72,7 +79,7 @@ export async function unlessMissing<T>(
       where: { subject: error.path },
       why: error.message,
       fix: "Run the agent only as the user that owns them: chown -R that user " +
-        `${directoryOf(owner)}, chmod -R u+rwX,go= ${directoryOf(owner)}`,
+        `${shellQuote(directoryOf(owner))}, chmod -R u+rwX,go= ${shellQuote(directoryOf(owner))}`,
     });
   });
 }

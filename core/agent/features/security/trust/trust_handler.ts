@@ -11,6 +11,7 @@ import {
   message,
   type Problem,
   ProblemError,
+  shellQuote,
   suggest,
   toProblem,
 } from "../../../../base/mod.ts";
@@ -164,7 +165,9 @@ export class TrustHandler {
         fix: message(
           "To end the cluster, delete its services and stop the agent (where it is installed: ",
           suggest("uninstall"),
-          `), then: rm -rf ${options.state} ${options.config}/agent.yaml ${options.own}/trust`,
+          `), then: rm -rf ${shellQuote(options.state)} ${shellQuote(options.config)}/agent.yaml ${
+            shellQuote(options.own)
+          }/trust`,
         ),
       });
     }

@@ -1,3 +1,4 @@
+import { shellQuote } from "../../../../base/mod.ts";
 import { ifMissing } from "../../../../ports/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
@@ -116,5 +117,5 @@ async function examineSelinux({ files, options, processes }: Parts): Promise<Doc
   if (label === undefined) return findings;
   const denied = `${mode}: systemd may not start "${executable}", which is labelled ${label}`;
   const report = mode === "Enforcing" ? failed : warning;
-  return [...findings, report(check, denied, `restorecon -v ${executable}`)];
+  return [...findings, report(check, denied, `restorecon -v ${shellQuote(executable)}`)];
 }
