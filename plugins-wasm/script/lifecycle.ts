@@ -5,6 +5,7 @@ import { bootOfStart, currentBoot, recordBoot, withBoot, withoutBoot } from "./b
 import { OperationsFolder, recordFiles } from "./folder";
 import { voidPrefix } from "./once";
 import { Operation, operationsOf } from "./operation";
+import { withoutRestores, withRestores } from "./restores";
 import { creating, Roles, rolesOf, starting } from "./roles";
 import { SecretVersions } from "./secret_versions";
 
@@ -162,7 +163,8 @@ export class Lifecycle {
     const undoing = this.roles.undoing;
     const isUp = this.folder.isDone(this.last()) && !this.folder.isDone(undoing) &&
       !this.folder.markOf(starting).startsWith(voidPrefix);
-    if (due.length > 0 && isUp && !this.isBeside && this.folder.teardown.has(undoing)) {
+    const isReplaced = isUp && !this.isOnlyRestored(due);
+    if (due.length > 0 && isReplaced && !this.isBeside && this.folder.teardown.has(undoing)) {
       due.unshift(undoing);
     }
     // The boot has ended the program, and `stop` could signal another process with the program's former id.
@@ -170,6 +172,15 @@ export class Lifecycle {
     const changing = this.roles.changing;
     if (!this.isNew() && this.has(changing) && !this.isCurrent(changing)) due.push(changing);
     return due;
+  }
+
+  /** Whether operations are due only because of a restore. Their teardown must not run then, because it could delete restored data. */
+  private isOnlyRestored(due: string[]): bool {
+    for (let i = 0; i < due.length; i++) {
+      const recorded = withoutRestores(this.folder.markOf(due[i]));
+      if (recorded != withoutRestores(this.markOf(due[i]))) return false;
+    }
+    return true;
   }
 
   private hasBootedSinceStart(): bool {
@@ -261,7 +272,7 @@ export class Lifecycle {
     }
     const own = this.has(name) ? this.operations.get(name).mark : unmarked;
     if (name == starting) return withBoot(this.startPrefix() + own, this.boot);
-    if (name != this.roles.changing) return own;
+    if (name != this.roles.changing) return withRestores(own, this.item);
     const marks: string[] = [own];
     const names = this.roles.settingUp;
     for (let i = 0; i < names.length; i++) {

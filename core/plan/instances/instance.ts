@@ -47,6 +47,8 @@ export interface Instance {
   readonly restores?: string;
   /** On each instance of a shared volume: the copy that replaces the volume, until the restore is complete. */
   readonly restoring?: string;
+  /** The number of restores that have replaced the instance's data. Each one reruns the relationship scripts that have the instance as their target. */
+  readonly restoreCount?: number;
   /** A pending move: another host copies the instance's data and then takes over the instance. */
   readonly moves?: Move;
   /** For a stopped instance, the author and time of the stop request. */

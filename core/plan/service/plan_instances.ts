@@ -94,6 +94,9 @@ export class InstancePlanner {
       ? stopDuringRestores(vertex, this.#stopOf(id, vertex.name), this.#volumeRestores)
       : undefined;
     const restoring = this.#volumeRestores.get(vertex.id);
+    const isRestored = usesRestored ||
+      vertex.edges.some(({ target }) => this.#input.volumeRestores?.get(target) !== undefined);
+    const restoreCount = (before?.restoreCount ?? 0) + (isRestored ? 1 : 0);
     const isStarted = before?.want === "stopped" && stopped === undefined;
     const isOnHold = this.#input.onHold?.has(id) ?? before?.onHold;
     const revision = replaces?.revision ?? this.#input.revisions?.get(id) ??
@@ -116,6 +119,7 @@ export class InstancePlanner {
       claims,
       ...(restores !== undefined && { restores }),
       ...(restoring !== undefined && { restoring }),
+      ...(restoreCount > 0 && { restoreCount }),
       ...(moves && !movedFrom && { moves }),
       ...(stopped && { stopped }),
       ...(isStranded && { stranded: true }),

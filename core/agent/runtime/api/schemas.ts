@@ -157,6 +157,7 @@ export const instanceSchema = z.strictObject(
     rests: z.literal(true).optional(),
     restores: z.string().optional(),
     restoring: z.string().optional(),
+    restoreCount: z.number().optional(),
     moves: z.strictObject(
       {
         id: z.string(),

@@ -42,6 +42,8 @@ function edgeScripts(values: ItemValues, link: Link, side: Side): BuiltItem[] {
   );
   const item = {
     ...baseItem(values, link, side, id),
+    ...(side === "target" && target.restoreCount &&
+      { properties: { restore_count: target.restoreCount } }),
     relations: [values.relation(link, side, plugin, false)],
     ...(operations && { operations }),
   };
