@@ -10,6 +10,9 @@ import { clientDeploy, withAccountServer } from "../support/cli/account_host.ts"
 import type { ComposeHost } from "../support/cli/compose_host.ts";
 import { accountServer } from "../support/fixtures/account_server.ts";
 import { idleGauges } from "../support/simulation/idle_gauges.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import { scriptsFor, templateOf } from "../support/simulation/scripted_cluster.ts";
+import { uploadOf } from "../support/simulation/simulated_host.ts";
 import {
   deploySites,
   parseRef,
@@ -112,10 +115,31 @@ const certificateTemplate = `${head}
 const jobTemplate = `${head}
     report: { type: Process, properties: { command: [web, broken], user: root, schedule: "03:00" } }`;
 
+/** The script that grants access to the client fails on the server's host. */
+const withFailingGrant: Scenario = (sendmail, check) =>
+  IncludedPluginsHost.withCluster(async (cluster) => {
+    const once: FakeCommand = () => ({ exit: 1, stderr: "no such role\n" });
+    const commands = { once, flock: () => ({}), sendmail };
+    const web = await WebCluster.started(2, undefined, {}, { cluster, commands });
+    const process = "type: Process, properties: { command: [web] }";
+    const relationship = `{ type: Dependency, ${scriptsFor("configure", "add_source")} }`;
+    const template = templateOf([
+      `db: { ${process} }`,
+      `app: { ${process}, requirements: [{ dependency: { node: db, relationship: ${relationship} } }] }`,
+    ], { app: "alpha", db: "bravo" });
+    const upload = uploadOf({ "service.yaml": template, "script.sh": "false" });
+    await web.run(web.handlers.services.deploy({ ref, template: { upload } }));
+    await check({ handlers: web.handlers, clock: cluster.clock });
+  }, () => ({}));
+
 const cases: Readonly<Record<string, Case>> = {
   "a program that keeps exiting": {
     ...{ kind: "instances", phase: "failed", text: /exit code 1/, ends: "failed" },
     scenario: withAccount((cli, crash) => (crash(), cli.run("service restart shop web-0"))),
+  },
+  "a failing relationship script": {
+    ...{ kind: "script", phase: "failed", text: /add_source/, ends: "failed" },
+    scenario: withFailingGrant,
   },
   "a host that is down": {
     ...{ kind: "host", phase: "degraded", text: /(bravo"?|a host that) is down/ },

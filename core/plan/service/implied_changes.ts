@@ -32,8 +32,11 @@ export function withImpliedChanges(
   const jobs = new Set(
     instances.filter(({ vertex }) => scheduleOf(clout?.vertexes.get(vertex))).map(({ id }) => id),
   );
+  // The scripts of a relationship are an item whose id starts with the id of the source.
+  const scripts = [...started].filter((id) => /\.scripts\.(source|target)$/.test(id));
+  const isUpdated = (id: string): boolean => started.has(id) || jobs.has(id) && written.has(id);
   const isImplied = ({ id, change }: InstanceChange) =>
-    change === "unchanged" && (started.has(id) || jobs.has(id) && written.has(id));
+    change === "unchanged" && (isUpdated(id) || scripts.some((each) => each.startsWith(`${id}.`)));
   if (!changes.some(isImplied)) return changes;
   const changing = new Map(
     changes.filter((each) => each.change !== "unchanged" || started.has(each.id))
@@ -49,6 +52,9 @@ export function withImpliedChanges(
   return changes.map((each): InstanceChange => {
     const source = instances.find(({ id, want }) => id === each.id && want === "running");
     if (!isImplied(each) || source === undefined) return each;
+    if (!isUpdated(each.id)) {
+      return { ...each, change: "update", reasons: ["the scripts of its relationships run again"] };
+    }
     const causes = [...new Set(usedBy(source))].filter((id) => changing.has(id));
     const reasons = causes.length === 0
       ? [written.has(each.id) ? "its files on the host change" : "it is started on its host"]

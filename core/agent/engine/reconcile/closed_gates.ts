@@ -1,6 +1,7 @@
 /** Finds the gates that only a later pass can open. A wait for such a gate would block the pass until the readiness timeout. */
 import { type Problem, problem } from "../../../base/mod.ts";
 import { isExclusive } from "../../../plan/mod.ts";
+import { isOfScripts } from "../../services/state/edge_scripts.ts";
 import { isRemoved, phaseOf } from "../../services/state/service_state.ts";
 import type { PassState } from "./pass_state.ts";
 import { judgeStopped } from "./readiness.ts";
@@ -20,7 +21,12 @@ export async function whyGateStaysClosed(
 function whyNoStart(pass: PassState, items: readonly string[]): string | undefined {
   const stopped = items.find((id) => pass.item(id)?.item.want === "stopped");
   if (stopped !== undefined) return `It waits for ${stopped}, which is stopped`;
-  const { context: { host }, subject: { state } } = pass;
+  const { context: { host }, records, subject: { state } } = pass;
+  const held = items.find((id) =>
+    isOfScripts(id) && records.has(id, "held") && !records.has(id, "problem") &&
+    records.of(id).observation?.phase === "pending"
+  );
+  if (held !== undefined) return `It waits for ${held}`;
   // A moved exclusive instance, and whatever requires it, starts after the final status of a pass has reported its removal here.
   const delaysSuccessor = state.instances.some((each) =>
     each.host === host && each.want === "absent" && !isRemoved(state, each) &&

@@ -5,15 +5,18 @@ import {
   lowerFirst,
   message,
   messageOf,
+  type Problem,
   withParts,
 } from "../../../base/mod.ts";
 import type { EndSpec } from "../../../store/mod.ts";
 import { runningPhases } from "../../services/state/current_status.ts";
+import { isOfScripts } from "../../services/state/edge_scripts.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
 import { replicasAwaitingServers } from "../../services/state/surge_progress.ts";
 import { withoutNode } from "../host_plan/released.ts";
 import { type Finding, type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
+import { keepsEarlierEffect } from "./rolling_update/script_turns.ts";
 import { hasPendingMigration } from "../../services/state/pending_changes.ts";
 import { findClosedSite } from "./rolling_update/closed_sites.ts";
 import { findingOfUnknown } from "./unknown_state.ts";
@@ -43,8 +46,9 @@ export async function collectFindings(pass: PassState): Promise<Findings> {
       ? request
       : undefined;
     const busy = finding.busy ?? record.busy;
+    const hasFailedScript = isOfScripts(id) && finding.phase === "failed";
     // Attributes are not redacted, because other instances use their values.
-    const { attributes, ...reported } = want === "stopped" && !unknown
+    const { attributes, ...reported } = want === "stopped" && !unknown && !hasFailedScript
       ? asStopped(finding)
       : finding;
     const awaitsServer = awaiting.has(id) || undefined;
@@ -63,13 +67,8 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
   const attributes = pass.attributes.get(id) ?? {};
   const { answer, busy, held, idle, observation, outdated, problem, waiting } = pass.records.of(id);
   if (problem) {
-    const { code, what } = problem;
-    const fix = messageOf(problem, "fix");
-    const cause = messageOf(problem, "why");
-    const why = cause ? message(what, ": ", asClause(cause)) : what;
     const serves = await isOldVersionServing(pass, id) || undefined;
-    const end = exitOf(pass, id);
-    return withParts({ phase: "failed", why, code, fix, end, serves, attributes });
+    return { ...findingOfProblem(problem), end: exitOf(pass, id), serves, attributes };
   }
   if (isRemoval) {
     if (!outdated) {
@@ -81,6 +80,10 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
     return { phase, attributes: previous?.attributes ?? {}, outdated: outdated.why };
   }
   if (idle !== undefined) return { phase: "pending", ...idle, attributes };
+  if (held && pass.item(id)?.item.want === "running" && keepsEarlierEffect(pass, id)) {
+    const isChanged = outdated !== undefined || observation?.phase !== "ready";
+    if (isChanged) return { phase: "ready", attributes, outdated: held.why };
+  }
   const waits = waiting ?? held;
   // If a background command is preparing the new version, a failure belongs to the old version.
   if (observation === undefined || observation.phase === "failed" && busy) {
@@ -102,6 +105,13 @@ async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promi
     : { code: "WAIT_PLUGIN" as const, why, ...(hasFix && { fix, parts }) };
   // For a pending item, the wait reason is more useful than the plugin's "not started".
   return { phase, ...(phase === "pending" ? waits ?? ofPlugin : ofPlugin ?? waits), attributes };
+}
+
+export function findingOfProblem(problem: Problem): Finding {
+  const { code, what } = problem;
+  const cause = messageOf(problem, "why");
+  const why = cause ? message(what, ": ", asClause(cause)) : what;
+  return withParts({ phase: "failed", why, code, fix: messageOf(problem, "fix"), attributes: {} });
 }
 
 /** Whether a failed update, such as a failed pull or build, has left the old process running and healthy. */

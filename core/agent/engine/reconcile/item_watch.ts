@@ -343,6 +343,10 @@ export class ItemWatch {
     const owner = instance ??
       this.#state.instances.find((each) => each.want !== "absent" && isPartOf(id, each.id));
     if (found === undefined || found.epoch < (owner?.epoch ?? 0)) return undefined;
+    if (isOfScripts(id) && found.outdated !== undefined) {
+      const { attributes, outdated: busy } = found;
+      return { phase: "starting", why: busy, busy, attributes, runs: false };
+    }
     // A restart of the source reruns the scripts whose secrets have changed, so an earlier success does not count.
     if (isOfScripts(id) && found.revision < (owner?.revision ?? 0)) return undefined;
     // The success of a later version of a job says nothing about the version that this pass waits for.

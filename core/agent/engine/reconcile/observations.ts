@@ -48,7 +48,7 @@ export function buildStatus(
   now: {
     readonly acted: number;
     readonly hostFacts?: Pick<ObservedSpec, "boot" | "builds" | "slots">;
-    readonly items: readonly BuiltItem[];
+    readonly items: readonly Pick<BuiltItem, "item">[];
     readonly findings: Findings;
     readonly removed: readonly { readonly id: string; readonly epoch: number }[];
     readonly at: string;

@@ -1,5 +1,5 @@
 import type { Problem, ServiceRef } from "../../../base/mod.ts";
-import { slotsOn } from "../../../plan/mod.ts";
+import { slotsOn, type Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { freeOrphanedClaims } from "../../services/claims/free_claims.ts";
 import { idleDirectories } from "../../services/data/held_data.ts";
@@ -19,6 +19,7 @@ import {
 import { downloadSteps } from "../host_plan/replacing_steps.ts";
 import { isPartOf } from "./item_records.ts";
 import type { LastAppliedRecord } from "./last_applied_record.ts";
+import type { ScriptRetries } from "./script_retries.ts";
 
 /** How long a service must be missing from shared storage to count as deleted. NFS listings can be a minute stale. */
 const deletedAfterMs = 70_000;
@@ -28,6 +29,17 @@ const missingPollMs = 10_000;
 
 /** The maximum number of planning rounds for one removal. */
 const roundsMax = 8;
+
+export interface FailedRemoval {
+  readonly item: Item;
+  readonly problem: Problem;
+}
+
+interface Removal {
+  readonly problems: readonly Problem[];
+  /** The items with a failed step. */
+  readonly failed?: readonly FailedRemoval[];
+}
 
 /** The result of removing instances whose node type has changed. */
 interface Replacements {
@@ -46,15 +58,22 @@ export class OrphanCleanup {
   readonly #context: EngineContext;
   readonly #ref: ServiceRef;
   readonly #record: LastAppliedRecord;
+  readonly #retries: ScriptRetries;
   #missingSinceMs: number | undefined;
   #leaving: readonly AppliedItem[] = [];
   /** The newest generation that is known to have no instance left over from another node type. */
   #settled = 0;
 
-  constructor(context: EngineContext, ref: ServiceRef, record: LastAppliedRecord) {
+  constructor(
+    context: EngineContext,
+    ref: ServiceRef,
+    record: LastAppliedRecord,
+    retries: ScriptRetries,
+  ) {
     this.#context = context;
     this.#ref = ref;
     this.#record = record;
+    this.#retries = retries;
   }
 
   /** Items whose removal has failed or is still running. They stay in the last-applied record until they are gone. */
@@ -69,7 +88,7 @@ export class OrphanCleanup {
     state: ServiceState,
     here: () => readonly BuiltItem[],
     signal: AbortSignal,
-  ): Promise<{ readonly problems: readonly Problem[]; readonly requeueAfterMs?: number }> {
+  ): Promise<Removal & { readonly requeueAfterMs?: number }> {
     const orphans = await this.#find(state, here);
     this.#leaving = [];
     if (orphans.length === 0) {
@@ -94,7 +113,7 @@ export class OrphanCleanup {
     }
     const staying = state.graph === undefined ? [] : here().map(({ item }) => item);
     const facts = { ...state, applied, staying };
-    const { done, problems } = await this.#removeItems(left, facts, signal);
+    const { done, ...removal } = await this.#removeItems(left, facts, signal, state);
     this.#leaving = known.filter(({ item }) => left.includes(item.id) && !done.has(item.id))
       .map((each) => ({ ...each, leaves: true }));
     if (state.graph === undefined && this.#leaving.length === 0) await this.#record.remove();
@@ -112,7 +131,7 @@ export class OrphanCleanup {
       const data = { host, service: this.#ref.service, items };
       await recorder.record({ type: "cleaned", data });
     }
-    return { problems };
+    return removal;
   }
 
   /**
@@ -189,17 +208,32 @@ export class OrphanCleanup {
     left: readonly string[],
     known: Parameters<typeof planRemoval>[3],
     signal: AbortSignal,
-  ): Promise<{ readonly done: ReadonlySet<string>; readonly problems: readonly Problem[] }> {
+    state?: ServiceState,
+  ): Promise<Removal & { readonly done: ReadonlySet<string> }> {
     const [context, ref] = [this.#context, this.#ref];
     const details = { ...ref, items: left.join(", ") };
     context.logger.log("info", "Removing leftovers of deleted or replaced instances", details);
-    const hooks = { before: leavingRecorder(context.own, ref) };
+    const recordLeaving = leavingRecorder(context.own, ref);
+    const failures: FailedRemoval[] = [];
     const problems: Problem[] = [];
     const done = new Set<string>();
     for (let round = 0; round < roundsMax && !signal.aborted; round++) {
       const { going, answers, plan } = await planRemoval(context, ref, left, known);
       if (going.length === 0) break;
-      const { outcomes, problems: failed } = await executePlan(context, ref, plan, hooks, signal);
+      const itemOf = (step: Step): Item | undefined =>
+        going.find(({ item }) => item.id === step.item)?.item;
+      const { outcomes, problems: failed } = await executePlan(context, ref, plan, {
+        before: async (step) => {
+          if (state) this.#retries.requireDue(state, step);
+          await recordLeaving(step);
+        },
+        explain: state &&
+          ((step, error) => this.#retries.onError(state, itemOf(step), step, error)),
+      }, signal);
+      for (const step of plan.steps) {
+        const [item, outcome] = [itemOf(step), outcomes.get(step.key)];
+        if (item && outcome?.kind === "failed") failures.push({ item, problem: outcome.problem });
+      }
       for (const { item: { id, name, kind } } of going) {
         const steps = plan.steps.filter((step) => step.item === id);
         const isDone = steps.every(({ key }) => outcomes.get(key)?.kind === "done");
@@ -219,7 +253,7 @@ export class OrphanCleanup {
       problems.splice(0, Infinity, ...failed, ...plan.problems);
       if (problems.length > 0) break;
     }
-    return { done, problems };
+    return { done, problems, failed: failures };
   }
 }
 

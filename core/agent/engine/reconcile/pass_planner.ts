@@ -13,6 +13,11 @@ import type { PassState } from "./pass_state.ts";
 import { holdForPredecessors } from "./predecessors.ts";
 import { delayRestart, recordFailure } from "./restarts/restarts.ts";
 import { packageTurns } from "./rolling_update/package_turns.ts";
+import {
+  changingScripts,
+  holdForScripts,
+  remoteSourceWait,
+} from "./rolling_update/script_turns.ts";
 
 /**
  * The range of the poll interval while an exclusive instance may still run on another host. That host sends a
@@ -27,7 +32,8 @@ const heldReason = { code: "WAIT_TURN", why: "the update is held" } as const;
 
 /** Plans a round, without the items whose dependencies start in a later round. Such items are not held for the rest of the pass. */
 export async function planRound(pass: PassState, snapshot: ServiceSnapshot): Promise<Planned> {
-  const planned = await planWithoutRefused(pass, snapshot);
+  let planned = await planWithoutRefused(pass, snapshot);
+  if (holdForScripts(pass, planned)) planned = await planWithoutDraining(pass, snapshot);
   const { answers, items, plan } = planned;
   const blocked = blockedStarts(plan, items, (id) => pass.serves(id), answers.responses);
   if (blocked.size === 0) return planned;
@@ -104,10 +110,19 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   const repaired = onlyRepaired(planned.plan.steps, repairs);
   const takesTurn = (id: string) => isReady(id) && !entersFirstPod(pass, id) && !repaired.has(id);
   const changing = new Set(changed.filter((id) => takesTurn(id) || onHold.has(id)));
+  const { sources, unfinished } = changingScripts(pass, planned.items, new Set(changed));
+  for (const { id } of sources.values()) changing.add(id);
   const forTurn = new Map([
     ...[...pass.networkWaits].filter(([id]) => changing.has(id)),
-    ...await pass.rollingUpdate.waitingForTurn(changing, isReady, pass.signal),
+    ...await pass.rollingUpdate.waitingForTurn(changing, isReady, pass.signal, unfinished),
   ]);
+  // The scripts of a local source are held together with the source.
+  const remote = [...sources].filter(([, { host }]) => host !== pass.context.host);
+  for (const [id, source] of remote) {
+    const why = forTurn.get(source.id) ?? remoteSourceWait(pass, source);
+    if (why) forTurn.set(id, why);
+  }
+  for (const [, { id }] of remote) forTurn.delete(id);
   // Only a new generation ends a hold, so a hold needs no polling.
   if (forTurn.size > 0 || serving.size > 0) pass.isWaitingForTurn = true;
   const waiting = new Map([...forTurn, ...[...onHold].map((id) => [id, heldReason] as const)]);

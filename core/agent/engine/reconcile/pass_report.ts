@@ -5,10 +5,11 @@ import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
 import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
+import { isOfScripts } from "../../services/state/edge_scripts.ts";
 import { describeHold } from "../../services/state/held_update.ts";
 import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
 import { completeUpdates, programsOf } from "../../services/state/surge_progress.ts";
-import { collectFindings, exitOf } from "./findings.ts";
+import { collectFindings, exitOf, findingOfProblem } from "./findings.ts";
 import { buildStatus, type Findings, type PhaseChange } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
@@ -56,8 +57,13 @@ export async function reportPass(
   });
   for (const delayMs of delays) pass.requeueAfter(delayMs);
   const hostFacts = { boot: pass.boot, ...pass.slots.field, ...pass.builds() };
-  const current = { acted, hostFacts, items, findings, removed, at, holds, draining };
-  const status = buildStatus(previousStatus, current);
+  const { failedTeardowns = [] } = pass.subject;
+  const reported = new Map(findings);
+  for (const { item, problem } of failedTeardowns) {
+    reported.set(item.id, pass.redact(findingOfProblem(problem)));
+  }
+  const current = { acted, hostFacts, findings: reported, removed, at, holds, draining };
+  const status = buildStatus(previousStatus, { ...current, items: [...items, ...failedTeardowns] });
   // Rendered files still list the replicas as they were at the start of this pass.
   if (status.phases.length > 0 && hasRendered(state.graph!.spec.clout)) {
     pass.requeueAfter(rerenderDelayMs);
@@ -232,7 +238,9 @@ async function reportPhaseChange(
   counts: { readonly done: number; readonly total: number },
 ) {
   const { item, to, from, ...reason } = change;
-  if (to === "pending" && from === undefined || pass.item(item)?.item.kind === "edge") return;
+  if (to === "pending" && from === undefined) return;
+  const isScriptFailure = isOfScripts(item) && [from, to].includes("failed");
+  if (pass.item(item)?.item.kind === "edge" && !isScriptFailure) return;
   const isAgain = from === to;
   // `recordExternalRestarts` reports the restarts that the agent did not perform.
   if (isAgain && !pass.watch.touched().includes(item)) return;

@@ -15,6 +15,8 @@ import type { RestartBackoff } from "./restarts/restart_backoff.ts";
 import type { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import type { RollingUpdateMemory } from "./rolling_update/rolling_update.ts";
 import type { AppliedItem } from "../host_plan/applied_items.ts";
+import type { FailedRemoval } from "./orphan_cleanup.ts";
+import type { ScriptRetries } from "./script_retries.ts";
 
 export interface PassResult {
   /** The generation that was reconciled, or 0 if the service has no graph. */
@@ -74,6 +76,7 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   readonly changedUnits: Set<string>;
   /** The wall-clock time at which the last plan ended, or else the start of the reconciler. */
   lastPlanAtMs: number;
+  readonly scriptRetries: ScriptRetries;
   /** The number of unit changes so far. */
   unitChangeCount: number;
   /** Other hosts whose status can affect the service on this host. */
@@ -111,4 +114,6 @@ export interface PassSubject {
   readonly recordNew?: (items: readonly BuiltItem[]) => Promise<ReadonlyMap<string, Problem>>;
   /** The teardown of a relationship that has moved to another host is still running, or has failed. */
   readonly hasLeavingScripts?: boolean;
+  /** The failed teardowns among these. They are in the host's status, although they are no items of the pass. */
+  readonly failedTeardowns?: readonly FailedRemoval[];
 }

@@ -13,6 +13,7 @@ import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { stopsProgram } from "../../services/items/replica_clients.ts";
+import { isOfScripts } from "../../services/state/edge_scripts.ts";
 import { replicaIdOf } from "../../services/state/rolled_back.ts";
 import { servingPhase } from "../../services/state/service_state.ts";
 import { executePlan } from "../execute/execute_plan.ts";
@@ -75,6 +76,7 @@ export function runPlan(
       if (drainsLate) await requireDrain(pass, step);
       await pass.drainer.awaitIdle(step, signal);
       await pass.fenced.admit(step);
+      memory.scriptRetries.requireDue(state, step, (delayMs) => pass.requeueAfter(delayMs));
       if (step.gate === "start") await checkStart?.(step.item);
       await recordLeaving(step);
       if (isRequestedChange(pass, step.item) || await followsRollback(pass, step)) {
@@ -99,7 +101,9 @@ export function runPlan(
     }),
     isNewest: (item) => hasNewestData(state, context.host, item),
     explain: (step, error) =>
-      (isReload(step) ? explainFailedReload : explainFailedStart)(pass, step, error),
+      isOfScripts(step.item)
+        ? memory.scriptRetries.onError(state, pass.item(step.item)?.item, step, error)
+        : (isReload(step) ? explainFailedReload : explainFailedStart)(pass, step, error),
     gate: async (gate, items, signal, { item }) =>
       await whyGateStaysClosed(pass, gate, items) ??
         await watch.wait(gate, items, signal, pass.item(item)?.pod?.id),
@@ -161,9 +165,12 @@ async function requireDrain(pass: PassState, step: Step): Promise<void> {
 /** Whether an item's steps apply a requested change or create a new instance, as opposed to repairing an instance. */
 function isRequestedChange(pass: PassState, id: string): boolean {
   const item = pass.item(id)?.item;
-  if (item?.kind !== "instance" || item.want !== "running") return false;
+  if (item?.want !== "running" || item.kind !== "instance" && !isOfScripts(id)) return false;
   const previous = pass.previous(id);
   if (previous === undefined || previous.epoch < item.epoch) return true;
+  if (isOfScripts(id)) {
+    return !pass.isKnown(id) || previous.outdated !== undefined || previous.phase === "pending";
+  }
   // A new instance that has waited for a dependency.
   if (previous.phase === "pending" && previous.busy !== undefined) return true;
   // Use only the last status, because the agent may have stopped the instance and then crashed.

@@ -46,6 +46,7 @@ import { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
 import { ProvenChecks } from "./proven_checks.ts";
 import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
 import { finishUpdate } from "./rolling_update/surge.ts";
+import { ScriptRetries } from "./script_retries.ts";
 import { StatusNotifications } from "./status_notifications.ts";
 import { isWantedOn } from "./tombstones.ts";
 import { renameDrains } from "./draining/connection_draining.ts";
@@ -84,7 +85,8 @@ export class ServiceReconciler {
     this.#ref = ref;
 
     this.#lastApplied = new LastAppliedRecord(() => context.own.placements(ref));
-    this.#orphans = new OrphanCleanup(context, ref, this.#lastApplied);
+    const scriptRetries = new ScriptRetries(context);
+    this.#orphans = new OrphanCleanup(context, ref, this.#lastApplied, scriptRetries);
     this.#parent = new ParentWatch(context, deployer);
     const crashLoops = new CrashLoopTracker();
     this.#memory = {
@@ -99,6 +101,7 @@ export class ServiceReconciler {
       backoff: new RestartBackoff(),
       checkHistory: new CheckHistory(),
       crashLoops,
+      scriptRetries,
       hooks: new HookChain(context.hooks.call("forService", ref)),
       flapDampers: new Map(),
       logs: new ItemLogs(context),
@@ -253,7 +256,7 @@ export class ServiceReconciler {
     const left = await orphanedScripts(this.#context, state, wanted);
     const snapshot = left.length > 0 ? { ...wanted, left } : wanted;
     const here = () => this.#context.planner.items(snapshot);
-    const { problems } = await this.#orphans.remove(state, here, signal);
+    const { problems, failed = [] } = await this.#orphans.remove(state, here, signal);
     const replaced = await this.#orphans.removeReplaced(generation, snapshot, signal);
     if (replaced.isDone) {
       const hasSucceeded = replaced.problems.length === 0 && !signal.aborted;
@@ -275,6 +278,7 @@ export class ServiceReconciler {
       lastApplied,
       recordNew,
       hasLeavingScripts,
+      failedTeardowns: failed.filter(({ item }) => isOfScripts(item.id)),
     };
     const pass = new PassState(this.#context, this.#memory, subject, signal);
     if (state.isPartlyRead) pass.requeueAfter(this.notifications.dueInMs(begunMs));

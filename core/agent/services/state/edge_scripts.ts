@@ -28,11 +28,14 @@ export function sideOfScripts(item: string): "source" | "target" | undefined {
   return scriptsItem.exec(item)?.[2] as "source" | "target" | undefined;
 }
 
+/** Returns the relationship of a script item, or `undefined` if the graph has no such relationship. */
+export function linkOfScripts(item: string, { byId }: Pick<Wiring, "byId">): Link | undefined {
+  return byId.get(scriptsItem.exec(item)?.[1] ?? "");
+}
+
 /** Returns the host that should run a script item, or `undefined` if the relationship no longer has the scripts. */
-export function hostOfScripts(item: string, { byId }: Pick<Wiring, "byId">): string | undefined {
-  const [, id, found] = scriptsItem.exec(item) ?? [];
-  const side = found as "source" | "target";
-  const link = byId.get(id);
+export function hostOfScripts(item: string, wiring: Pick<Wiring, "byId">): string | undefined {
+  const [side, link] = [sideOfScripts(item)!, linkOfScripts(item, wiring)];
   const isWanted = link !== undefined && link.source.want !== "absent" &&
     link.target.want !== "absent" && hasScripts(link.edge, side);
   return isWanted ? link[side].host : undefined;

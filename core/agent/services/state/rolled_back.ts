@@ -18,6 +18,7 @@ import {
   whyOutdated,
 } from "./service_state.ts";
 import { hasPendingMigration } from "./pending_changes.ts";
+import { unfinishedScripts } from "./script_status.ts";
 
 /**
  * Returns the rollback target for the next request: the newest request that all changing instances had reached.
@@ -86,11 +87,11 @@ function isServing(state: ServiceState, instance: Instance): boolean {
   return phase === "ready" || phase === "degraded";
 }
 
-/** Whether an instance has reached the requested state and passed the minimum-uptime check. */
+/** Whether an instance and its relationships have reached the requested state, and the instance has passed the minimum-uptime check. */
 function hasCompletedUpdate(state: ServiceState, instance: Instance): boolean {
   const acted = state.observed.get(instance.host)?.acted ?? 0;
   return acted >= state.graph!.generation && whyOutdated(state, instance) === undefined &&
-    !isOnTrial(state, instance);
+    !isOnTrial(state, instance) && unfinishedScripts(state, instance) === undefined;
 }
 
 /** Returns the current revisions of the instances that a rolling restart has not reached yet. */

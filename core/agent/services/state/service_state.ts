@@ -253,6 +253,9 @@ export function serviceProgress(state: ServiceState): ServiceProgress {
     };
   }
   if (phases.includes("failed")) return { phase: "failed", done, total };
+  if (failedScripts(state).length > 0) {
+    return { phase: done === total ? "degraded" : "failed", done, total };
+  }
   if (wanted.some(({ onHold }) => onHold)) {
     // A package waits with the held programs that use it.
     const waiting = wanted.filter((each, at) =>
@@ -264,18 +267,27 @@ export function serviceProgress(state: ServiceState): ServiceProgress {
   } else if (
     done === total && acted && removing.length === 0 &&
     wanted.every(({ restoring, surge }) => !surge && !restoring) &&
-    !hasBusyScripts(state)
+    !reportedScripts(state).some(({ busy, outdated }) => busy ?? outdated)
   ) return { phase: "ready", done, total };
   const isDegraded = phases.includes("degraded") || phases.includes("lost");
   return { phase: isDegraded ? "degraded" : "working", done, total };
 }
 
-/** Whether a relationship's script runs or waits to run. Its source does not wait for it unless the source restarts. */
-function hasBusyScripts({ away, instances, observed }: ServiceState): boolean {
-  return [...observed].some(([host, { items }]) =>
-    items.some(({ busy, id }) => busy !== undefined && isOfScripts(id)) && !away.has(host) &&
-    instances.some((each) => each.host === host)
-  );
+export type ReportedScripts = ObservedItem & { readonly host: string };
+
+/** Returns the statuses of the relationships' scripts. A host that has lost its instances may still tear a relationship down. */
+export function reportedScripts(state: ServiceState): ReportedScripts[] {
+  const { away, graph, instances, observed } = state;
+  return [...observed].flatMap(([host, { acted, items }]) => {
+    const scripts = items.filter(({ id }) => isOfScripts(id));
+    const isCurrent = scripts.length > 0 && !away.has(host) &&
+      (acted === graph?.generation || instances.some((each) => each.host === host));
+    return isCurrent ? scripts.map((each) => ({ ...each, host })) : [];
+  });
+}
+
+export function failedScripts(state: ServiceState): ReportedScripts[] {
+  return reportedScripts(state).filter(({ phase }) => phase === "failed");
 }
 
 /** Whether every live host has applied the given graph generation or a newer one. */

@@ -15,6 +15,7 @@ import {
   type ServiceState,
 } from "../state/service_state.ts";
 import { hasData, whyNotReady } from "../state/why_not_ready.ts";
+import { scriptCauses } from "./script_causes.ts";
 import { causeOf, type ServiceCause, type ServiceStatus } from "./service_cause.ts";
 
 /** Decisions may use this status. Views use `readServiceStatuses`, which adds what the service needs from others. */
@@ -31,6 +32,7 @@ export function ownStatusOf(state: ServiceState): ServiceStatus {
     phase: stopped.length > 0 && stopped.length === programs.length ? "stopped" : phase,
     causes: [
       ...instanceCauses(state),
+      ...scriptCauses(state),
       ...exited ? [exitCause(state, exited)] : [],
       ...rollbackCauses(state),
     ],

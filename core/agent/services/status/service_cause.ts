@@ -29,6 +29,7 @@ export const serviceCauseKinds = [
   "replicas",
   "disk",
   "certificate",
+  "script",
 ] as const;
 
 export const serviceCause = z.strictObject({

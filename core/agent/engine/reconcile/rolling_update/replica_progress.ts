@@ -1,5 +1,6 @@
 import { type Instance, readUpdateRules, type UpdateRule } from "../../../../plan/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { unfinishedScripts } from "../../../services/state/script_status.ts";
 import {
   isOnTrial,
   observedHere,
@@ -53,7 +54,9 @@ export class ReplicaProgress {
     const key = `${this.state.graph!.generation} ${instance.id}`;
     const isReady = this.isReady(instance);
     const isChanging = local?.isChanging ?? !this.#hasActed(instance);
-    if (!isReady || isChanging || whyOutdated(this.state, instance)) {
+    const isOutdated = whyOutdated(this.state, instance) ??
+      unfinishedScripts(this.state, instance, this.context.host);
+    if (!isReady || isChanging || isOutdated) {
       this.doneSince.delete(key);
       return { isReady, isDone: false };
     }

@@ -54,7 +54,7 @@ function isGuarded(
 ): boolean {
   return (memory.uptimeChecks.isPending(id, rollingUpdate.request) ||
     rollingUpdate.hasOthersWaiting(id, records.all("outdated"), isLikely)) &&
-    rollingUpdate.ruleOf(id)?.rollback === true && !rollingUpdate.isOnHold(id);
+    rollingUpdate.mayRollBack(id);
 }
 
 /** Without a previous request, a rollback only stops a restart that other replicas wait for. */

@@ -15,6 +15,11 @@ import {
 } from "../../../../plan/mod.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import { resolvesNames } from "../../../services/items/network_members.ts";
+import {
+  isOfScripts,
+  isWantedAnywhere,
+  linkOfScripts,
+} from "../../../services/state/edge_scripts.ts";
 import { isSuccessor, keptForHandover } from "../../../services/state/handovers.ts";
 import {
   awayAmong,
@@ -29,6 +34,7 @@ import {
   whyOutdated,
   withStatuses,
 } from "../../../services/state/service_state.ts";
+import { wire } from "../../../services/state/wiring.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { isServing } from "../observations.ts";
 import type { MinUptimeChecks } from "./min_uptime_checks.ts";
@@ -107,6 +113,16 @@ export class RollingUpdate {
     return instance && this.#replicas.ruleOf(instance);
   }
 
+  /** Whether the failure of a local instance or script item may roll the update back. Scripts follow the rule of their source. */
+  mayRollBack(id: string): boolean {
+    const wiring = isOfScripts(id) && wire(this.#state.graph!.spec.clout, this.#state.instances);
+    const instance = wiring && isWantedAnywhere(id, wiring)
+      ? linkOfScripts(id, wiring)!.source
+      : this.#localInstance(id);
+    return instance?.want === "running" && !instance.onHold &&
+      this.#replicas.ruleOf(instance)?.rollback === true;
+  }
+
   /** Whether a held update leaves a local instance on its old version. */
   isOnHold(id: string): boolean {
     return this.#localInstance(id)?.onHold === true;
@@ -127,16 +143,20 @@ export class RollingUpdate {
   /**
    * Returns which of the ready instances in `changing` must wait for their turn, and why. An instance whose turn has come counts as
    * unavailable for the instances after it. Instances on hold have no turn.
+   *
+   * @param scripted The sources of this host's unfinished relationship scripts. Only these may be on another host in `changing`.
    */
   async waitingForTurn(
     changing: ReadonlySet<string>,
     isReadyHere: (id: string) => boolean,
     signal: AbortSignal,
+    scripted: ReadonlySet<string> = new Set(),
   ): Promise<ReadonlyMap<string, WaitReason>> {
     if (changing.size === 0) return new Map();
     const { rollouts } = this.#context;
     const summary = this.#state.onlyHost && await rollouts.read(this.#state, signal);
-    const waitingIn = (summary?: string) => this.#findWaiting(changing, isReadyHere, summary);
+    const waitingIn = (summary?: string) =>
+      this.#findWaiting(changing, isReadyHere, summary, scripted);
     // A turn never rests on a status that was not read again, because a notification can be lost.
     const staysWaiting = this.#state.isPartlyRead && waitingIn().size === changing.size;
     if (summary === undefined && !staysWaiting) await this.readAllStatuses();
@@ -162,6 +182,7 @@ export class RollingUpdate {
     changing: ReadonlySet<string>,
     isReadyHere: (id: string) => boolean,
     summary: string | undefined,
+    scripted: ReadonlySet<string>,
   ): ReadonlyMap<string, WaitReason> {
     const positions = new Map(this.#state.instances.map((each, position) => [each, position]));
     const progressOf = (each: Instance, rule: UpdateRule): Progress => {
@@ -180,8 +201,10 @@ export class RollingUpdate {
     );
     const peersByNode = new Map<string, readonly UpdatePeer[]>();
     for (const id of changing) {
-      const rule = this.ruleOf(id);
-      const self = this.#localInstance(id);
+      const self = scripted.has(id)
+        ? this.#state.instances.find((each) => each.id === id && each.want === "running")
+        : this.#localInstance(id);
+      const rule = self && this.#replicas.ruleOf(self);
       if (rule === undefined || self === undefined || self.onHold) continue;
       const surge = surgeWait(this.#state, self, {
         host: this.#context.host,
@@ -208,7 +231,7 @@ export class RollingUpdate {
               // A moving replica does not wait for a turn, so it comes first.
               index: each.index - (this.#isReplacement(each.id) ? this.#state.instances.length : 0),
               isReady,
-              isDone: isDone || replaced.has(each.id),
+              isDone: isDone && !scripted.has(each.id) || replaced.has(each.id),
             };
           }),
       );

@@ -26,6 +26,7 @@ import {
   isRemoved,
   observedItem,
   phaseOf,
+  reportedScripts,
   serviceProgress,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
@@ -312,6 +313,7 @@ function describeBusyHosts(state: ServiceState): string {
   const hosts = new Set(instances.map(({ host }) => host)).difference(away);
   const busy = [...hosts].filter((host) =>
     (observed.get(host)?.acted ?? 0) < (graph?.generation ?? 0) ||
+    reportedScripts(state).some((each) => each.host === host && (each.busy ?? each.outdated)) ||
     instances.some((each) =>
       each.host === host && each.want === "absent" && !isRemoved(state, each)
     )

@@ -23,6 +23,7 @@ import {
   readServiceStates,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import { scriptCauses } from "../../../services/status/script_causes.ts";
 import {
   causeOf,
   describeCause,
@@ -99,9 +100,10 @@ async function explainAmong(
     : undefined;
   const added = checked ? await new HookChain(features).run("why", subject.state) : [];
   const base = explain(subject, events, placementFailure, notes, checked?.status);
-  const causes = checked?.status.causes.filter((each) => !isTraced(each)) ?? [];
+  const causes = checked?.status.causes.filter((each) => !isTraced(each)) ??
+    scriptCauses(subject.state, item);
   const secrets = await explainOutdatedSecrets(subject.state, context.store, item);
-  const main = checked && mainCause(checked.status);
+  const main = mainCause(checked?.status ?? { causes });
   const fix = added.find((each) => each.preferredFix)?.preferredFix ??
     (main && messageOf(main, "fix")) ?? base.fix ??
     added.find((each) => each.fix)?.fix ?? secrets.fix ??

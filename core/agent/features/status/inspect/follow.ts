@@ -17,6 +17,7 @@ import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
 import { rollingBackProblem } from "../../../services/state/rolled_back.ts";
 import {
+  failedScripts,
   haveActed,
   isDegradedButUsable,
   isStranded,
@@ -277,6 +278,16 @@ function remoteFailure(
         " again if you change it. For details: ",
         suggest(`why ${formatServiceRef(state.ref)}/${id}`),
       ),
+    });
+  }
+  for (const reported of failedScripts(state)) {
+    const { host, id, rollsBack } = reported;
+    if (rollsBack || state.observed.get(host)!.acted < generation) continue;
+    return problem("AGENT_INSTANCE_FAILED", {
+      what: `A relationship script has failed on host "${host}"`,
+      where: { host, subject: id },
+      why: messageOf(reported, "why"),
+      fix: messageOf(reported, "fix"),
     });
   }
   return undefined;
