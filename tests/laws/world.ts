@@ -54,6 +54,17 @@ export interface BuildEvent {
   readonly why?: string;
 }
 
+/** The start of a relationship's script. */
+export interface ScriptRun {
+  readonly operation: string;
+  /** The path of the script's mark, without the indexes. */
+  readonly mark: string;
+  /** The id of the source instance. */
+  readonly source: string;
+  readonly atMs: number;
+  readonly hasFailed: boolean;
+}
+
 /** The name for shared storage in place of a host. */
 export const sharedStorage = "shared storage";
 
@@ -136,6 +147,8 @@ export interface World {
   /** Returns the events since the start of the case. */
   buildEvents(): Promise<readonly BuildEvent[]>;
   builtFolders(): Promise<readonly BuiltFolder[]>;
+  /** Returns the runs since the start of the case, in order. Only the simulator records them. */
+  scriptRuns?(): readonly ScriptRun[];
   /** Requests a site through a front. Returns the answer, or an error that starts with `!`. */
   request(site: string): Promise<string>;
   /** Requests each `NAME` or `NAME/PATH` from the first host with a front. Returns `undefined` if no host has a front. */

@@ -18,6 +18,7 @@ import {
 import { candidatesFor, keepsSite, mayBreak } from "./operands.ts";
 import { Proposals } from "./proposals.ts";
 import { idsOf, isOnceJob, tcpPortsOf } from "./queries.ts";
+import { breakingScripts, hasRelationshipScripts } from "./relationship_faults.ts";
 import { isValid, nodesMax, nodesMin } from "./rules.ts";
 import { generateScriptFailure } from "./script_failures.ts";
 
@@ -145,6 +146,8 @@ function generateEdit(proposals: Proposals, nodes: Nodes): Edit | undefined {
       }
       const outcome = random.next();
       if (outcome < 0.12 && victims.length > 0) return { ...edit, breaks: random.pick(victims) };
+      const scripted = victims.filter((id) => hasRelationshipScripts(nodes, next, id));
+      if (outcome < 0.3 && scripted.length > 0) return breakingScripts(edit, scripted[0]);
       return outcome > 0.82 ? { ...edit, isRolledBack: true } : edit;
     }
   }

@@ -67,6 +67,8 @@ export interface Node {
   readonly scripts?: string;
   /** If the node is broken, the script of this operation writes a wrong mark, and then fails. */
   readonly failingOperation?: string;
+  /** If the node is broken, the setup scripts of its relationships fail, and its program works. */
+  readonly breaksInScripts?: boolean;
   /** The type of an artifact that the program reads. */
   readonly artifact?: string;
   /** The node has an operation, and a workflow that calls the operation. */

@@ -231,6 +231,8 @@ export const nodeScripts: Readonly<Record<string, readonly string[]>> = {
 
 export const relationshipScripts: Readonly<Record<string, readonly string[]>> = {
   grant: ["add_source", "remove_source"],
+  /** Like a database account: `remove_source` fails unless the target runs on the script's host. */
+  account: ["add_source", "remove_source"],
   register: ["add_target", "target_changed", "remove_target"],
   all: [
     ...["pre_configure_target", "post_configure_target", "add_source", "remove_source"],

@@ -8,6 +8,7 @@ import { differences } from "./declared.ts";
 import { playEdit } from "./edits.ts";
 import { checkSameResources } from "./history.ts";
 import { playOperation } from "./operations.ts";
+import { checkRelationshipScripts } from "./relationship_scripts.ts";
 import { Service } from "./service.ts";
 import { type Law, Session, Violation } from "./session.ts";
 
@@ -59,11 +60,13 @@ async function play(service: Service, features: Set<string>): Promise<number | u
   cover(featuresOfNodes(generated.nodes, generated.packaging));
   let [isEdited, stepCount] = [false, 0];
   for (const step of generated.steps) {
+    const sinceMs = session.world.nowMs();
     const hasRun = "edit" in step
       ? await playEdit(service, step)
       : await playOperation(service, step);
     await service.builds.check("operations");
     if (!hasRun) continue;
+    await checkRelationshipScripts(service, step, sinceMs);
     stepCount++;
     isEdited ||= "edit" in step;
     cover([...featuresOfStep(step), ...featuresOfNodes(service.declared, generated.packaging)]);

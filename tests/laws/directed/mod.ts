@@ -7,6 +7,7 @@ import { podCases } from "./pods.ts";
 import { releaseCases } from "./releases.ts";
 import { requestCases } from "./requests.ts";
 import { scriptCases } from "./scripts.ts";
+import { relationshipScriptCases } from "./relationship_scripts.ts";
 import { sourceFolderCases } from "./source_folders.ts";
 import { spreadingCases } from "./spreading.ts";
 
@@ -18,6 +19,7 @@ export const directedCases: DirectedCases = {
   ...spreadingCases,
   ...networkCases,
   ...podCases,
+  ...relationshipScriptCases,
   ...sourceFolderCases,
   ...scriptCases,
 };

@@ -40,10 +40,12 @@ const effects: Readonly<Record<string, Effect>> = {
 };
 
 /** A mark's file name ends with the index of the replica, or with the indexes of the source and the target. */
-export function scriptOf({ revision = 0 }: Node): string {
+export function scriptOf({ revision = 0, isBroken, breaksInScripts }: Node): string {
   return `#!/bin/sh
 set -eu
 revision=${revision}
+broken=${isBroken && breaksInScripts ? "yes" : "no"}
+[ "$broken" = no ] || [ -z "\${SOURCE:-}" ] || [ "$ACTION" = clear ] || exit 1
 instance=\${SOURCE:-$(echo "$PWD" | grep -o -- '-[0-9]*b*\\(\\.[a-z_-]*\\)*$' | cut -d . -f 1)}
 base=$MARK.$(echo "\${instance##*-}" | tr -d b)
 file=$base\${TARGET:+.\${TARGET##*-}}
@@ -51,6 +53,7 @@ file=$base\${TARGET:+.\${TARGET##*-}}
 if [ "$ACTION" = clear ]; then
   sleep ${teardownSeconds}
   rm -f "$file"
+  [ -z "\${SERVER:-}" ] || grep -qsaPz "^$SERVER$" /proc/[0-9]*/cmdline
 else
   mkdir -p "\${MARK%/*}"
   echo "$VERSION.$revision" > "$file"
@@ -76,12 +79,16 @@ export function marksOf(owner: string, operations: readonly string[]): string[] 
   return [...new Set(operations.map((each) => `${owner}-${effects[each][1]}`))];
 }
 
-/** Returns the TOSCA operations of a node, or of a relationship from the node. `owner` starts the marks' names. */
+/**
+ * Returns the TOSCA operations of a node, or of a relationship from the node. `owner` starts the marks' names. A teardown removes its
+ * mark, and then fails unless a witness with the role `server` runs on its host.
+ */
 export function toscaOperations(
   id: string,
   node: Node,
   owner: string,
   operations: readonly string[],
+  server?: string,
 ): JsonObject {
   const definition = (operation: string): Json => {
     const [action, mark, folder] = effects[operation];
@@ -95,6 +102,7 @@ export function toscaOperations(
         VERSION: node.isBroken && node.failingOperation === operation
           ? brokenVersion
           : String(node.version ?? 0),
+        ...server && { SERVER: server },
       },
     };
   };

@@ -170,7 +170,15 @@ export class ToscaNodes {
       ...link.properties,
       ...hasSeveralPorts && { port_name: this.name(tcpPortsOf(this.nodes, to)[0]) },
     };
-    const operations = toscaOperations(id, node, `${id}-${to}`, relationshipOperationsOf(link));
+    const { type, properties: { schedule } } = this.nodes[to];
+    const hasServer = link.scripts === "account" && type === "Process" && schedule === undefined;
+    const operations = toscaOperations(
+      id,
+      node,
+      `${id}-${to}`,
+      relationshipOperationsOf(link),
+      hasServer ? to : undefined,
+    );
     const relationship = {
       type: link.type,
       ...Object.keys(properties).length > 0 && { properties },

@@ -39,7 +39,7 @@ export function listenedPortsOf(nodes: Nodes, id: string): string[] {
 
 export function witnessCommand(nodes: Nodes, id: string, refer: References): Json[] {
   const node = nodes[id];
-  if (node.isBroken && !node.fault) return ["false"];
+  if (node.isBroken && !node.fault && !node.breaksInScripts) return ["false"];
   const { properties, links } = node;
   const isContainer = node.type === "Container";
   const words: Json[] = ["witness", id, String(node.version ?? 0)];

@@ -60,7 +60,7 @@ function commandModels(parts: CommandParts): Record<string, FakeCommand> {
       ].map((name) => [name, succeed]),
     ),
     borg,
-    once: onceCommand(nas),
+    once: onceCommand(nas, programs),
     run: runCommand(nas),
     nft: nftCommand(programs),
     bridge: bridgeCommand(programs),

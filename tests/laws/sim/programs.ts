@@ -6,7 +6,7 @@ import type {
   ProgramBehaviour,
 } from "../../../core/sim/mod.ts";
 import { FakePodman } from "../../support/plugins/fake_podman.ts";
-import type { BuildEvent, WitnessRecord } from "../world.ts";
+import type { BuildEvent, ScriptRun, WitnessRecord } from "../world.ts";
 import { setRecords, updateMembership, watchOverlayUnits } from "./container_names.ts";
 import { readText } from "./disk.ts";
 import {
@@ -37,6 +37,7 @@ export class HostPrograms {
   readonly tables = new Map<string, string>();
   readonly jobs: WitnessRecord[] = [];
   readonly buildEvents: BuildEvent[] = [];
+  readonly scriptRuns: ScriptRun[] = [];
   /** The errors of programs that could not start, by unit. */
   readonly errors = new Map<string, string>();
   readonly #started = new Set<Running>();

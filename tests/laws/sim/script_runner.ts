@@ -1,12 +1,13 @@
 /** The model of the script plugin's runner, and of the generated scripts that it runs. */
 import type { FakeCommand, MemoryDisk } from "../../../core/sim/mod.ts";
 import { brokenVersion, markFolders, teardownSeconds } from "../project/scripts.ts";
+import type { HostPrograms } from "./programs.ts";
 import { namesIn, readText, writeText } from "./disk.ts";
 
 const scriptMs = 100;
 
 /** Returns the model of `once OPERATION MARK SCRIPT UNDONE…`. `nas` has the shared marks. */
-export function onceCommand(nas: MemoryDisk): FakeCommand {
+export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeCommand {
   /** The runner locks its folder, so a second call waits for the first. These are the times at which the locks end. */
   const lockedUntilMs = new Map<string, number>();
   return ([path, operation, version, script, ...undone], { clock, disk }, { env = {} }) => {
@@ -30,6 +31,15 @@ export function onceCommand(nas: MemoryDisk): FakeCommand {
     };
     if (waitMs === 0) begin();
     const fails = env.VERSION === brokenVersion;
+    const isBroken = /^broken=yes$/m.test(text) && "SOURCE" in env && env.ACTION !== "clear";
+    const lacksServer = env.ACTION === "clear" && "SERVER" in env &&
+      !programs.witnesses().some(({ role }) => role === env.SERVER);
+    if (env.SOURCE) {
+      const [atMs, hasFailed] = [clock.monotonicMs() + waitMs, isBroken || lacksServer];
+      programs.scriptRuns.push({ operation, mark: env.MARK, source: env.SOURCE, atMs, hasFailed });
+    }
+    if (lacksServer) applyScript(disk, text, { ...env, PWD: folder });
+    if (isBroken || lacksServer) return { exit: 1, stderr: "the script has failed\n" };
     const end = (): void => {
       if (waitMs > 0 && (isDone() || !disk.find(folder))) return;
       if (waitMs > 0) begin();

@@ -26,6 +26,7 @@ import type {
   LostRequest,
   Observation,
   Resource,
+  ScriptRun,
   SiteAnswer,
   WitnessRecord,
   World,
@@ -292,6 +293,11 @@ export class SimWorld implements World {
 
   buildEvents(): Promise<readonly BuildEvent[]> {
     return Promise.resolve(this.#hosts.flatMap(({ programs }) => programs.buildEvents));
+  }
+
+  scriptRuns(): readonly ScriptRun[] {
+    return this.#hosts.flatMap(({ programs }) => programs.scriptRuns)
+      .sort((a, b) => a.atMs - b.atMs);
   }
 
   builtFolders(): Promise<readonly BuiltFolder[]> {

@@ -1,0 +1,32 @@
+/** Cases for the scripts of relationships. */
+import type { Nodes } from "../cases/model.ts";
+import { breakingScripts } from "../cases/relationship_faults.ts";
+import { type DirectedCases, edit, link, node, tosca } from "./notation.ts";
+
+/** Three clients, of which one shares the server's host. */
+const granted: Nodes = {
+  n0: node("Process", { policies: { Placement: { hosts: ["h2"] } } }),
+  n1: node("Process", {
+    links: { n0: link("Dependency", { scripts: "grant" }) },
+    policies: { Redundancy: { max: 3 }, Scattering: { mode: "strict" } },
+  }),
+};
+
+export const relationshipScriptCases: DirectedCases = {
+  "failing-relationship-script-fails-the-deploy": tosca(
+    granted,
+    breakingScripts(edit("file", { "n1.revision": 1 }), "n1"),
+  ),
+
+  "relationship-scripts-run-in-the-turn-of-their-source": tosca(
+    granted,
+    edit("file", { "n1.revision": 1 }),
+    edit("property", { "n1.version": 1 }),
+  ),
+
+  "revocation-that-needs-a-moved-server-is-given-up": tosca({
+    n0: node("Process", { links: { n1: "Uses" } }),
+    n1: node("Directory"),
+    n2: node("Process", { links: { n0: link("Dependency", { scripts: "account" }) } }),
+  }, { operation: "move", node: "n0" }),
+};

@@ -1,0 +1,103 @@
+/** Tests relationship scripts with a new secret, after a restore, and if they keep failing. */
+import assert from "node:assert/strict";
+import { backupFolder } from "../laws/cases/values.ts";
+import { link, node } from "../laws/directed/notation.ts";
+import { markFolders, scriptOf } from "../laws/project/scripts.ts";
+import { FolderCluster } from "../support/simulation/folder_cluster.ts";
+
+/** Deploys a server on h2 and three clients on h3. `inputs` are further inputs of the scripts. */
+async function deploy(cluster: FolderCluster, inputs: string): Promise<void> {
+  const script = (action: string): string =>
+    `{ implementation: { primary: { type: Script, file: grant.sh } }, inputs: { ACTION: ${action} } }`;
+  const template = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: "org.khutulun:1.1" }]
+service_template:
+  node_templates:
+    db: { type: Process, properties: { command: [/usr/local/bin/witness, db, "0"] } }
+    app:
+      type: Process
+      properties: { command: [/usr/local/bin/witness, app, "0"] }
+      requirements:
+        - dependency:
+            node: db
+            relationship:
+              type: Dependency
+              interfaces:
+                configure:
+                  inputs: { MARK: ${markFolders.local}/granted, ${inputs} }
+                  operations: { add_source: ${script("set")}, remove_source: ${script("clear")} }
+  policies:
+    - three: { type: Redundancy, targets: [app], properties: { max: 3 } }
+    - server: { type: Placement, targets: [db], properties: { hosts: [h2] } }
+    - clients: { type: Placement, targets: [app], properties: { hosts: [h3] } }
+`;
+  const files = { "service.yaml": template, "grant.sh": scriptOf(node("Process")) };
+  await cluster.world.writeFolder("shop", files);
+  await cluster.run("service deploy shop shop/service.yaml");
+}
+
+Deno.test("a new secret reaches the scripts of each replica just before its restart", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const { world } = cluster;
+    await world.writeFolder("values", { old: "first-password", new: "second-password" });
+    await cluster.run("secret set password --file values/old");
+    await deploy(cluster, "PASSWORD: { $secret: password }");
+    const pids = async (): Promise<number[]> =>
+      (await world.witnesses()).filter(({ role }) => role === "app").map(({ pid }) => pid);
+    const [old, sinceMs] = [await pids(), world.nowMs()];
+    /** The numbers of new grants and of restarted replicas, in the order of their changes. */
+    const progress = new Set<string>();
+    const sample = async (): Promise<void> => {
+      const granted = world.scriptRuns()
+        .filter(({ atMs, operation }) => atMs > sinceMs && operation === "add_source").length;
+      const restarted = (await pids()).filter((pid) => !old.includes(pid)).length;
+      progress.add(`${granted}/${restarted}`);
+      if (restarted < 3) world.cluster.clock.schedule(50, sample);
+    };
+    await sample();
+    await cluster.run("secret set password --file values/new --restart");
+    await cluster.until("all replicas have restarted", () => Promise.resolve(progress.has("3/3")));
+    assert.deepEqual([...progress], ["0/0", "1/0", "1/1", "2/1", "2/2", "3/2", "3/3"]);
+  });
+});
+
+Deno.test("a teardown that keeps failing is reported with its way out, and retried with backoff", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const { world } = cluster;
+    await deploy(cluster, "SERVER: missing");
+    const { code, stderr, stdout } = await world.khutulun(["service", "scale", "shop", "app=2"]);
+    assert.equal(code, 1, stdout + stderr);
+    assert.match(stderr, /remove_source/);
+    await world.sleep(300_000);
+    const count = world.scriptRuns().filter(({ hasFailed }) => hasFailed).length;
+    assert(count >= 5 && count <= 12, `${count} runs`);
+    const why = (await world.khutulun(["why", "shop"])).stdout.replaceAll(/\s+/g, " ");
+    assert.match(why, /^shop is degraded.*A relationship script has failed on host "h2"/);
+    assert.match(why, /touch '\S+\\x2e\S+\/remove_source\.done'/);
+    assert.match((await cluster.run("event list")).stdout, /failed .*remove_source/);
+    // A stopped source has the same teardown.
+    const stop = await world.khutulun(["service", "stop", "shop", "app-0"]);
+    assert.equal(stop.code, 1);
+    await world.sleep(10_000);
+    assert.match((await world.khutulun(["why", "shop/app-0"])).stdout, /"remove_source" of app-0/);
+  });
+});
+
+Deno.test("a restore reruns the setup scripts on the target, without their teardown", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const { world } = cluster;
+    await cluster.deploy({
+      n0: node("Process", { links: { n1: "Uses" } }),
+      n1: node("Directory", { policies: { Backup: { to: backupFolder } } }),
+      n2: node("Process", { links: { n0: link("Dependency", { scripts: "grant" }) } }),
+    });
+    await cluster.run("data backup shop");
+    for (let restores = 0; restores < 2; restores++) {
+      const count = world.scriptRuns().length;
+      await cluster.run("data restore shop --backup latest --confirm");
+      await cluster.expectReady();
+      const runs = world.scriptRuns().slice(count);
+      assert.deepEqual(runs.map(({ operation }) => operation), ["add_source"]);
+    }
+  });
+});
