@@ -2,6 +2,7 @@
 import { hasType, type Vertex } from "../../clout/mod.ts";
 import type { Machine } from "../placement/inventory.ts";
 import type { Reason } from "../placement/reason.ts";
+import traits from "../../../profiles/traits.json" with { type: "json" };
 
 export interface PackageRequirements {
   readonly node: string;
@@ -11,7 +12,8 @@ export interface PackageRequirements {
 
 /** Returns `undefined` for other nodes, and if the names are not known before placement. */
 export function packageRequirements(vertex: Vertex): PackageRequirements | undefined {
-  const names = hasType(vertex, "org.khutulun:1.0::Package") && vertex.properties.get("names");
+  const isPackage = traits.packageTypes.some((type) => hasType(vertex, type));
+  const names = isPackage && vertex.properties.get("names");
   if (!(names instanceof Map)) return undefined;
   const distributions = [...names].filter(([, name]) => name !== "").map(([id]) => String(id));
   return { node: vertex.name, distributions };

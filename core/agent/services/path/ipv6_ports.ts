@@ -6,10 +6,8 @@ import { parseIp } from "../../../base/mod.ts";
 import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
 import { exposesReplicas, portOfRelationship } from "../../../mesh/mod.ts";
 import { externalNodesIn, isOpenToServices, isSitePort, outermost } from "../../../plan/mod.ts";
-import { isBridged } from "../../../plugin/mod.ts";
+import { isBridged, passiveTypes } from "../../../plugin/mod.ts";
 import { reservesType } from "../state/open_ports.ts";
-
-const networkType = "org.khutulun:1.0::Network";
 
 export const ipv4Only = "root's podman connects containers only over IPv4";
 export const ipv4AddressFix =
@@ -76,5 +74,5 @@ function portsOf({ vertexes }: Clout, { edges }: Vertex): Vertex[] {
 
 function networksOf({ vertexes }: Clout, { edges }: Vertex): Vertex[] {
   return edges.flatMap(({ target }) => vertexes.get(target) ?? [])
-    .filter((each) => hasType(each, networkType));
+    .filter((each) => passiveTypes.some(({ isNetwork, type }) => isNetwork && hasType(each, type)));
 }
