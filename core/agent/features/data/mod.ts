@@ -5,6 +5,7 @@
 
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
+import { orUnknown } from "../../services/overview/finding.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { BackupContext } from "./backups/backup_context.ts";
 import { BackupHandler } from "./backups/backup_handler.ts";
@@ -107,7 +108,10 @@ export async function dataFeature(
         const notes = await backupNotes(context, state);
         return { ...notes, fix: old.fix, lines: [...old.lines, ...notes.lines] };
       },
-      doctor: async () => [...await examineOldData(context), ...await examineBackups(context)],
+      doctor: async () => [
+        ...await examineOldData(context),
+        ...await orUnknown("backups", examineBackups(context)),
+      ],
       metrics: (perService) => backupMetrics(context, backups.services(), perService),
     },
   } satisfies Feature & Record<string, unknown>;
