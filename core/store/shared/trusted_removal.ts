@@ -3,6 +3,7 @@
  * service may be recreated meanwhile. So the directory is renamed first, and is renamed back if the service exists after the rename.
  */
 import type { ServiceRef } from "../../base/mod.ts";
+import { ifMissing } from "../../ports/mod.ts";
 import { uniqueName } from "../files/context.ts";
 import { isFileError } from "../files/file_problems.ts";
 import { finishRemovals, hideAndRemove } from "../files/hidden_removal.ts";
@@ -38,7 +39,7 @@ export class TrustedRemoval {
   async sweep(namespace: string): Promise<void> {
     const { context, layout } = this.documents;
     const parent = layout.trustedOf(namespace);
-    for (const hidden of await context.files.list(parent).catch(() => [])) {
+    for (const hidden of await context.files.list(parent).catch(ifMissing([]))) {
       if (!hidden.startsWith(prefix)) continue;
       const name = hidden.slice(prefix.length, hidden.lastIndexOf("~"));
       if (await this.exists({ namespace, service: decodeName(name) })) {
