@@ -29,4 +29,12 @@ export const relationshipScriptCases: DirectedCases = {
     n1: node("Directory"),
     n2: node("Process", { links: { n0: link("Dependency", { scripts: "account" }) } }),
   }, { operation: "move", node: "n0" }),
+
+  "revocation-precedes-the-stop-of-its-own-server-replica": tosca({
+    n0: node("Process", { links: { n1: "Reserves" } }),
+    n1: node("Port"),
+    n2: node("Container", {
+      links: { n0: link("Connection", { lookup: "file", scripts: "account" }) },
+    }),
+  }, { operation: "scale", node: "n0", replicas: 3 }),
 };

@@ -311,10 +311,13 @@ export async function orphanedScripts(
   return await Promise.all(all.map(async ({ item, plugin }): Promise<BuiltItem> => {
     const sources = instances.filter(({ id }) => item.id.startsWith(`${id}.`));
     const isStopping = sources.length > 0 && sources.every(({ want }) => want !== "running");
+    // The graph may lack the relationship, or lead it to another replica, so only the scripts' input names the target.
+    const target = item.side === "target" && Object.values(item.operations ?? {})[0]?.inputs.TARGET;
+    const leaving = instances.filter(({ id, want }) => id === target && want === "absent");
     return {
       item: { ...item, want: "absent", owned: snapshot.owned.get(item.id) as Item["owned"] },
       plugin: await catalog.find(ref.namespace, plugin.name, plugin.digest),
-      needs: [],
+      needs: leaving.flatMap(({ id }) => known.has(id) ? id : []),
       remoteUsers: isStopping ? [sources[0].id] : [],
     };
   }));
