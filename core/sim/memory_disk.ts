@@ -27,6 +27,8 @@ export interface DiskDirectory extends NodeFacts {
   entries: Map<string, DiskNode>;
   /** The directory entries that survive a power loss. */
   syncedEntries: Map<string, DiskNode>;
+  /** Whether the entries may have changed since the journal's last commit. */
+  isUncommitted: boolean;
 }
 
 export interface DiskLink extends NodeFacts {
@@ -150,7 +152,7 @@ export class MemoryDisk {
     }
     if (target.node) this.#unlink(target.node);
     source.directory.entries.delete(source.name);
-    source.directory.modifiedMs = source.directory.changedMs = this.nowMs();
+    this.#touch(source.directory);
     source.node.changedMs = this.nowMs();
     this.#enter(target.directory, target.name, source.node);
   }
@@ -162,7 +164,7 @@ export class MemoryDisk {
     if (node.kind === "directory") throw new FileError("EISDIR", "remove", path);
     this.#unlink(node);
     directory.entries.delete(name);
-    directory.modifiedMs = directory.changedMs = this.nowMs();
+    this.#touch(directory);
   }
 
   makeDirectory(path: string, mode: number, parents: boolean): void {
@@ -182,7 +184,7 @@ export class MemoryDisk {
     if (node.kind !== "directory") throw new FileError("ENOTDIR", "rmdir", path);
     if (node.entries.size > 0) throw new FileError("ENOTEMPTY", "rmdir", path);
     directory.entries.delete(name);
-    directory.modifiedMs = directory.changedMs = this.nowMs();
+    this.#touch(directory);
   }
 
   /** Removes a path recursively. A missing path is not an error. */
@@ -255,10 +257,7 @@ export class MemoryDisk {
 
   /** Commits the journal, if the disk has one, which persists all directory entries. */
   #commit(): void {
-    if (!this.isJournaled) return;
-    for (const each of everything(this.root, (directory) => directory.entries)) {
-      if (each.kind === "directory") each.syncedEntries = new Map(each.entries);
-    }
+    if (this.isJournaled) commitBelow(this.root);
   }
 
   /** Syncs all files and directories, so that they survive a power loss. */
@@ -340,7 +339,12 @@ export class MemoryDisk {
 
   #enter(directory: DiskDirectory, name: string, node: DiskNode): void {
     directory.entries.set(name, node);
+    this.#touch(directory);
+  }
+
+  #touch(directory: DiskDirectory): void {
     directory.modifiedMs = directory.changedMs = this.nowMs();
+    directory.isUncommitted = true;
   }
 
   #unlink(node: DiskNode): void {
@@ -354,6 +358,7 @@ export class MemoryDisk {
       ...this.#facts(mode),
       entries: new Map(),
       syncedEntries: new Map(),
+      isUncommitted: false,
     };
   }
 
@@ -414,6 +419,14 @@ function partsOf(path: string): string[] {
 function notADirectory(path: string): FileError {
   const code: FileErrorCode = "ENOTDIR";
   return new FileError(code, "resolve", path);
+}
+
+function commitBelow(directory: DiskDirectory): void {
+  if (directory.isUncommitted) directory.syncedEntries = new Map(directory.entries);
+  directory.isUncommitted = false;
+  for (const child of directory.entries.values()) {
+    if (child.kind === "directory") commitBelow(child);
+  }
 }
 
 function* everything(
