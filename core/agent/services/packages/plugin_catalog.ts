@@ -21,6 +21,9 @@ export const moduleFile = "plugin.wasm";
 /** The maximum number of cached plugins. The cache holds manifests only, not code. */
 const pluginsMax = 1_000;
 
+/** Manifests by their text. The registration, the catalog and the host checks all read those of the built-in plugins. */
+const parsedManifests = new LruCache<Manifest>({ entriesMax: 64, weightMax: 256 * 1024 });
+
 interface CataloguedPlugin extends PinnedPlugin {
   /** The package that holds the plugin's code. */
   readonly ref: PackageRef;
@@ -219,9 +222,7 @@ export function manifestOf(files: PackageFiles, name: string): Manifest {
       `It has no file "${manifestFile}"`,
       `Add "${manifestFile}" beside "${moduleFile}"`,
     );
-  const parsed = parseData(new TextDecoder().decode(file.bytes), manifestFile);
-  const { value, problems } = readManifest(parsed, manifestFile);
-  if (value === undefined) throw new ProblemError(problems[0]);
+  const value = parseManifest(new TextDecoder().decode(file.bytes));
   if (value.servedBy && files.has(moduleFile)) {
     reject(value.name, `It has both "served_by" and a file "${moduleFile}"`, "Remove one of them");
   }
@@ -229,6 +230,15 @@ export function manifestOf(files: PackageFiles, name: string): Manifest {
     const fix = "Build the plugin, then register the folder with both files";
     reject(name, `It has no file "${moduleFile}"`, fix);
   }
+  return value;
+}
+
+function parseManifest(text: string): Manifest {
+  const known = parsedManifests.get(text);
+  if (known) return known;
+  const { value, problems } = readManifest(parseData(text, manifestFile), manifestFile);
+  if (value === undefined) throw new ProblemError(problems[0]);
+  parsedManifests.set(text, value, text.length);
   return value;
 }
 
