@@ -18,7 +18,7 @@ import type { EngineContext } from "../engine_context.ts";
 import { Assessment, type HarmPolicy, type Viewed } from "../impact/assessment.ts";
 
 import { descendantsOf } from "./child_services.ts";
-import type { Drafter } from "./draft.ts";
+import { removalPlans } from "./host_plans.ts";
 import { takeInventory } from "./inventory.ts";
 import { removals } from "./placement.ts";
 import { checkSavedPlan, rolloutOf, toPlanView, unchangedAnswer } from "./plan_view.ts";
@@ -41,7 +41,6 @@ export interface Deletion extends DeleteOptions, RequestOrigin, Viewed {
  */
 export async function deleteOnce(
   context: EngineContext,
-  drafter: Drafter,
   state: ServiceState,
   deletion: Deletion,
 ): Promise<DeployAnswer> {
@@ -87,7 +86,7 @@ export async function deleteOnce(
   if (state.asked.spec.deleting && sameJson(instances, state.instances)) {
     return unchangedAnswer(state, deletion);
   }
-  const hosts = isEjected ? [] : await drafter.removalPlans(state, instances);
+  const hosts = isEjected ? [] : await removalPlans(context, state, instances);
   const redactor = await inputRedactor(store, state);
   const [assessment, ...ofChildren] = await assessDeletion(context, state, deletion, hosts);
   const harms = redactor.view([assessment, ...ofChildren].flatMap((each) => each.problems));

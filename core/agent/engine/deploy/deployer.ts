@@ -36,7 +36,9 @@ import {
   mayHaveChildren,
 } from "./child_services.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
-import { type Draft, type DraftBasis, Drafter, type ServiceChange, settingsOf } from "./draft.ts";
+import { type Draft, type DraftBasis, Drafter, type ServiceChange } from "./draft.ts";
+import { placeGraph } from "./place_graph.ts";
+import { settingsOf } from "./request_settings.ts";
 import { checkSavedPlan, unchangedAnswer, withProblems } from "./plan_view.ts";
 import type {
   Confirmation,
@@ -215,7 +217,9 @@ export class Deployer {
     const state = await readServiceState(this.#context.store, ref, this.#context.membership);
     if (!state.graph || !state.asked || state.asked.spec.deleting) return [];
     const { graph } = await this.#drafter.prepareChange(state);
-    return graph ? (await this.#drafter.place(graph)).problems.filter(isPlacementFailure) : [];
+    return graph
+      ? (await placeGraph(this.#context, graph)).problems.filter(isPlacementFailure)
+      : [];
   }
 
   /** Deletes a service and its children. If deleting a child fails, the service's hosts retry (`ParentWatch`). */
@@ -223,7 +227,7 @@ export class Deployer {
     let before: ServiceState | undefined;
     let answer = await this.#transact(ref, async () => {
       before = await this.#newest(ref);
-      return await deleteOnce(this.#context, this.#drafter, before, options);
+      return await deleteOnce(this.#context, before, options);
     });
     if (!before || hasErrors(answer.problems)) return answer;
     if (options.volumes) {

@@ -4,71 +4,45 @@ import {
   hasErrors,
   isDnsLabel,
   type JsonObject,
-  mapConcurrently,
   message,
   type Problem,
-  Redactor,
-  sameJson,
+  type Redactor,
   type ServiceRef,
   suggest,
 } from "../../../base/mod.ts";
-import { type Clout, cloutToJson, secretInputValues } from "../../../clout/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
 import {
   clockChangeProblems,
   type HostPlan,
   hostZone,
-  type Instance,
   type ServicePlan,
 } from "../../../plan/mod.ts";
-import { packageDigest, type PackageRef, type ServiceSpec } from "../../../store/mod.ts";
-import { requestHostPlan } from "../../runtime/members/peer_requests.ts";
-import type { HostPlanRequest } from "../../runtime/members/peers.ts";
+import type { PackageRef, ServiceSpec } from "../../../store/mod.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
-import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
+import type { PackageFiles } from "../../services/packages/upload.ts";
 import { usedPlugins, withPluginsOfNewTypes } from "../../services/packages/used_plugins.ts";
 import { withJobSecrets } from "../../services/state/job_secrets.ts";
 import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
-import {
-  commonProfilePins,
-  hasSamePins,
-  pinnedRequest,
-} from "../../services/state/package_pins.ts";
+import { commonProfilePins, pinnedRequest } from "../../services/state/package_pins.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { childServiceWarnings } from "./child_services.ts";
 import { type Compiled, compileRequest, type TemplateRequest } from "./compile_request.ts";
-import {
-  findTemplate,
-  inlineUploadedFiles,
-  readTemplate,
-  type TemplateSource,
-} from "./find_template.ts";
-import { planOnSuitableHosts } from "./host_requirements.ts";
-import { takeInventory } from "./inventory.ts";
-import { withLocalClients } from "./local_clients.ts";
-import { networkChangeProblems } from "./network_changes.ts";
-import { networkMoveWarnings } from "./network_move_warnings.ts";
+import { requestedTemplate, storedTemplate, type TemplateSource } from "./find_template.ts";
 import { withPackageFiles } from "./package_files.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
-import {
-  type PlacementChange,
-  type PlacementRequest,
-  planWithKeptData,
-  preparePlacement,
-} from "./placement.ts";
-import { planLocalHost } from "./local_plan.ts";
+import type { PlacementChange, PlacementRequest } from "./placement.ts";
 import { plannedJobSecrets, type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
 import { isSameGraph } from "./same_graph.ts";
-import { selfConnectionProblems } from "./self_connections.ts";
 import { type PlacedDraft, planUpdate } from "./start_first.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
-import { returningData } from "../../services/data/kept_data.ts";
+import { hostPlans } from "./host_plans.ts";
+import { placeGraph } from "./place_graph.ts";
+import { hasSameSources, type RequestSettings, settingsOf } from "./request_settings.ts";
+import { validateDraft } from "./validate_draft.ts";
 import { accountSecrets, requireCreatedAccounts } from "./accounts.ts";
-
-/** Limits concurrent plan requests, because hundreds of TLS handshakes at once would exceed the connect timeout. */
-const askedHostsMax = 16;
 
 /** A planned deploy that has not been written yet. */
 export interface Draft extends Omit<Compiled, "pins">, Pick<PlacedDraft, "restarting"> {
@@ -96,11 +70,6 @@ export interface PreparedDraft {
   readonly graph?: PlacementRequest;
   readonly problems: readonly Problem[];
 }
-
-export type RequestSettings = Pick<
-  ServiceSpec,
-  "scale" | "update" | "rolledBack" | "rebuilt" | "substitutes" | "profiles" | "jobSecrets"
->;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
 export interface ServiceChange extends
@@ -171,7 +140,9 @@ export class Drafter {
     const isScaling = request.scale && !isDeploy && !request.inputs;
     const kept = isScaling || known.keepsVersions ? pinnedRequest(state) : undefined;
     const [{ ref: template, files, upload }, current] = await Promise.all([
-      known.source ? this.#stored(known.source) : this.#source(request, state),
+      known.source
+        ? storedTemplate(store.packages, known.source)
+        : requestedTemplate(store.packages, request, state),
       catalog.current(namespace, state.asked?.spec.plugins),
     ]);
     const available = kept ? await catalog.pinned(namespace, kept.plugins) : current;
@@ -282,7 +253,7 @@ export class Drafter {
     const pinned = await catalog.pinned(state.ref.namespace, plugins);
     const deployed = state.graph?.spec;
     const compile = async (inputs: JsonObject): Promise<Compiled> => {
-      const { files } = await this.#stored(template);
+      const { files } = await storedTemplate(this.#context.store.packages, template);
       const request = {
         files,
         entry: template.entry,
@@ -336,32 +307,10 @@ export class Drafter {
     draft: Required<PreparedDraft>,
     purpose: DraftPurpose = {},
   ): Promise<PreparedDraft> {
-    const found = await this.#validate(draft, purpose);
+    const { graph, parts: { secrets } } = draft;
+    const found = await validateDraft(this.#context, { ...purpose, graph, secrets });
     const problems = [...draft.problems, ...found];
     return hasErrors(found) ? { parts: draft.parts, problems } : { ...draft, problems };
-  }
-
-  async #validate(
-    { parts, graph }: Required<PreparedDraft>,
-    { isRequested = false }: DraftPurpose,
-    instances?: readonly Instance[],
-  ): Promise<Problem[]> {
-    const { isAsBefore = false } = graph.change;
-    const secrets = parts.secrets?.changes ?? [];
-    const draft = { ...graph, instances, secrets, isAsBefore, isRequested };
-    const found = (await this.#context.deployHooks.run("validate", draft)).flat();
-    if (instances === undefined) {
-      return [
-        ...found,
-        ...isRequested && !isAsBefore ? selfConnectionProblems(graph.state.ref, graph.clout) : [],
-      ];
-    }
-    if (isAsBefore) return found;
-    return [
-      ...found,
-      ...networkChangeProblems(graph.state, graph.clout, instances),
-      ...networkMoveWarnings(graph.state, graph.clout),
-    ];
   }
 
   async #graph(
@@ -399,111 +348,29 @@ export class Drafter {
   async #placeAndAsk(draft: Required<PreparedDraft>, purpose: DraftPurpose): Promise<PlacedDraft> {
     const { clock, snapshots } = this.#context;
     const { parts, graph, graph: { clout } } = draft;
-    const service = await this.place(graph);
+    const service = await placeGraph(this.#context, graph);
     const remote = await snapshots.elsewhere({ ref: parts.state.ref, clout });
     const problems = [
       ...draft.problems,
       ...remote.problems,
       ...service.problems,
-      ...await this.#validate(draft, purpose, service.instances),
+      ...await validateDraft(
+        this.#context,
+        { ...purpose, graph, secrets: parts.secrets },
+        service.instances,
+      ),
       ...clockChangeProblems(clout, clock.nowMs(), hostZone),
     ];
     // The end of an update starts nothing, so no host has steps to check.
     const asked = purpose.isFailover || graph.change.promoted ? destinationsOf(service) : undefined;
-    const hosts = hasErrors(problems)
-      ? []
-      : await this.askHosts(parts, graph, service.instances, asked);
+    const hosts = hasErrors(problems) ? [] : await hostPlans(this.#context, {
+      parts,
+      graph,
+      instances: service.instances,
+      isFresh: this.#isFresh,
+    }, asked);
     const hostProblems = uniqueProblems(hosts.flatMap((each) => each.problems));
     return { service, hosts, problems: [...problems, ...hostProblems] };
-  }
-
-  async #stored(ref: TemplateSource["ref"]): Promise<TemplateSource> {
-    return { ref, files: await this.#context.store.packages.files(withoutEntry(ref)) };
-  }
-
-  async askHosts(
-    { template, upload }: DraftParts,
-    { state, resolver, clout, artifacts }: PlacementRequest,
-    instances: readonly Instance[],
-    hosts?: readonly string[],
-  ): Promise<HostPlan[]> {
-    const request = {
-      ref: state.ref,
-      instances,
-      plugins: resolver.pins,
-      template: withoutEntry(template),
-      artifacts: digestsOf(artifacts),
-      ...(upload && inlineUploadedFiles(clout, upload)),
-      isFresh: this.#isFresh,
-    };
-    return await this.#ask(clout, request, hosts);
-  }
-
-  /** Finds the template's files: in the upload, in the registry, or from the last deploy. */
-  async #source(request: DeployRequest, state: ServiceState): Promise<TemplateSource> {
-    const { packages } = this.#context.store;
-    const { ref, template } = request;
-    if (template !== undefined && "upload" in template) {
-      const upload = await readUpload(template.upload, packages);
-      const where = { namespace: ref.namespace, kind: "template", name: ref.service } as const;
-      const entry = entryOf(upload, template.upload.entry);
-      return { ref: { ...where, digest: packageDigest(upload), entry }, files: upload, upload };
-    }
-    if (template === undefined) {
-      const last = state.asked?.spec.template;
-      if (last !== undefined) return await this.#stored(last);
-      fail("AGENT_TEMPLATE_MISSING", {
-        what: `Cannot deploy service "${formatServiceRef(ref)}" without a template`,
-        why: "The service has not been deployed before, so there is no template to reuse",
-        fix: "Specify a registered template, a folder or a file",
-      });
-    }
-    const found = await findTemplate(packages, ref.namespace, template.name);
-    return await readTemplate(packages, found);
-  }
-
-  /** Assigns instances to hosts, without contacting other hosts. */
-  async place(graph: PlacementRequest): Promise<ServicePlan> {
-    const { placing, inventory, requirements, problems } = await preparePlacement(
-      this.#context,
-      graph,
-    );
-    const known = await takeInventory(this.#context, inventory);
-    const supposed = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
-    const hosts = await withLocalClients(this.#context, placing.ref, graph.clout, supposed);
-    const kept = await returningData(this.#context.store, graph.state, graph.clout);
-    const plan = await planWithKeptData(
-      { ...placing, hosts },
-      kept,
-      (input) => planOnSuitableHosts(this.#context, input, requirements),
-    );
-    const redactor = new Redactor(secretInputValues([graph.clout]));
-    return { ...plan, problems: redactor.view([...problems, ...plan.problems]) };
-  }
-
-  /** Asks the hosts for the steps that remove a service, using the plugins that it was deployed with. */
-  async removalPlans(state: ServiceState, instances: readonly Instance[]): Promise<HostPlan[]> {
-    const { plugins, template } = state.asked!.spec;
-    const request = { ref: state.ref, instances, plugins, template: withoutEntry(template) };
-    const artifacts = digestsOf(await this.#context.snapshots.artifactsOf(template));
-    return await this.#ask(state.graph!.spec.clout, { ...request, artifacts });
-  }
-
-  async #ask(
-    clout: Clout,
-    request: Omit<HostPlanRequest, "clout">,
-    hosts: readonly string[] = [...new Set(request.instances.map(({ host }) => host))],
-  ): Promise<HostPlan[]> {
-    let json: JsonObject | undefined;
-    // These fields affect no step, and older agents reject unknown fields.
-    const instances = request.instances.map(({ stopped: _, placedByUser: _placed, ...each }) =>
-      each
-    );
-    return await mapConcurrently(hosts, askedHostsMax, (host) => {
-      if (host === this.#context.host) return planLocalHost(this.#context, request, clout);
-      json ??= cloutToJson(clout);
-      return requestHostPlan(this.#context, host, { ...request, instances, clout: json });
-    });
   }
 }
 
@@ -523,26 +390,6 @@ function uniqueProblems(problems: readonly Problem[]): readonly Problem[] {
   return [...new Map(problems.map((each) => [JSON.stringify(each), each])).values()];
 }
 
-/** Whether the deployed graph was compiled from the same packages, inputs and secrets of jobs. Instance counts may differ. */
-function hasSameSources(
-  state: ServiceState,
-  { template, inputs, plugins, rebuilt, jobSecrets = {}, ...pins }: Pick<
-    ServiceSpec,
-    "template" | "inputs" | "plugins" | "rebuilt" | "substitutes" | "profiles" | "jobSecrets"
-  >,
-): boolean {
-  const { asked, graph } = state;
-  if (asked === undefined || graph?.spec.serviceGeneration !== asked.generation) return false;
-  const spec = pinnedRequest(state)!;
-  return rebuilt === spec.rebuilt && hasSamePins(pins, spec) &&
-    sameJson(jobSecrets, spec.jobSecrets ?? {}) &&
-    sameJson([template, inputs, plugins], [spec.template, spec.inputs, spec.plugins]);
-}
-
-function digestsOf(artifacts: ArtifactIndex): Record<string, string> {
-  return Object.fromEntries([...artifacts].map(([file, { digest }]) => [file, digest]));
-}
-
 function checkRef(ref: ServiceRef): void {
   for (const [what, name] of [["namespace", ref.namespace], ["service", ref.service]]) {
     if (isDnsLabel(name)) continue;
@@ -553,24 +400,6 @@ function checkRef(ref: ServiceRef): void {
         `Use lower-case letters, digits and "-", at most 63, with a letter or digit at both ends`,
     });
   }
-}
-
-function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef {
-  return { namespace, kind, name, digest };
-}
-
-export function settingsOf(
-  { scale, update, rebuilt, rolledBack, substitutes, profiles, jobSecrets }: ServiceSpec,
-): RequestSettings {
-  return {
-    ...(scale && { scale }),
-    ...(rebuilt && { rebuilt }),
-    ...(update && { update }),
-    ...(rolledBack && { rolledBack }),
-    ...(jobSecrets && { jobSecrets }),
-    ...(substitutes && { substitutes }),
-    ...(profiles && { profiles }),
-  };
 }
 
 /** Returns a plan that changes no instance. */

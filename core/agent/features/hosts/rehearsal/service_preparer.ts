@@ -15,6 +15,7 @@ import {
 } from "../../../../plan/mod.ts";
 import { type RehearsedService, withMemory } from "../../../../rehearse/mod.ts";
 import { Drafter, type PreparedDraft } from "../../../engine/deploy/draft.ts";
+import { hostPlans } from "../../../engine/deploy/host_plans.ts";
 import { withUnmetRequirements } from "../../../engine/deploy/host_requirements.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
 import { preparePlacement } from "../../../engine/deploy/placement.ts";
@@ -82,7 +83,8 @@ export class ServicePreparer {
     hosts: readonly string[],
   ): Promise<void> {
     if (prepared.graph === undefined) return;
-    const plans = await this.#drafter.askHosts(prepared.parts, prepared.graph, instances, hosts);
+    const { parts, graph } = prepared;
+    const plans = await hostPlans(this.context, { parts, graph, instances }, hosts);
     const redactor = new Redactor(secretInputValues([prepared.graph.clout]));
     this.problems.push(...redactor.view(plans.flatMap(({ problems }) => problems)));
   }
