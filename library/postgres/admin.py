@@ -83,6 +83,7 @@ def restore() -> None:
                 raise
     say("result", await_primary(call(seed, "restore", request=REQUEST, to=to), needs_standby=True)["origin"])
     say("kept", "Each member keeps its earlier data until you run the workflow discard")
+    say("migrations", "Later migrations are undone too. Roll their applications back, or run their jobs again")
     back_up_new_data()
 
 
