@@ -80,7 +80,12 @@ export function siteProblem(
       why: `${front} has not loaded ${
         kind === "no-route" ? "the site" : "any replica of the site"
       }`,
-      fix: message("Look for a problem of the front or its host: ", suggest("cluster status")),
+      fix: kind === "no-route"
+        ? message("Look for a problem of the front or its host: ", suggest("cluster status"))
+        : message(
+          "If the replicas are restarting, wait. If one is ready, look for a problem of the front or its host: ",
+          suggest("cluster status"),
+        ),
     });
   }
   const firewall = replica.host === frontHost
