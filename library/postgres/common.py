@@ -16,6 +16,8 @@ from typing import Any
 
 Json = dict[str, Any]
 TIMEOUT_SECONDS = 10
+# The comment of the roles that logins.py manages. Roles that an administrator has created are never disabled.
+MARK = "Listed in the input logins"
 
 
 class Failure(Exception):

@@ -11,12 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import psycopg2
-from common import Failure, Json, config, log, run_main
+from common import MARK, Failure, Json, config, log, run_main
 from psycopg2.extensions import encrypt_password
 from psycopg2.sql import SQL, Identifier
-
-# Marks the roles that this program manages. Roles that an administrator has created are never disabled.
-MARK = "Listed in the input logins"
 
 
 def apply(cursor: Any, inputs: Json, passwords: dict[str, str]) -> None:

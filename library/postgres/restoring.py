@@ -1,5 +1,6 @@
 """Restores a backup and its WAL into a separate directory, and proves that the result works."""
 
+import json
 import shlex
 import shutil
 import time
@@ -8,8 +9,8 @@ from pathlib import Path
 
 import archive
 import private_server
-from common import Failure, Json, read_json, utc
-from local import ROOT, SHARED_CONFIG
+from common import MARK, Failure, Json, read_json, utc
+from local import ROOT, SHARED_CONFIG, sql
 
 SPARE_BYTES = 2**29
 # Like the target "latest", but accepts that the recovery stops at missing WAL.
@@ -92,10 +93,29 @@ def restore(data: Path, to: str, source: str = "") -> str:
                     f"The last commit before the gap was at {end}. To restore only the data up to that commit, "
                     f"write {BEFORE_GAP} as the time"
                 )
+            set_passwords(server, current_passwords())
     except Failure as error:
         shutil.rmtree(data, ignore_errors=True)
         raise Failure(f"Cannot restore {backup['name']} to {to}, so nothing was changed: {error}") from None
     return f"Restored {backup['name']}, up to the commit at {end} (databases: {', '.join(names)}; tables: {tables})"
+
+
+def current_passwords() -> Json:
+    """Returns the password hashes of the managed roles, or none if the local server does not run."""
+    try:
+        return dict(
+            sql("SELECT rolname, rolpassword FROM pg_authid WHERE shobj_description(oid, 'pg_authid') = %s", MARK)
+        )
+    except Failure:
+        return {}
+
+
+def set_passwords(server: private_server.Server, hashes: Json) -> None:
+    """Keeps retired passwords from working. A managed role without a hash has no password until logins.py sets one."""
+    query = """SELECT format('ALTER ROLE %%I PASSWORD %%L', rolname, %s::json ->> rolname) FROM pg_roles
+      WHERE rolname = ANY (%s) OR shobj_description(oid, 'pg_authid') = %s"""
+    for (statement,) in server.sql(query, json.dumps(hashes), list(hashes), MARK):
+        server.sql(statement)
 
 
 def require_space(size: int) -> None:

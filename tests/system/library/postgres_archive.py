@@ -1,6 +1,7 @@
 """Runs the archiver and the restore of library/postgres against real PostgreSQL and pgBackRest, and prints the results.
 
 The primary commits one row, then 80,000 rows, then one more. The push of the middle segment is interrupted.
+Three passwords change after the last commit.
 """
 
 import json
@@ -14,6 +15,7 @@ archive, archiver, common, local, private_server, restoring = map(
     __import__, ["archive", "archiver", "common", "local", "private_server", "restoring"]
 )
 archiver.log = lambda _message: None
+HASHES = "SELECT rolname, rolpassword FROM pg_authid WHERE rolname IN ('rotated', 'removed', 'own')"
 
 
 def commit(rows):
@@ -46,12 +48,20 @@ def refuse_backup(**_options):
 
 start_primary("1GB")
 local.sql("CREATE TABLE public.orders (id int)")
+for role in ["rotated", "removed", "own"]:
+    local.sql(f"CREATE ROLE {role} LOGIN PASSWORD 'old'")
+    local.sql(f"COMMENT ON ROLE {role} IS %s", "Listed in the input logins" if role != "own" else None)
+old_hashes = dict(local.sql(HASHES))
 archive.back_up()
 common.wait_until(lambda: time.time() > archive.own_backups()[0]["timestamp"]["stop"] + 1, 10, "The clock stands")
 (first_at, first), (_, middle), (last_at, _) = commit(1), commit(80_000), commit(1)
+local.sql("ALTER ROLE rotated PASSWORD 'new'; ALTER ROLE removed NOLOGIN PASSWORD NULL; ALTER ROLE own PASSWORD 'new'")
 interrupt_push(middle)
 results = {"segment": first, "with_gap": restore("latest"), "is_left": (ROOT / "restored").exists()}
 results["before_gap"] = restore("before-gap")
+with private_server.started(ROOT / "restored", {}) as copy:
+    ages = {**dict.fromkeys(old_hashes.values(), "old"), **{each: "new" for _, each in local.sql(HASHES)}, None: "none"}
+    results["passwords"] = {role: ages[each] for role, each in copy.sql(HASHES)}
 
 archiver.verify()
 results["filled"] = {"rows": restore("latest"), "is_current": archiver.state["until"] == last_at}

@@ -21,12 +21,13 @@ async function resultsOf(program) {
 
 testWith(
   ["root", "setpriv", "unshare", "pgbackrest"],
-  "an interrupted push is a gap, which fails a restore and stops the newest restorable time until it is filled",
+  "an interrupted push is a gap, which fails a restore and stops the newest restorable time until it is filled; a restore keeps current passwords",
   async () => {
     const { segment, with_gap, ...results } = await resultsOf("postgres_archive.py");
     assert.deepEqual(results, {
       is_left: false,
       before_gap: 1,
+      passwords: { rotated: "new", removed: "none", own: "old" },
       filled: { rows: 80_002, is_current: true },
       lost: { fault: "The disk is full", stops_at_gap: true },
     });
