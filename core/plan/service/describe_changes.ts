@@ -50,8 +50,22 @@ function describeVertex(vertex: VertexDifference | undefined, redactor: Redactor
     // The list of template-defined names is derived from the types, so its changes are not reported.
     const isOwnMark = part === "own" || (part === "edges" && rest[1] === "own");
     return !isMirrored && !isOwnMark && !isBaseTypeGained(change) && !isSameFile(change);
-  }).map((change) => describeChange(redactor.json(change)));
-  return vertex.edgeOrder ? [...changes, "its requirements are in another order"] : changes;
+  });
+  const phrases = withInputsMerged(changes).map((change) => describeChange(redactor.json(change)));
+  return vertex.edgeOrder ? [...phrases, "its requirements are in another order"] : phrases;
+}
+
+/** The graph copies an interface's input to every operation, so equal changes of an input become one change of the interface. */
+function withInputsMerged(changes: readonly Change[]): Change[] {
+  const ofInterface = (change: Change): Change => {
+    const { path } = change;
+    const at = path[0] === "edges" ? 2 : 0;
+    const isInput = path[at] === "interfaces" && path[at + 2] === "operations" &&
+      path[at + 4] === "inputs";
+    return isInput ? { ...change, path: path.toSpliced(at + 2, 2) } : change;
+  };
+  return [...Map.groupBy(changes, (change) => stableJson(ofInterface(change))).values()]
+    .map(([first, ...others]) => others.length > 0 ? ofInterface(first) : first);
 }
 
 /** Describes one change as a phrase: `property "port" changes from 8080 to 8081`. */
