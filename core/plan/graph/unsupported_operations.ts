@@ -15,6 +15,7 @@ import {
   type Workflow,
 } from "../../clout/mod.ts";
 import { isAutomatic, operationSide, runsAtDeploy } from "./operations.ts";
+import { unreachableScripts } from "./unreachable_scripts.ts";
 import { triggerEvents } from "../runtime/workflow_progress.ts";
 
 /** The maximum number of names listed in a warning. */
@@ -34,6 +35,8 @@ export function unsupportedOperationWarnings(clout: Clout): readonly Problem[] {
     ]
       .filter(({ kind }) => kind === "call_operation").map(({ name }) => name),
   );
+  const unreachable = unreachableScripts(clout);
+  const reported = new Set(unreachable.flatMap(({ names }) => names));
   const operations = nodes.flatMap((node) => [
     ...operationsOf(node.id, node.interfaces, (...operation) => runsAtDeploy(node, ...operation)),
     ...node.edges.flatMap(({ name, interfaces }) =>
@@ -43,9 +46,16 @@ export function unsupportedOperationWarnings(clout: Clout): readonly Problem[] {
         (...operation) => !!operationSide(...operation),
       )
     ),
-  ]).filter(({ operation }) => !called.has(operation));
+  ]).filter(({ name, operation }) => !called.has(operation) && !reported.has(name));
   const nesting = new Nesting(clout);
   return [
+    ...unreachable.map(({ names, ...cause }) =>
+      warning(
+        `Operation${names.length === 1 ? "" : "s"} ${listed(names)} will never run`,
+        undefined,
+        cause,
+      )
+    ),
     ...operationWarning(operations.map(({ name }) => name)),
     ...mappingWarning(nodes),
     ...workflows.flatMap((each) => workflowWarnings(each, nesting)),

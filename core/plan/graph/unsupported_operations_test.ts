@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { jsonToClout } from "../../clout/mod.ts";
 import { host, plan } from "../_shop.ts";
+import { unsupportedOperationWarnings } from "./unsupported_operations.ts";
 
 const profile = "org.khutulun:1.0::";
 const none: string[] = [];
@@ -66,5 +67,45 @@ Deno.test("a plan warns about script outputs whose attribute mapping is unsuppor
   const { problems } = plan(clout, [host("a")]);
   assert.deepEqual(problems.map(({ severity, what }) => `${severity}: ${what}`), [
     `warning: Output "db.standard.create.id" will never set an attribute`,
+  ]);
+});
+
+Deno.test("a plan warns about the scripts of nodes and relationships that have no instance", () => {
+  const scripts = (file: string) => ({
+    configure: {
+      types: [`${profile}Relationship.Configure`],
+      operations: { add_source: { implementation: { primary: file } }, add_target: {} },
+    },
+  });
+  const vertex = (id: string, type: string, edges: Record<string, string>, more = {}) => ({
+    ...node(id, {}),
+    types: [profile + type],
+    edges: Object.entries(edges).map(([target, file]) => (
+      { name: target, index: 0, types: none, target, capability: "c", interfaces: scripts(file) }
+    )),
+    ...more,
+  });
+  const substitution = { template: "store.yaml" };
+  const clout = jsonToClout({
+    format: 1,
+    vertexes: [
+      vertex("db", "Process", {}),
+      vertex("cache", "Process", {}),
+      vertex("web", "Process", { db: "it.sh", far: "it.sh", tls: "it.sh" }),
+      vertex("far", "Elsewhere", { db: "it.sh" }),
+      vertex("tls", "Certificate", {}),
+      vertex("unused", "Package", { db: "it.sh" }, { metadata: { "khutulun.follows": "host" } }),
+      vertex("store", "Process", { db: "outer.sh", cache: "type.sh" }, {
+        substitution,
+        interfaces: { standard: isRun },
+      }),
+      vertex("store.server", "Process", { db: "inner.sh", cache: "type.sh" }),
+    ],
+  });
+  assert.deepEqual(unsupportedOperationWarnings(clout).map(({ what, why }) => `${what}: ${why}`), [
+    `Operations "web.far.configure.add_source", "far.db.configure.add_source" will never run: Node "far" belongs to another service, and scripts need an instance at both ends`,
+    `Operation "web.tls.configure.add_source" will never run: Node "tls" is a certificate, which has no instances`,
+    `Operation "unused.db.configure.add_source" will never run: Node "unused" has no instances, because no node requires it`,
+    `Operations "store.standard.create", "store.db.configure.add_source" will never run: Node "store" is substituted, so only the scripts of the substituting template run`,
   ]);
 });
