@@ -9,7 +9,7 @@ import {
   readFile,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { once } from "./once";
+import { once, repeatFlag } from "./once";
 import { Operation } from "./operation";
 
 /** The file that stores how to run `stop` and `delete`, for use after the node is removed from the template. */
@@ -55,6 +55,11 @@ export class OperationsFolder {
   get hasBegunAny(): bool {
     for (let i = 0; i < this.names.length; i++) if (this.names[i].endsWith(".out")) return true;
     return false;
+  }
+
+  /** Whether the teardown of another relationship has run since the last script of this folder. */
+  get isFlagged(): bool {
+    return this.names.includes(repeatFlag);
   }
 
   isDone(operation: string): bool {

@@ -3,7 +3,7 @@ import { packageFilesOf } from "../_shared/package_files";
 import { shellWords } from "../_shared/texts";
 import { bootOfStart, currentBoot, recordBoot, withBoot, withoutBoot } from "./boot";
 import { OperationsFolder, recordFiles } from "./folder";
-import { voidPrefix } from "./once";
+import { repeatMark, voidPrefix } from "./once";
 import { Operation, operationsOf } from "./operation";
 import { withoutRestores, withRestores } from "./restores";
 import { creating, Roles, rolesOf, starting } from "./roles";
@@ -118,6 +118,18 @@ export class Lifecycle {
       needs = [key];
     }
     return needs;
+  }
+
+  /** Appends the step that repeats the last setup operation of an item that is up to date, without its teardown. */
+  repeat(after: string[]): void {
+    const name = this.last();
+    if (name.length == 0) return;
+    const call = this.operations.get(name).call();
+    const why = `repeat "${name}" of ${this.item.id}`;
+    this.folder.step(`${repeatMark} ${this.folder.path}`, why, recordFiles(name))
+      .needingAll(after).gated("start").lasting().within(scriptMsMax)
+      .having(this.withIdentity(call.at("variables")))
+      .exec([`${this.folder.path}/once`, name, repeatMark, call.at("script").asText()]);
   }
 
   /**

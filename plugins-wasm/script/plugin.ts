@@ -5,6 +5,8 @@
  * Other plugins can call it to run the scripts of their programs. They set `options.beside`, and pass each item's stop
  * or build steps in `options.after`. The answer's `data` then has `steps`, which must run before the start, and `content`, whose
  * change needs a restart.
+ *
+ * With `options.repeat`, the agent requests the steps that repeat the items' setup after a teardown that has yet to run.
  */
 import {
   Answer,
@@ -47,6 +49,11 @@ class Script extends Plugin {
       const first = due.filter((each) => each != "modify");
       const steps = all[i].run(first, before, isRunning ? "start" : "stop");
       if (due.includes("modify")) all[i].run(["modify"], steps, "start");
+      // An older runner cannot repeat a script, so it must be replaced first.
+      const isRequested = request.options.booleanOr("repeat", false) && before.length == 0;
+      if (isRunning && due.length == 0 && (all[i].folder.isFlagged || isRequested)) {
+        all[i].repeat(before);
+      }
       const data = Json.object().set("content", all[i].content());
       answers[i].data(data.set("steps", Json.texts(first.length > 0 ? steps : [])));
     }

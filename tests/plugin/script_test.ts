@@ -282,6 +282,25 @@ Deno.test("a failed script is retried, and receives the outputs of its failed ru
     },
   ));
 
+Deno.test("a successful teardown flags other folders, and each flag repeats a script once", () =>
+  withOnce('echo ran; exit "${CODE:-0}"', async (run, path) => {
+    const tearDown = async (CODE: string): Promise<void> => {
+      const flags = ["repeat:missing", `repeat:${path.split("/").at(-1)}`];
+      const args = ["remove_source", crypto.randomUUID(), "./it.sh", ...flags];
+      const { code } = await new Deno.Command(`${path}/once`, { args, env: { CODE } }).output();
+      equal(String(code), CODE);
+    };
+    equal(await run("add_source", "a"), "ran 0");
+    await tearDown("1");
+    equal(await run("add_source", "repeat"), "0");
+    for (const CODE of ["0", "3"]) {
+      await tearDown("0");
+      equal(await run("add_source", "repeat", { CODE }), `ran ${CODE}`);
+      equal(await run("add_source", "repeat"), "0");
+      equal(await run("add_source", "a"), "0");
+    }
+  }));
+
 Deno.test("a script's inputs take precedence over earlier outputs and the wrapper's variables", () =>
   withOnce(
     'echo "$size $mark $id"; printf "size=%s\\nid=7" "$size" >>"$KHUTULUN_OUTPUTS"',

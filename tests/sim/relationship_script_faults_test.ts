@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { backupFolder } from "../laws/cases/values.ts";
 import { link, node } from "../laws/directed/notation.ts";
-import { markFolders, scriptOf } from "../laws/project/scripts.ts";
+import { markFolders, scriptOf, teardownSeconds } from "../laws/project/scripts.ts";
 import { FolderCluster } from "../support/simulation/folder_cluster.ts";
 
 /** Deploys a server on h2 and three clients on h3. `inputs` are further inputs of the scripts. */
@@ -48,8 +48,9 @@ Deno.test("a new secret reaches the scripts of each replica just before its rest
     /** The numbers of new grants and of restarted replicas, in the order of their changes. */
     const progress = new Set<string>();
     const sample = async (): Promise<void> => {
-      const granted = world.scriptRuns()
-        .filter(({ atMs, operation }) => atMs > sinceMs && operation === "add_source").length;
+      const grants = world.scriptRuns()
+        .filter(({ atMs, operation }) => atMs > sinceMs && operation === "add_source");
+      const granted = new Set(grants.map(({ source }) => source)).size;
       const restarted = (await pids()).filter((pid) => !old.includes(pid)).length;
       progress.add(`${granted}/${restarted}`);
       if (restarted < 3) world.cluster.clock.schedule(50, sample);
@@ -80,6 +81,40 @@ Deno.test("a teardown that keeps failing is reported with its way out, and retri
     assert.equal(stop.code, 1);
     await world.sleep(10_000);
     assert.match((await world.khutulun(["why", "shop/app-0"])).stdout, /"remove_source" of app-0/);
+  });
+});
+
+Deno.test("a teardown is followed at once by the setup of the target's other sources", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const { world } = cluster;
+    await deploy(cluster, "LOGIN: shared");
+    const count = world.scriptRuns().length;
+    const { stdout } = await cluster.run("service scale shop app=2 --dry-run");
+    assert.match(
+      stdout.replaceAll(/\s+/g, " "),
+      /"remove_source" of app-2.*Repeat "add_source" of app-0/,
+    );
+    await cluster.run("service scale shop app=2");
+    await world.sleep(60_000);
+    const runs = world.scriptRuns().slice(count);
+    assert.deepEqual(runs.map(({ operation, source }) => `${operation} ${source}`), [
+      "remove_source app-2",
+      "add_source app-0",
+      "add_source app-1",
+    ]);
+    assert(runs[2].atMs - runs[0].atMs < teardownSeconds * 1_000 + 500);
+  });
+});
+
+Deno.test("a repeated setup that fails is an event, and leaves the service ready", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    await deploy(cluster, "EXISTING: refused");
+    await cluster.run("service scale shop app=2");
+    await cluster.world.sleep(60_000);
+    assert.match((await cluster.run("why shop")).stdout, /^shop is ready/);
+    assert.equal(cluster.world.scriptRuns().filter(({ hasFailed }) => hasFailed).length, 2);
+    const events = (await cluster.run("event list")).stdout.replaceAll(/\s+/g, " ");
+    assert.match(events, /not retried, because it has succeeded before/);
   });
 });
 

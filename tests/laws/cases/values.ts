@@ -233,6 +233,8 @@ export const relationshipScripts: Readonly<Record<string, readonly string[]>> = 
   grant: ["add_source", "remove_source"],
   /** Like a database account: `remove_source` fails unless the target runs on the script's host. */
   account: ["add_source", "remove_source"],
+  /** Like one login for all replicas: `remove_source` also revokes the grants of the other sources on its target. */
+  login: ["add_source", "remove_source"],
   register: ["add_target", "target_changed", "remove_target"],
   all: [
     ...["pre_configure_target", "post_configure_target", "add_source", "remove_source"],

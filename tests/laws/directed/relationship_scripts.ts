@@ -24,6 +24,17 @@ export const relationshipScriptCases: DirectedCases = {
     edit("property", { "n1.version": 1 }),
   ),
 
+  "revocation-leaves-the-grants-of-other-sources": tosca(
+    {
+      ...granted,
+      n1: { ...granted.n1, links: { n0: link("Dependency", { scripts: "login" }) } },
+    },
+    edit("property", { "n1.version": 1 }),
+    edit("file", { "n1.revision": 1 }, { isRolledBack: true }),
+    edit("count", { "n0.version": 1, "n1.policies.Redundancy.properties.max": 2 }),
+    { operation: "scale", node: "n1", replicas: 1 },
+  ),
+
   "revocation-that-needs-a-moved-server-is-given-up": tosca({
     n0: node("Process", { links: { n1: "Uses" } }),
     n1: node("Directory"),

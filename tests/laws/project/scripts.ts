@@ -53,6 +53,7 @@ file=$base\${TARGET:+.\${TARGET##*-}}
 if [ "$ACTION" = clear ]; then
   sleep ${teardownSeconds}
   rm -f "$file"
+  [ -z "\${LOGIN:-}" ] || rm -f "$MARK".*."\${TARGET##*-}"
   [ -z "\${SERVER:-}" ] || grep -qsaPz "^$SERVER$" /proc/[0-9]*/cmdline
 else
   mkdir -p "\${MARK%/*}"
@@ -81,14 +82,15 @@ export function marksOf(owner: string, operations: readonly string[]): string[] 
 
 /**
  * Returns the TOSCA operations of a node, or of a relationship from the node. `owner` starts the marks' names. A teardown removes its
- * mark, and then fails unless a witness with the role `server` runs on its host.
+ * mark, and then fails unless a witness with the role `inputs.SERVER` runs on its host. With `inputs.LOGIN`, a teardown removes the marks
+ * of all replicas on its target.
  */
 export function toscaOperations(
   id: string,
   node: Node,
   owner: string,
   operations: readonly string[],
-  server?: string,
+  inputs: JsonObject = {},
 ): JsonObject {
   const definition = (operation: string): Json => {
     const [action, mark, folder] = effects[operation];
@@ -102,7 +104,7 @@ export function toscaOperations(
         VERSION: node.isBroken && node.failingOperation === operation
           ? brokenVersion
           : String(node.version ?? 0),
-        ...server && { SERVER: server },
+        ...inputs,
       },
     };
   };

@@ -177,7 +177,7 @@ export class ToscaNodes {
       node,
       `${id}-${to}`,
       relationshipOperationsOf(link),
-      hasServer ? to : undefined,
+      { ...hasServer && { SERVER: to }, ...link.scripts === "login" && { LOGIN: "shared" } },
     );
     const relationship = {
       type: link.type,

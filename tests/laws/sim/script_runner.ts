@@ -12,14 +12,19 @@ export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeComman
   const lockedUntilMs = new Map<string, number>();
   return ([path, operation, version, script, ...undone], { clock, disk }, { env = {} }) => {
     const folder = path.slice(0, path.lastIndexOf("/"));
+    const [isRepeated, flag] = [version === "repeat", `${folder}/repeat.new`];
     const isDone = (): boolean =>
-      readText(disk, `${folder}/${operation}.done`)?.split("\n")[0] === version;
+      isRepeated
+        ? !disk.find(flag)
+        : readText(disk, `${folder}/${operation}.done`)?.split("\n")[0] === version;
     const waitMs = Math.max(0, (lockedUntilMs.get(folder) ?? 0) - clock.monotonicMs());
     if (waitMs === 0 && isDone()) return {};
     const text = readText(disk, `${folder}/${script.slice(2)}`);
     if (text === undefined) return { exit: 127, stderr: `${script}: not found\n` };
     const begin = (): void => {
-      for (const each of undone) {
+      if (isRepeated) return;
+      disk.removeAll(flag);
+      for (const each of undone.filter((each) => !each.startsWith("repeat:"))) {
         const record = `${folder}/${each.replace(/^void:/, "")}.done`;
         const before = readText(disk, record);
         if (!each.startsWith("void:")) disk.removeAll(record);
@@ -31,7 +36,8 @@ export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeComman
     };
     if (waitMs === 0) begin();
     const fails = env.VERSION === brokenVersion;
-    const isBroken = /^broken=yes$/m.test(text) && "SOURCE" in env && env.ACTION !== "clear";
+    const isBroken = /^broken=yes$/m.test(text) && "SOURCE" in env && env.ACTION !== "clear" ||
+      isRepeated && env.EXISTING === "refused";
     const lacksServer = env.ACTION === "clear" && "SERVER" in env &&
       !programs.witnesses().some(({ role }) => role === env.SERVER);
     if (env.SOURCE) {
@@ -39,6 +45,7 @@ export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeComman
       programs.scriptRuns.push({ operation, mark: env.MARK, source: env.SOURCE, atMs, hasFailed });
     }
     if (lacksServer) applyScript(disk, text, { ...env, PWD: folder });
+    if (isBroken && isRepeated) disk.removeAll(flag);
     if (isBroken || lacksServer) return { exit: 1, stderr: "the script has failed\n" };
     const end = (): void => {
       if (waitMs > 0 && (isDone() || !disk.find(folder))) return;
@@ -47,7 +54,12 @@ export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeComman
         ...env,
         PWD: folder,
       });
-      if (!fails && disk.find(folder)) {
+      if (isRepeated) disk.removeAll(flag);
+      else if (!fails && disk.find(folder)) {
+        for (const each of undone.filter((each) => each.startsWith("repeat:"))) {
+          const other = folder.replace(/[^/]+$/, each.slice("repeat:".length));
+          if (disk.find(other)) writeText(disk, `${other}/repeat.new`, "");
+        }
         writeText(disk, `${folder}/${operation}.done`, `${version}\n`);
       }
     };
@@ -77,6 +89,11 @@ function applyScript(disk: MemoryDisk, text: string, env: Readonly<Record<string
   if (ACTION === "replace") {
     for (const name of namesIn(disk, folder)) {
       if (`${folder}/${name}`.startsWith(`${base}.`)) disk.removeAll(`${folder}/${name}`);
+    }
+  }
+  if (ACTION === "clear" && "LOGIN" in env) {
+    for (const path of namesIn(disk, folder).map((name) => `${folder}/${name}`)) {
+      if (path.startsWith(`${MARK}.`) && path.endsWith(`.${indexOf(TARGET)}`)) disk.removeAll(path);
     }
   }
   if (ACTION === "clear") disk.removeAll(file);

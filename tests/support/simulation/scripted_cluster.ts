@@ -33,6 +33,8 @@ export class ScriptedCluster {
 
   /** Simulates the script runner. Teardown scripts are slow, and the scripts of one folder run one at a time. */
   readonly #once: FakeCommand = ([path, operation, mark, _script, ...undone], { disk }) => {
+    // This model sets no flags, so it repeats no script.
+    if (mark === "repeat") return {};
     const folder = path.replace(/\/once$/, "");
     const name = `${operation} ${/\.([a-z]+-\d+)/.exec(folder)![1]}`;
     const write = (file: string, text: string): void => {

@@ -4,7 +4,7 @@ import type { BackgroundCommand, CommandResult } from "../../../ports/mod.ts";
 import type { SecretRef } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { redactOutput } from "../../runtime/context/commands.ts";
-import { sideOfScripts } from "../../services/state/edge_scripts.ts";
+import { isRepeatedSetup, sideOfScripts } from "../../services/state/edge_scripts.ts";
 import { loadRedactor, scriptSource } from "../../services/state/redaction.ts";
 import { appendScriptLog } from "../../services/state/script_logs.ts";
 import { secretsInEnvironment } from "../../services/state/script_secrets.ts";
@@ -39,7 +39,8 @@ export class ScriptCommands {
   }
 
   /** Describes a step of the script plugin. Returns `undefined` for any other step. */
-  runOf({ item, do: effect }: Step): ScriptRun | undefined {
+  runOf(step: Step): ScriptRun | undefined {
+    const { item, key, do: effect } = step;
     if (!("exec" in effect)) return undefined;
     const { argv: [program, operation], env = {} } = effect.exec;
     const { data } = this.#context.options.paths;
@@ -49,7 +50,9 @@ export class ScriptCommands {
     const [instance, other] = side === "source"
       ? [env.SOURCE, env.TARGET]
       : [env.TARGET, env.SOURCE];
-    return { item, instance, label: `${operation} ${other}`, env };
+    // An item may repeat the scripts of several relationships at once, each with its own secrets to redact.
+    const owner = isRepeatedSetup(step) ? key : item;
+    return { item: owner, instance, label: `${operation} ${other}`, env };
   }
 
   /** Returns a script's environment with the values of its secrets, which this host redacts from now on. */

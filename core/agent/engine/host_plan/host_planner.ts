@@ -45,6 +45,7 @@ import {
   waitingForOldPrograms,
 } from "./released.ts";
 import { type RenderedFiles, withTexts } from "./rendered_files.ts";
+import { withRepeatedSetups } from "./repeated_setups.ts";
 import { describeDrainWaits } from "./drain_descriptions.ts";
 
 /** Limits the rounds of attribute propagation, in case the items form a cycle. */
@@ -213,9 +214,15 @@ export class HostPlanner {
         later.push({ item: id, code: "WAIT_PLUGIN", why });
       }
     }
+    const requested = await withRepeatedSetups(
+      withTexts(answers.steps, texts),
+      items,
+      async (others) =>
+        (await this.ask("reconcile", snapshot.resolver, others, { repeat: true })).steps,
+    );
     const { steps, stays } = await this.keepData({
       ref: snapshot.ref,
-      steps: await describeDrainWaits(withTexts(answers.steps, texts), snapshot, this.host),
+      steps: await describeDrainWaits(requested, snapshot, this.host),
       items: items.map(({ item }) => item),
       moved,
       purged: new Set(here.filter(({ purges }) => purges).map(({ id }) => id)),

@@ -1,6 +1,6 @@
 import type { JsonObject } from "../../../base/mod.ts";
 import type { Edge } from "../../../clout/mod.ts";
-import { operationSide } from "../../../plan/mod.ts";
+import { operationSide, type Step } from "../../../plan/mod.ts";
 import type { Link, Wiring } from "./wiring.ts";
 
 /** Whether a relationship has scripts that run on the given side. */
@@ -26,6 +26,11 @@ export function isOfScripts(item: string): boolean {
 /** Returns the side on which a script item runs, or `undefined` for any other item. */
 export function sideOfScripts(item: string): "source" | "target" | undefined {
   return scriptsItem.exec(item)?.[2] as "source" | "target" | undefined;
+}
+
+/** Whether a step repeats a setup script that has succeeded, because the teardown of another relationship may have undone its effect. */
+export function isRepeatedSetup({ item, do: effect }: Step): boolean {
+  return isOfScripts(item) && "exec" in effect && effect.exec.argv[2] === "repeat";
 }
 
 /** Returns the relationship of a script item, or `undefined` if the graph has no such relationship. */
