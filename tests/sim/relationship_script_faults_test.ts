@@ -118,6 +118,21 @@ Deno.test("a repeated setup that fails is an event, and leaves the service ready
   });
 });
 
+Deno.test("a plan has the teardown of a relationship whose source is removed from the template", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    await deploy(cluster, "");
+    const template = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: "org.khutulun:1.1" }]
+service_template:
+  node_templates:
+    db: { type: Process, properties: { command: [/usr/local/bin/witness, db, "0"] } }
+`;
+    await cluster.world.writeFolder("less", { "service.yaml": template });
+    const { stdout } = await cluster.run("service plan shop less/service.yaml");
+    assert.match(stdout, /Run "remove_source" of app-0/);
+  });
+});
+
 Deno.test("a restore reruns the setup scripts on the target, without their teardown", async () => {
   await FolderCluster.with({}, async (cluster) => {
     const { world } = cluster;

@@ -12,6 +12,7 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 import { ephemeralVolumeWarnings } from "../../services/state/ephemeral_volumes.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { planRemoval, replacedItems } from "../host_plan/applied_items.ts";
+import { orphanedScripts } from "../host_plan/orphaned_scripts.ts";
 import { replacingSteps } from "../host_plan/replacing_steps.ts";
 import { currentFiles } from "./current_files.ts";
 import { unmetStartNeeds } from "./start_needs.ts";
@@ -101,7 +102,9 @@ async function snapshotOf(
       }),
     ),
   });
-  return { ...snapshot, jobs: await context.hooks.first("previewJobOrders", snapshot) };
+  const jobs = await context.hooks.first("previewJobOrders", snapshot);
+  const left = await orphanedScripts(context, { ...state, instances }, snapshot);
+  return { ...snapshot, jobs, ...(left.length > 0 && { left }) };
 }
 
 /**
