@@ -64,12 +64,8 @@ if [ "$(head -c 2 "$3" | tr -d '\\0')" != "#!" ]; then
     *.sh | *.bash) runner=$(command -v bash || command -v sh) ;;
   esac
 fi
-if [ "$2" = repeat ]; then
-  KHUTULUN_OUTPUTS=$PWD/$1.out $runner "$3" 9<&- && set -- 0 || set -- $?
-  rm -f repeat.new
-  exit "$1"
-fi
 KHUTULUN_OUTPUTS=$PWD/$1.out $runner "$3" 9<&-
+if [ "$2" = repeat ]; then rm -f repeat.new; exit; fi
 for each; do
   case $each in
     repeat:*)

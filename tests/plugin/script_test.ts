@@ -282,7 +282,7 @@ Deno.test("a failed script is retried, and receives the outputs of its failed ru
     },
   ));
 
-Deno.test("a successful teardown flags other folders, and each flag repeats a script once", () =>
+Deno.test("a successful teardown flags other folders, and each flag repeats a script until it succeeds", () =>
   withOnce('echo ran; exit "${CODE:-0}"', async (run, path) => {
     const tearDown = async (CODE: string): Promise<void> => {
       const flags = ["repeat:missing", `repeat:${path.split("/").at(-1)}`];
@@ -293,12 +293,11 @@ Deno.test("a successful teardown flags other folders, and each flag repeats a sc
     equal(await run("add_source", "a"), "ran 0");
     await tearDown("1");
     equal(await run("add_source", "repeat"), "0");
-    for (const CODE of ["0", "3"]) {
-      await tearDown("0");
-      equal(await run("add_source", "repeat", { CODE }), `ran ${CODE}`);
-      equal(await run("add_source", "repeat"), "0");
-      equal(await run("add_source", "a"), "0");
-    }
+    await tearDown("0");
+    equal(await run("add_source", "repeat", { CODE: "3" }), "ran 3");
+    equal(await run("add_source", "repeat"), "ran 0");
+    equal(await run("add_source", "repeat"), "0");
+    equal(await run("add_source", "a"), "0");
   }));
 
 Deno.test("a script's inputs take precedence over earlier outputs and the wrapper's variables", () =>

@@ -106,15 +106,22 @@ Deno.test("a teardown is followed at once by the setup of the target's other sou
   });
 });
 
-Deno.test("a repeated setup that fails is an event, and leaves the service ready", async () => {
+Deno.test("a repeated setup that fails is reported, and retried until it succeeds", async () => {
   await FolderCluster.with({}, async (cluster) => {
-    await deploy(cluster, "EXISTING: refused");
-    await cluster.run("service scale shop app=2");
-    await cluster.world.sleep(60_000);
+    const { world } = cluster;
+    await deploy(cluster, "LOGIN: shared");
+    const { disk } = world.cluster.of("h2").host.machine;
+    disk.makeDirectory("/refuse-repetitions", 0o755, false);
+    await cluster.run("service scale shop app=2 --no-wait");
+    await world.sleep(60_000);
+    const { stdout } = await cluster.run("why shop");
+    assert.doesNotMatch(stdout, /^shop is ready/);
+    assert.match(stdout, /add_source/);
+    disk.removeAll("/refuse-repetitions");
+    await world.sleep(120_000);
     assert.match((await cluster.run("why shop")).stdout, /^shop is ready/);
-    assert.equal(cluster.world.scriptRuns().filter(({ hasFailed }) => hasFailed).length, 2);
-    const events = (await cluster.run("event list")).stdout.replaceAll(/\s+/g, " ");
-    assert.match(events, /not retried, because it has succeeded before/);
+    const granted = world.scriptRuns().slice(-2).filter(({ hasFailed }) => !hasFailed);
+    assert.deepEqual(granted.map(({ source }) => source).sort(), ["app-0", "app-1"]);
   });
 });
 

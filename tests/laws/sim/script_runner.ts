@@ -37,7 +37,7 @@ export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeComman
     if (waitMs === 0) begin();
     const fails = env.VERSION === brokenVersion;
     const isBroken = /^broken=yes$/m.test(text) && "SOURCE" in env && env.ACTION !== "clear" ||
-      isRepeated && env.EXISTING === "refused";
+      isRepeated && disk.find("/refuse-repetitions") !== undefined;
     const lacksServer = env.ACTION === "clear" && "SERVER" in env &&
       !programs.witnesses().some(({ role }) => role === env.SERVER);
     if (env.SOURCE) {
@@ -45,7 +45,6 @@ export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeComman
       programs.scriptRuns.push({ operation, mark: env.MARK, source: env.SOURCE, atMs, hasFailed });
     }
     if (lacksServer) applyScript(disk, text, { ...env, PWD: folder });
-    if (isBroken && isRepeated) disk.removeAll(flag);
     if (isBroken || lacksServer) return { exit: 1, stderr: "the script has failed\n" };
     const end = (): void => {
       if (waitMs > 0 && (isDone() || !disk.find(folder))) return;

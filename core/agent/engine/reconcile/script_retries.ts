@@ -1,14 +1,13 @@
 /**
  * Retries failed relationship scripts with exponential backoff. The backoff of the service is not enough, because every notification and
  * poll starts a pass. A teardown that fails after its target has left the host is given up, because it may need the target.
- * A repeated setup is given up too, because a script may refuse to create an account that still exists.
  */
 import { asClause, sameJson, toProblem } from "../../../base/mod.ts";
 import { isLongRunning, type Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { Backoff } from "../../runtime/controllers/backoff.ts";
 import { runningPhases } from "../../services/state/current_status.ts";
-import { isOfScripts, isRepeatedSetup, sideOfScripts } from "../../services/state/edge_scripts.ts";
+import { isOfScripts, sideOfScripts } from "../../services/state/edge_scripts.ts";
 import { isRemoved, observedHere, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { isStillRunning } from "../execute/execute.ts";
@@ -58,14 +57,9 @@ export class ScriptRetries {
     // The graph may lack the relationship, so only the script's variable names the target.
     const target = "exec" in step.do ? step.do.exec.env?.TARGET : undefined;
     const isTeardown = item.want === "absent" && sideOfScripts(item.id) === "target";
-    const reason = isRepeatedSetup(step)
-      ? "it has succeeded before"
-      : isTeardown && target !== undefined && hasLeft(state, target, host)
-      ? `${target} has left host "${host}"`
-      : undefined;
-    if (reason !== undefined) {
+    if (isTeardown && target !== undefined && hasLeft(state, target, host)) {
       const { code, what, why: cause } = redactors.of(state.ref).view(toProblem(error, step.why));
-      const why = `The script is not retried, because ${reason}. ${what}${
+      const why = `The script is not retried, because ${target} has left host "${host}". ${what}${
         cause ? `: ${asClause(cause)}` : ""
       }`;
       await recorder.record({ ref: state.ref, item: item.id, type: "failed", data: { code, why } });
