@@ -52,6 +52,8 @@ export class ModelPlugins implements PluginRuntime {
     if (!model) {
       fail("PLUGIN_FAILED", { what: `Cannot run plugin "${module.name}": it has no model` });
     }
+    // As in the real runtime, a served plugin fails unless its server runs on this host.
+    if (module.socket) await module.socket();
     this.calls.set(module.name, (this.calls.get(module.name) ?? 0) + 1);
     const request: Request = JSON.parse(decoder.decode(input));
     const answer = this.#faults.attempt({

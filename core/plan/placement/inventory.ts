@@ -19,7 +19,7 @@ export interface HostInventory {
   readonly isReadOnly?: boolean;
   /** The host accepts no new instances, and its existing instances are moved away. */
   readonly isDraining?: boolean;
-  /** The service's `host_local` nodes that programs of other services on this host connect to. Only set if the host is draining. */
+  /** The service's `host_local` nodes and plugin servers that other services need on this host. Only set if the host is draining. */
   readonly usedLocally?: readonly string[];
   readonly machine?: Machine;
   /** The resources available to instances. An absent resource is unlimited. */

@@ -47,6 +47,7 @@ import {
 import { type RenderedFiles, withTexts } from "./rendered_files.ts";
 import { withRepeatedSetups } from "./repeated_setups.ts";
 import { describeDrainWaits } from "./drain_descriptions.ts";
+import { finishedRemovals } from "./finished_removals.ts";
 
 /** Limits the rounds of attribute propagation, in case the items form a cycle. */
 const predictionRoundsMax = 16;
@@ -181,9 +182,12 @@ export class HostPlanner {
     // A program that serves until its successor is ready delays no other item.
     const unserving = items.filter(({ item }) => !handovers.serving.has(item.id));
     const released = releasedOf(unserving, new Set([...moved, ...resting, ...handovers.first]));
+    const finished = finishedRemovals(snapshot, removals, this.host.id);
+    const unfinished = removals.filter(({ item }) => !finished.responses.has(item.id));
     const all = mergeResponses(
+      finished,
       ...await Promise.all([
-        this.#askCached("remove", snapshot, removals, use),
+        this.#askCached("remove", snapshot, unfinished, use),
         this.#askCached("reconcile", snapshot, staying, use),
       ]),
     );
