@@ -6,6 +6,7 @@
 import {
   formatDurationMs,
   formatServiceRef,
+  isSameService,
   mapConcurrently,
   type Problem,
   ProblemError,
@@ -255,7 +256,7 @@ export class ReconcileQueue {
   /** Reconciles the services that connect to a service whose status has changed. */
   #enqueueConsumersOf(ref: ServiceRef): void {
     for (const entry of this.#local) {
-      if (entry.ref.service === ref.service || !entry.reconciler.followsStatusOf(ref)) continue;
+      if (isSameService(entry.ref, ref) || !entry.reconciler.followsStatusOf(ref)) continue;
       this.#onStatusChanged(entry);
     }
   }

@@ -1,4 +1,4 @@
-import { type ServiceRef, SlotMap } from "../../../base/mod.ts";
+import { isSameService, type ServiceRef, SlotMap } from "../../../base/mod.ts";
 import {
   externalNodesIn,
   followsOf,
@@ -72,6 +72,8 @@ export class ServiceReconciler {
   readonly #orphans: OrphanCleanup;
   /** The other services that this service's graph refers to. */
   #others: ReadonlySet<string> = new Set();
+  /** The services that serve this service's plugins. */
+  #pluginServers: readonly ServiceRef[] = [];
   #slots = new SlotMap();
   /** The namespaces whose services may connect to this service on this host. */
   #openTo: readonly string[] = [];
@@ -173,9 +175,10 @@ export class ServiceReconciler {
     return statusDelayMs(this.#memory.neighbours.size);
   }
 
-  /** Whether this service connects to nodes of the given service. */
+  /** Whether this service connects to nodes of the given service, or calls a plugin that the given service serves. */
   uses(ref: ServiceRef): boolean {
-    return this.#others.has(relativeName(ref, this.#ref));
+    return this.#others.has(relativeName(ref, this.#ref)) ||
+      this.#pluginServers.some((each) => isSameService(each, ref));
   }
 
   /** Whether an instance on this host may have to react if a replica of another service changes its status. */
@@ -250,6 +253,9 @@ export class ServiceReconciler {
     await releaseEjected(this.#context, state);
     const stopped = hooks.call("stoppedInstances", this.#ref);
     const current = await currentSnapshot(this.#context, state);
+    this.#pluginServers = current.resolver.all.flatMap(({ manifest }) =>
+      manifest.servedBy?.ref ?? []
+    );
     const instances = current.instances.filter(({ ejected }) => !ejected);
     const mustStop = (each: Instance) =>
       each.host === host && stopped.some(({ ids }) => ids.has(each.id));
