@@ -108,12 +108,14 @@ function admits(
 }
 
 function describeNeed(need: Need, viewpoint: Viewpoint): string {
-  const { account, client, kind, name, node, sites = [] } = need;
+  const { account, client, kind, name, node, plugin, sites = [] } = need;
   const isVisible = client !== undefined && visibleName(client, viewpoint) !== undefined;
   const ofSites = isVisible ? formatNames(sites) : "its sites";
   const texts: Readonly<Record<Need["kind"], string>> = {
     account: `the account "${account}"`,
-    server: `the server "${node}"`,
+    server: plugin
+      ? `the plugin "${plugin.name}" on host "${plugin.host}"`
+      : `the server "${node}"`,
     front: `the last front for ${ofSites}`,
     address: `the floating address ${name} for ${ofSites}`,
     secret: `the secret "${name}"`,

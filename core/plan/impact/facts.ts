@@ -114,6 +114,8 @@ export interface Need {
   /** The node of the changed service that provides it. */
   readonly node?: string;
   readonly account?: string;
+  /** Set if the client needs the server as a plugin on this host. */
+  readonly plugin?: { readonly name: string; readonly host: string };
   /** The name of the secret, or the floating address. */
   readonly name?: string;
   /** The floating address that the changed service has instead. Only a deliberate change sets another address. */

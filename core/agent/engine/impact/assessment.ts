@@ -23,6 +23,7 @@ import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import type { AssessedChange } from "../deploy_hooks.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { clientFacts } from "./client_facts.ts";
+import { pluginFacts } from "./plugin_facts.ts";
 import { programFacts } from "./program_facts.ts";
 
 /**
@@ -67,6 +68,7 @@ export class Assessment {
     const sources = [
       () => Promise.resolve(programFacts(change)),
       () => clientFacts(context, change),
+      () => pluginFacts(context, change),
       ...context.deployHooks.all.flatMap((hooks) => hooks.facts?.bind(hooks, change) ?? []),
     ];
     const facts = await Promise.all(

@@ -377,8 +377,8 @@ AGENT_SERVICE_UNKNOWN:
 
 AGENT_SERVICE_USED:
   cause: >-
-    The services that the message lists would lose an account, a server, the cluster's last front or a floating address.
-    The change is refused unless you confirm it.
+    The services that the message lists would lose an account, a server, a served plugin, the cluster's last front or a
+    floating address. The change is refused unless you confirm it.
   fix: >-
     Check the service's name and inputs: an input that is a map replaces the whole map. Otherwise,
     change or delete those services first, or repeat the command with `--confirm`.
