@@ -175,7 +175,12 @@ export {
   stepText,
   type WriteEffect,
 } from "./steps/step.ts";
-export { type ScalableNode, scalableNodes, type Scale } from "./instances/scale.ts";
+export {
+  ineffectiveScaleProblems,
+  type ScalableNode,
+  scalableNodes,
+  type Scale,
+} from "./instances/scale.ts";
 export { hasTimes, scheduleOf } from "./schedules/schedule.ts";
 export { clockChangeProblems } from "./schedules/schedule_checks.ts";
 export {

@@ -9,7 +9,7 @@ import {
   setting,
   suggest,
 } from "../../base/mod.ts";
-import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
+import { type Clout, CloutIndex, Nesting, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
 import { externalNodeOf } from "../graph/external_nodes.ts";
 import { insideEdges } from "../graph/inside.ts";
@@ -46,8 +46,7 @@ export function scalableNodes(
   const index = new CloutIndex(clout);
   const policies = readPolicies(index);
   const own = [...clout.vertexes.values()].filter((each) =>
-    !each.substitution && !externalNodeOf(each) && !isCertificate(each) &&
-    followsOf(each) === undefined
+    hasInstances(each) && followsOf(each) === undefined
   );
   return [...new Set(own.map(({ name }) => name))].sort(compareStrings).map((node) => {
     const redundancy = policies.redundancy.get(node);
@@ -93,6 +92,51 @@ export function scaleProblems(
       ...why,
     })];
   });
+}
+
+/**
+ * Rejects new counts for nodes that have no instances. Unlike `scaleProblems`, this check is not part of placement, because
+ * earlier versions have stored such counts.
+ */
+export function ineffectiveScaleProblems(clout: Clout, scale: Scale): Problem[] {
+  return Object.entries(scale).flatMap(([template, count]) => {
+    const vertexes = [...clout.vertexes.values()].filter(({ name }) => name === template);
+    return vertexes.every(hasInstances) ? [] : [problem("PLAN_SCALE", {
+      what: `Cannot have ${count} instances of "${template}"`,
+      where: { subject: template },
+      ...whyNoInstances(clout, vertexes),
+    })];
+  });
+}
+
+function hasInstances(vertex: Vertex): boolean {
+  return !vertex.substitution && !externalNodeOf(vertex) && !isCertificate(vertex);
+}
+
+function whyNoInstances(
+  clout: Clout,
+  vertexes: readonly Vertex[],
+): { readonly why: string; readonly fix: string } {
+  const other = externalNodeOf(vertexes[0]);
+  if (other) {
+    return {
+      why: `The node stands for "${other.node}" of service "${other.service}"`,
+      fix: "Scale that service instead",
+    };
+  }
+  if (!vertexes[0].substitution) {
+    return { why: "A certificate has no instances", fix: "Scale the nodes that use it instead" };
+  }
+  const nesting = new Nesting(clout);
+  const inner = vertexes.flatMap((each) => nesting.implementation(each))
+    .filter((each) => hasInstances(each) && !hasDerivedCount(each));
+  const names = [...new Set(inner.map(({ name }) => name))].slice(0, namesShown);
+  return {
+    why: "The node is substituted, so only its inner nodes have instances",
+    fix: names.length > 0
+      ? `Scale an inner node instead: ${names.join(", ")}`
+      : "Name another node, because none of the inner nodes can be scaled",
+  };
 }
 
 const namesShown = 10;

@@ -1,15 +1,8 @@
-import {
-  didYouMean,
-  fail,
-  formatServiceRef,
-  message,
-  type ServiceRef,
-  suggest,
-} from "../../../base/mod.ts";
+import { didYouMean, fail, formatServiceRef, message, suggest } from "../../../base/mod.ts";
 import { type Instance, isProgram, type Stopped, stoppedBy } from "../../../plan/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { ServiceChange } from "./draft.ts";
-import { expandNodeNames } from "../../services/state/named_instances.ts";
+import { expandNodeNames, refuseSubstituted } from "../../services/state/named_instances.ts";
 
 /** Restarts the named instances, or else all running programs. A named instance that is stopped is started. */
 export function restartChange(state: ServiceState, given: readonly string[]): ServiceChange {
@@ -17,7 +10,7 @@ export function restartChange(state: ServiceState, given: readonly string[]): Se
   const existing = state.instances.filter(({ want }) => want !== "absent");
   const ids = existing.map(({ id }) => id);
   const unknown = names.find((each) => !ids.includes(each));
-  if (unknown !== undefined) refuseUnknown(state.ref, unknown, ids);
+  if (unknown !== undefined) refuseUnknown(state, unknown, ids);
   const running = programsOf(state).filter(({ want }) => want === "running");
   if (names.length === 0 && running.length === 0) {
     const service = formatServiceRef(state.ref);
@@ -76,7 +69,7 @@ function choosePrograms(
     return names.length === 0 ? programs : programs.filter(({ id }) => names.includes(id));
   }
   const named = state.instances.find(({ id, want }) => id === other && want !== "absent");
-  if (named === undefined) refuseUnknown(state.ref, other, ids);
+  if (named === undefined) refuseUnknown(state, other, ids);
   fail("AGENT_NOT_SUPPORTED", {
     what: `Cannot ${verb} ${other}`,
     where: { subject: other },
@@ -87,9 +80,15 @@ function choosePrograms(
   });
 }
 
-function refuseUnknown(ref: ServiceRef, instance: string, ids: readonly string[]): never {
+function refuseUnknown(state: ServiceState, instance: string, ids: readonly string[]): never {
+  refuseSubstituted(
+    "AGENT_INSTANCE_UNKNOWN",
+    state,
+    instance,
+    programsOf(state).map(({ id }) => id),
+  );
   fail("AGENT_INSTANCE_UNKNOWN", {
-    what: `Service "${formatServiceRef(ref)}" has no instance "${instance}"`,
+    what: `Service "${formatServiceRef(state.ref)}" has no instance "${instance}"`,
     fix: didYouMean(instance, ids) ?? `Choose one of these instances: ${ids.join(", ")}`,
   });
 }

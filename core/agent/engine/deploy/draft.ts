@@ -15,6 +15,7 @@ import {
   clockChangeProblems,
   type HostPlan,
   hostZone,
+  ineffectiveScaleProblems,
   type ServicePlan,
 } from "../../../plan/mod.ts";
 import type { PackageRef, ServiceSpec } from "../../../store/mod.ts";
@@ -191,6 +192,11 @@ export class Drafter {
     if (clout === undefined) {
       return { parts, problems: await withUpgradeHint(this.#context, { problems, profiles }) };
     }
+    // `apply` and a parent service repeat the stored counts, which must remain valid.
+    const newCounts = Object.entries(request.scale ?? {})
+      .filter(([node, count]) => isScaling || state.asked?.spec.scale?.[node] !== count);
+    const ineffective = ineffectiveScaleProblems(clout, Object.fromEntries(newCounts));
+    if (ineffective.length > 0) return { parts, problems: [...problems, ...ineffective] };
     const templateArtifacts = snapshots.indexOf(template, files);
     const isAsBefore = hasSameSources(state, {
       template,

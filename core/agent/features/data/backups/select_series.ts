@@ -4,6 +4,7 @@ import type { ServiceState } from "../../../services/state/service_state.ts";
 import { findDirectory } from "../directories/volume_hosts.ts";
 import { type Series, seriesOf } from "./series.ts";
 import type { BackupOptions } from "./views.ts";
+import { refuseSubstituted } from "../../../services/state/named_instances.ts";
 
 /** Returns the series that a request names. Fails with the reason if there is none. */
 export function selectSeries(
@@ -31,6 +32,7 @@ export function selectSeries(
   if (chosen.length > 0) return chosen;
 
   const ids = ofPolicy.map((each) => each.directory.id);
+  refuseSubstituted("AGENT_BACKUP_UNKNOWN", state, directory, ids);
   const unused = named.flatMap(({ templates }) => templates)
     .filter((node) => !ids.some((id) => partsOfInstanceId(id).node === node));
   const node = unused.find((each) => directory && partsOfInstanceId(directory).node === each);

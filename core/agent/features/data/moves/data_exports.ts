@@ -25,6 +25,7 @@ import { findVolumeSource } from "../directories/shared_volumes.ts";
 import { activeUsers, findDirectory, isOnShare } from "../directories/volume_hosts.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { ExportOptions } from "./requests.ts";
+import { refuseSubstituted } from "../../../services/state/named_instances.ts";
 
 const idBytes = 6;
 const pollIntervalMs = 250;
@@ -304,6 +305,7 @@ function requireData(state: ServiceState, wanted: string): Instance {
   const ids = [...new Set(holds.map(({ directory }) => directory.id))];
   const found = findDirectory(state, wanted);
   if (found && (ids.includes(wanted) || isOnShare(state, found))) return found;
+  refuseSubstituted("AGENT_DATA_UNKNOWN", state, wanted, ids);
   const service = formatServiceRef(state.ref);
   fail("AGENT_DATA_UNKNOWN", {
     what: `Service "${service}" has no data in "${wanted}"`,

@@ -33,6 +33,7 @@ import {
   hostsReportingMissing,
   refuseDown,
   refuseNoDirectory,
+  refuseSubstitutedDirectory,
   refuseUnused,
   warnOfOtherCopies,
 } from "./restored_data.ts";
@@ -82,6 +83,7 @@ export class DataHandler {
     }
     const { membership, store } = this.#context;
     const state = await readServiceState(store, ref, membership);
+    refuseSubstitutedDirectory(state, directory);
     const hasInstance = ({ item }: SetAsideDirectory) => findDirectory(state, item) !== undefined;
     const all = (await listSetAside(store, ref)).filter(({ purging }) => !purging);
     // For a whole service, only data whose directory still exists is restored.
@@ -149,6 +151,7 @@ export class DataHandler {
     const chosen = to === undefined ? undefined : await findHost(store, to);
     const at = formatRfc3339(clock.nowMs());
     return await this.#context.deployer.change(ref, { action: "restore-data" }, (state) => {
+      refuseSubstitutedDirectory(state, directory);
       const instance = findDirectory(state, directory);
       if (instance === undefined) refuseUnused(ref, [{ item: directory }]);
       const host = chosen ?? instance!.host;

@@ -34,6 +34,7 @@ import { type MovedData, movedKey, movedWith } from "../directories/moved_data.t
 import type { MoveRef } from "../directories/outgoing_moves.ts";
 import { oldDataNotices } from "../directories/old_data.ts";
 import type { MoveOptions } from "./requests.ts";
+import { refuseSubstituted } from "../../../services/state/named_instances.ts";
 
 const idBytes = 6;
 const hostsTriedMax = 32;
@@ -315,13 +316,15 @@ function refuseCancelled(instance: string): never {
   });
 }
 
-function findMovableInstance({ ref, graph, instances }: ServiceState, wanted: string): Instance {
+function findMovableInstance(state: ServiceState, wanted: string): Instance {
+  const { ref, graph, instances } = state;
   const there = instances.filter(({ want, vertex }) =>
     want !== "absent" && isProgram(graph?.spec.clout.vertexes.get(vertex))
   );
   const found = there.find(({ id }) => id === wanted);
   if (found) return found;
   const ids = there.map(({ id }) => id);
+  refuseSubstituted("AGENT_INSTANCE_UNKNOWN", state, wanted, ids);
   fail("AGENT_INSTANCE_UNKNOWN", {
     what: `Service "${formatServiceRef(ref)}" has no instance "${wanted}" that could move`,
     fix: didYouMean(wanted, ids) ?? `It has: ${ids.join(", ")}`,

@@ -15,6 +15,7 @@ import type { SetAsideDirectory } from "../../../services/data/set_aside.ts";
 import { isDirectory, type ServiceState } from "../../../services/state/service_state.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { RestoreDataOptions } from "./requests.ts";
+import { refuseSubstituted } from "../../../services/state/named_instances.ts";
 
 /** Selects one copy for each directory: the copy that was in use last. Fails if the choice is ambiguous. */
 export function chooseCopies(
@@ -149,9 +150,18 @@ export function restoreChangeOf(
   };
 }
 
-export function refuseNoDirectory(state: ServiceState, wanted: string): never {
-  const ids = state.instances.filter((each) => each.want !== "absent" && isDirectory(state, each))
+function directoryIds(state: ServiceState): string[] {
+  return state.instances.filter((each) => each.want !== "absent" && isDirectory(state, each))
     .map(({ id }) => id);
+}
+
+export function refuseSubstitutedDirectory(state: ServiceState, wanted: string | undefined): void {
+  refuseSubstituted("AGENT_DATA_UNKNOWN", state, wanted, directoryIds(state));
+}
+
+export function refuseNoDirectory(state: ServiceState, wanted: string): never {
+  refuseSubstitutedDirectory(state, wanted);
+  const ids = directoryIds(state);
   fail("AGENT_DATA_UNKNOWN", {
     what: `Service "${formatServiceRef(state.ref)}" has no directory "${wanted}"`,
     fix: didYouMean(wanted, ids) ??

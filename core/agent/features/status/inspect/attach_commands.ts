@@ -19,7 +19,7 @@ import {
 } from "../../../services/state/service_state.ts";
 import { logSlots } from "./log_slots.ts";
 import { findRemoteCommands } from "./remote_commands.ts";
-import { replicasNamed } from "../../../services/state/named_instances.ts";
+import { refuseSubstituted, replicasNamed } from "../../../services/state/named_instances.ts";
 
 /** Returns the command line that executes `argv` inside an instance. */
 export async function findExec(
@@ -121,6 +121,7 @@ export function failUnknownInstance(
 ): never {
   const service = formatServiceRef(state.ref);
   const ids = state.instances.map((each) => each.id);
+  refuseSubstituted("AGENT_INSTANCE_UNKNOWN", state, instance, ids);
   const remote = state.instances.find((each) => each.id === instance && each.host !== host);
   fail("AGENT_INSTANCE_UNKNOWN", {
     what: instance === undefined

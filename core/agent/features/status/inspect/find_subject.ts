@@ -1,6 +1,7 @@
 import { didYouMean, fail, formatServiceRef, message, suggest } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
+import { refuseSubstituted } from "../../../services/state/named_instances.ts";
 
 /** The service or instance that `why` explains. */
 export type Subject =
@@ -43,6 +44,9 @@ export function findSubject(name: string, states: readonly ServiceState[]): Subj
   if (first) {
     return found.find((each) => each.kind === "instance" && each.instance.want !== "absent") ??
       first;
+  }
+  for (const state of within) {
+    refuseSubstituted("AGENT_INSTANCE_UNKNOWN", state, wanted, state.instances.map(({ id }) => id));
   }
   const names = states.flatMap(({ ref, instances }) => [
     ref.service,

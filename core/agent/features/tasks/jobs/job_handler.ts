@@ -26,6 +26,7 @@ import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { readJobs, runsMax, runsOf } from "./run_records.ts";
 import type { JobAnswer, JobRunView, JobView } from "./views.ts";
+import { refuseSubstituted } from "../../../services/state/named_instances.ts";
 
 type Jobs = ReadonlyMap<string, Readonly<Record<string, JobSpec>>>;
 
@@ -194,6 +195,7 @@ export function findJob(state: ServiceState, name: string): Instance {
       fix: `Name one of: ${found.map(({ id }) => id).join(", ")}`,
     });
   }
+  refuseSubstituted("AGENT_JOB_UNKNOWN", state, name, jobs.map(({ id }) => id));
   const isNonJob = state.instances.some(({ id }) =>
     id === name || partsOfInstanceId(id).node === name
   );

@@ -16,6 +16,7 @@ import { jsonToValue } from "../../../services/state/values.ts";
 import { instanceKey, isOrdering, wire } from "../../../services/state/wiring.ts";
 import { type Scope, scriptOf, StepBuilder, type Target, withoutNulls } from "./step_builder.ts";
 import type { RunRequest } from "./requests.ts";
+import { refuseSubstituted } from "../../../services/state/named_instances.ts";
 
 /** The maximum number of names in an error message. */
 const namedMax = 12;
@@ -228,10 +229,11 @@ function convertInput(input: string, value: Json, type = "string"): Value {
 }
 
 function refuseInstance(
-  { ref }: ServiceSnapshot,
+  { clout, ref }: ServiceSnapshot,
   id: string,
   present: readonly Instance[],
 ): never {
+  refuseSubstituted("AGENT_INSTANCE_UNKNOWN", { clout, ref }, id, present.map((each) => each.id));
   fail("AGENT_INSTANCE_UNKNOWN", {
     what: `There is no instance "${id}" in service "${formatServiceRef(ref)}"`,
     fix: didYouMean(id, present.map((each) => each.id)) ??
