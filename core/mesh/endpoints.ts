@@ -53,7 +53,21 @@ export function portOfRelationship<T extends Pick<ReservedPort, "name">>(
   ports: readonly T[],
 ): T | undefined {
   const name = edge.properties.get("port_name");
-  return typeof name === "string" ? ports.find((each) => each.name === name) : ports[0];
+  if (typeof name !== "string") return ports[0];
+  return ports.find((each) => each.name === name) ??
+    ports[portPositions(ports.map((each) => each.name)).get(name) ?? -1];
+}
+
+/**
+ * Returns the position of each port by the names that `port_name` accepts. Another service can omit the prefixes of
+ * substituted nodes, as in `imap` for `store.imap`.
+ */
+export function portPositions(names: readonly string[]): ReadonlyMap<string, number> {
+  const positions = new Map(names.map((name, at) => [name, at]));
+  for (const [at, name] of names.entries()) {
+    for (const { index } of name.matchAll(/\./g)) positions.getOrInsert(name.slice(index + 1), at);
+  }
+  return positions;
 }
 
 /** Whether a relationship allows its source to discover the replicas of its target. */

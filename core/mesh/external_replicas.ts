@@ -1,6 +1,7 @@
 import { formatEndpoint } from "../base/mod.ts";
 import type { Edge } from "../clout/mod.ts";
 import { targetsAllReplicas } from "../plan/mod.ts";
+import { portOfRelationship } from "./endpoints.ts";
 import type { Replica } from "./view.ts";
 
 /** The replicas of a node in another service: the serving replicas (`to`) and all desired replicas (`all`). */
@@ -23,10 +24,11 @@ export function externalTargets(
   const name = edge.properties.get("port_name");
   const withNamedPort = (copies: readonly Replica[]) =>
     typeof name === "string"
-      ? copies.map(({ port: _, ...copy }) => ({
-        ...copy,
-        ...(copy.ports[name] !== undefined && { port: copy.ports[name] }),
-      }))
+      ? copies.map(({ port: _, ...copy }) => {
+        const ports = Object.entries(copy.ports).map(([name, port]) => ({ name, port }));
+        const port = portOfRelationship(edge, ports)?.port;
+        return { ...copy, ...(port !== undefined && { port }) };
+      })
       : copies;
   if (targetsAllReplicas(edge)) return { to: withNamedPort(to), all: withNamedPort(all) };
   // The other service controls scaling, so choose the first replica, which is removed last.

@@ -29,6 +29,7 @@ export {
   isEndpointAttribute,
   type PlacedService,
   portOfRelationship,
+  portPositions,
   type Related,
 } from "./endpoints.ts";
 export {

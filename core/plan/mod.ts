@@ -63,6 +63,12 @@ export {
   resolvePart,
 } from "./graph/external_nodes.ts";
 export {
+  serverNodeOf,
+  serverNodes,
+  serversByName,
+  servesOtherServices,
+} from "./graph/server_nodes.ts";
+export {
   accountNameOf,
   grantedNamespaces,
   isGranted,

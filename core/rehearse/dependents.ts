@@ -1,5 +1,11 @@
 import { type Clout, hasType } from "../clout/mod.ts";
-import { type ExternalNode, externalNodeOf, isCertificate, isProgram } from "../plan/mod.ts";
+import {
+  type ExternalNode,
+  externalNodeOf,
+  isCertificate,
+  isProgram,
+  serverNodes,
+} from "../plan/mod.ts";
 
 const reservesType = "org.khutulun:1.0::Reserves";
 
@@ -11,11 +17,15 @@ export class DependencyGraph {
 
   /** @param graphs By service name. */
   constructor(graphs: Iterable<readonly [string, Clout]>) {
-    for (const [service, { vertexes }] of graphs) {
+    for (const [service, clout] of graphs) {
+      const { vertexes } = clout;
+      for (const [node, server] of serverNodes(clout)) {
+        if (node !== server) this.#add({ service, node: server }, { service, node });
+      }
       for (const vertex of vertexes.values()) {
         if (externalNodeOf(vertex) || isCertificate(vertex)) continue;
         const source = { service, node: vertex.name };
-        if (isProgram(vertex)) this.#programs.set(keyOf(source), source);
+        if (isProgram(vertex) && !vertex.substitution) this.#programs.set(keyOf(source), source);
         for (const edge of vertex.edges) {
           const target = vertexes.get(edge.target);
           if (target === undefined) continue;

@@ -15,6 +15,7 @@ import {
   isScripted,
   relativeName,
   scheduleOf,
+  serverNodeOf,
   spansHosts,
   targetsAllReplicas,
   withNested,
@@ -50,7 +51,8 @@ export async function replaceableNodes(
     const names = withNested(clout, node).map(({ name }) => name);
     const isMember = (vertex: Vertex, viewer: ServiceRef): boolean => {
       const target = externalNodeOf(vertex);
-      return target?.service === relativeName(ref, viewer) && names.includes(target.node);
+      return target?.service === relativeName(ref, viewer) &&
+        names.includes(serverNodeOf(clout, target.node));
     };
     return consumers.every((state) =>
       !needsStableAddress(state.graph!.spec.clout, (each) => isMember(each, state.ref))

@@ -19,6 +19,7 @@ import {
   outermost,
   type Provision,
   relativeName,
+  serverNodeOf,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import { hasTrait } from "../../../plugin/mod.ts";
@@ -143,11 +144,12 @@ function needsOf(state: ServiceState, server: ServiceRef, version: PlacedGraph):
     if (service !== name) return [];
     const account = accountNameOf(clout.vertexes.get(id)!);
     const common = { client, node, account };
+    const serving = serverNodeOf(version.clout, node);
     const keys = [serviceKey, serverKey(node)];
     const connections = connectionsTo(clout, id).map(([source, edge]): Need => {
       const port = edge.properties.get("port_name");
       const isContainer = hasOwnNetwork(outermost(clout, source));
-      const target = version.clout.vertexes.values().find((each) => each.name === node);
+      const target = version.clout.vertexes.values().find((each) => each.name === serving);
       const isBound = target && whyNotDrained(source, edge, { ...target, name: "" }) === "address";
       return {
         ...common,
@@ -156,7 +158,7 @@ function needsOf(state: ServiceState, server: ServiceRef, version: PlacedGraph):
         sources: state.instances.filter((it) => it.vertex === source.id && it.want !== "absent")
           .map(({ host }) => ({ host, address: state.addressOf?.(host), isContainer })),
         readsAddress: readsRelationship(source.properties, edge),
-        boundTo: isBound ? targetedReplicas(version, node, edge).map((each) => each.id) : [],
+        boundTo: isBound ? targetedReplicas(version, serving, edge).map((each) => each.id) : [],
       };
     });
     return [

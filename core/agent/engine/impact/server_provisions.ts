@@ -1,13 +1,14 @@
 /** The servers, ports and accounts that a service provides to other services, each with its key. */
 import type { ServiceRef } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
+import { portPositions } from "../../../mesh/mod.ts";
 import {
   hostLocalNodes,
   type Instance,
-  isOpenToServices,
   offeredAccounts,
   outermost,
   type Provision,
+  serverNodes,
 } from "../../../plan/mod.ts";
 import { reservesType } from "../../services/state/open_ports.ts";
 import { instanceKey, wire } from "../../services/state/wiring.ts";
@@ -18,10 +19,9 @@ import { openToOf } from "./program_facts.ts";
 export const serviceKey = "service";
 
 export function provisionsOf({ namespace }: ServiceRef, version: PlacedGraph): Provision[] {
-  const open = [...version.clout.vertexes.values()].filter(isOpenToServices);
   return [
     { key: serviceKey },
-    ...[...new Set(open.map(({ name }) => name))].flatMap((it) => serverProvisions(version, it)),
+    ...[...serverNodes(version.clout)].flatMap((it) => serverProvisions(version, ...it)),
     ...offeredAccounts(version.clout).flatMap(({ grants, name, secret, url }) => [
       ...[namespace, ...grants].map((each) => ({ key: accountKey(name, each) })),
       { key: passwordKey(name), value: secret },
@@ -31,21 +31,25 @@ export function provisionsOf({ namespace }: ServiceRef, version: PlacedGraph): P
 }
 
 /** Returns the node, and for each of its ports the address of the first replica and the addresses of all replicas. */
-function serverProvisions({ clout, instances }: PlacedGraph, node: string): Provision[] {
+function serverProvisions(
+  { clout, instances }: PlacedGraph,
+  node: string,
+  serving: string,
+): Provision[] {
   const replicas = instances.filter(({ surge, vertex, want }) =>
-    want !== "absent" && !surge && clout.vertexes.get(vertex)?.name === node
+    want !== "absent" && !surge && clout.vertexes.get(vertex)?.name === serving
   ).sort((a, b) => a.index - b.index);
   if (replicas.length === 0) return [];
   const isStopped = replicas.every(({ want }) => want === "stopped");
   const ports = replicas.map((each) => portsOf({ clout, instances }, each));
-  const isLocal = hostLocalNodes(clout).has(node);
+  const isLocal = hostLocalNodes(clout).has(serving);
   const addressesAt = (position: number): string[] =>
     ports.map((each) => `${isLocal ? "" : each[position]?.host}:${each[position]?.claims[0]?.key}`);
   const firewallAt = (position: number): Pick<Provision, "firewall"> => {
     const openTo = openToOf(clout.vertexes.get(ports[0][position].vertex)!);
     return openTo ? { firewall: { openTo, hosts: replicas.map(({ host }) => host) } } : {};
   };
-  const named = ports[0].map(({ vertex }, at) => [clout.vertexes.get(vertex)!.name, at] as const);
+  const named = [...portPositions(ports[0].map(({ vertex }) => clout.vertexes.get(vertex)!.name))];
   return [
     { key: serverKey(node), ...(isStopped && { pause: "stops" }) },
     ...[...named, ...named.length > 0 ? [["", 0] as const] : []].flatMap(([port, at]) => [

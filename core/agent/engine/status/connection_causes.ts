@@ -7,7 +7,12 @@ import {
   type ServiceRef,
   suggest,
 } from "../../../base/mod.ts";
-import { type OfferedAccount, offeredAccounts, resolveName } from "../../../plan/mod.ts";
+import {
+  type OfferedAccount,
+  offeredAccounts,
+  resolveName,
+  serverNodeOf,
+} from "../../../plan/mod.ts";
 import { skipDamaged } from "../../../store/mod.ts";
 import {
   cannotConnect,
@@ -97,7 +102,8 @@ async function checkServer(
       });
     }
     // The instances of a client that is still starting name the server that they wait for.
-    const unavailable = own.phase !== "working" && whyUnavailable(server, use, servers?.[use.node]);
+    const unavailable = own.phase !== "working" &&
+      whyUnavailable(server, serverNodeOf(clout!, use.node), servers?.[use.node]);
     if (!unavailable) return undefined;
     const what = `Cannot connect to "${use.node}" of service "${name}"`;
     return causeOf("server", `${name} ${use.node}`, { what, ...unavailable });

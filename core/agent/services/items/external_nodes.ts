@@ -19,13 +19,17 @@ import {
 import {
   accountNameOf,
   type ExternalNode,
+  externalNodeOf,
   externalNodesIn,
   hostLocalNodes,
   type Instance,
   isGranted,
   isOpenToServices,
+  isTrusted,
   offeredAccounts,
   resolveName,
+  serverNodeOf,
+  serversByName,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import { isDamaged, type Store } from "../../../store/mod.ts";
@@ -51,6 +55,8 @@ export interface ExternalUse extends ExternalNode {
   readonly account?: string;
   /** The account's URL at the client's last deploy, with placeholders. */
   readonly url?: string;
+  /** A relationship to the node uses mutual TLS. */
+  readonly isTrusted?: true;
 }
 
 /** Whether a node has a replica that serves clients. `none`: the node has no replica. */
@@ -69,7 +75,12 @@ export function externalUsesIn(clout: Clout): ExternalUse[] {
   return [...externalNodesIn(clout)].map(([vertex, node]) => {
     const account = accountNameOf(clout.vertexes.get(vertex)!);
     const url = String(clout.vertexes.get(vertex)!.properties.get("url"));
-    return { vertex, ...node, ...(account !== undefined && { account, url }) };
+    return {
+      vertex,
+      ...node,
+      ...(account !== undefined && { account, url }),
+      ...(edgesTo(clout, vertex).some(isTrusted) && { isTrusted: true }),
+    };
   });
 }
 
@@ -100,13 +111,14 @@ export async function findExternalNodes(
     const usable = new Map<string, string>();
     const server = state.graph?.spec.clout;
     for (const use of nodes) {
-      const { vertex, node } = use;
+      const { vertex } = use;
       const unserved = whyUnserved(use, state);
       const why = whyUnusable(ref, use, server) ?? unserved;
       if (why) problems.push(cannotConnect(other, use, why));
       // Within a namespace, a client keeps the address of a withdrawn account, so its configuration stays unchanged.
       const isAllowed = !isForeign || isGranted(server, clout.vertexes.get(vertex)!, ref.namespace);
-      if (!isAllowed || unserved || whyNotConnectable(server, node)) continue;
+      if (!isAllowed || unserved || whyNotConnectable(server, use)) continue;
+      const node = serverNodeOf(server!, use.node);
       usable.set(vertex, node);
       for (const [edge, ports] of portsOpened(state, node, edgesTo(clout, vertex))) {
         openedBy.set(edge, ports.map((port) => ({ ...port, name: `${service}/${port.name}` })));
@@ -205,14 +217,15 @@ async function observedOf(state: ServiceState, addressesOf: AddressesOf): Promis
 /** Returns why a client cannot use a node or an account. `server` is the graph of the other service, if it exists. */
 export function whyUnusable(
   client: ServiceRef,
-  { account, node, service }: ExternalUse,
+  use: ExternalUse,
   server: Clout | undefined,
 ): Reason | undefined {
+  const { account, node, service } = use;
   const offered = offeredAccounts(server).find(({ name }) => name === account);
   const isForeign = resolveName(service, client).namespace !== client.namespace;
   if (isForeign && !offered?.grants.includes(client.namespace)) return notGranted;
   if (server === undefined || account === undefined || offered?.node === node) {
-    return whyNotConnectable(server, node);
+    return whyNotConnectable(server, use);
   }
   return offered
     ? {
@@ -233,16 +246,17 @@ function whyUnserved(
   use: ExternalUse,
   { graph, instances, ref }: ServiceState,
 ): Reason | undefined {
+  const node = graph ? serverNodeOf(graph.spec.clout, use.node) : use.node;
   const isReplica = ({ vertex, want }: Instance): boolean =>
-    want !== "absent" && graph?.spec.clout.vertexes.get(vertex)?.name === use.node;
+    want !== "absent" && graph?.spec.clout.vertexes.get(vertex)?.name === node;
   if (use.account === undefined || instances.some(isReplica)) return undefined;
-  return whyUnavailable(ref, use, "none");
+  return whyUnavailable(ref, node, "none");
 }
 
 /** Returns why no replica of a server's node serves its clients. */
 export function whyUnavailable(
   server: ServiceRef,
-  { node }: ExternalNode,
+  node: string,
   availability: Availability = "ready",
 ): Reason | undefined {
   const name = formatServiceRef(server);
@@ -264,7 +278,8 @@ export function whyUnavailable(
   return reasons[availability];
 }
 
-function whyNotConnectable(server: Clout | undefined, name: string): Reason | undefined {
+function whyNotConnectable(server: Clout | undefined, use: ExternalUse): Reason | undefined {
+  const { node: name } = use;
   if (server === undefined) {
     return {
       why: "There is no such service",
@@ -278,10 +293,36 @@ function whyNotConnectable(server: Clout | undefined, name: string): Reason | un
       fix: message("Correct the name of the node in ", theTemplate),
     };
   }
-  if (isOpenToServices(found)) return undefined;
+  if (isOpenToServices(found)) return found.substitution && whyNotMapped(server, use);
+  const capability = found.substitution?.capabilities.keys().next().value ?? "connectable";
   return {
     why: "Its template does not let other services connect to it",
     fix: `Add this to "${name}" there, and deploy that service again: ` +
-      "capabilities: { connectable: { directives: [ internal, external ] } }",
+      `capabilities: { ${capability}: { directives: [ internal, external ] } }`,
   };
+}
+
+/** Returns why a connection cannot follow the capability mapping of a substituted node. */
+function whyNotMapped(server: Clout, use: ExternalUse): Reason | undefined {
+  const servers = serversByName(server).get(use.node) ?? [];
+  const names = servers.map(({ name }) => `"${name}"`).join(" or ");
+  const fix =
+    `Connect to ${names}, and mark its capability as external in the substituting template`;
+  if (servers.length === 0) {
+    return {
+      why: "That node is substituted, and its substituting template maps no open capability",
+      fix: 'Add the capability to "substitution_mappings" there, and deploy that service again',
+    };
+  }
+  if (servers.length > 1) return { why: "That node is substituted by several servers", fix };
+  if (externalNodeOf(servers[0])) {
+    return {
+      why: "That node is substituted by a node of a third service",
+      fix: "Connect to that service directly",
+    };
+  }
+  // The certificates of both ends contain the name of the server's node.
+  return use.isTrusted
+    ? { why: "Mutual TLS cannot use the name of a substituted node", fix }
+    : undefined;
 }

@@ -7,6 +7,7 @@ import {
   isGranted,
   isOpenToServices,
   relativeName,
+  serverNodes,
 } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { possibleReferrers, serviceKey } from "../references/find_referrers.ts";
@@ -68,8 +69,7 @@ export async function readCallers(
   clout: Clout,
   sources: Sources,
 ): Promise<readonly ExternalCaller[]> {
-  const openNodes = [...clout.vertexes.values()].filter(isOpenToServices);
-  const open = new Set(openNodes.map(({ name }) => name));
+  const open = serverNodes(clout);
   return (await readConsumerServices(ref, clout, sources)).flatMap((state) => {
     const { namespace } = state.ref;
     const consumer = state.graph!.spec.clout;
@@ -77,7 +77,7 @@ export async function readCallers(
       service === relativeName(ref, state.ref) && open.has(node) &&
       (namespace === ref.namespace || isGranted(clout, consumer.vertexes.get(id)!, namespace))
     );
-    return callersIn(state, new Map(named.map(([vertex, { node }]) => [vertex, node])));
+    return callersIn(state, new Map(named.map(([vertex, { node }]) => [vertex, open.get(node)!])));
   });
 }
 

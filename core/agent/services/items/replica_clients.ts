@@ -15,6 +15,7 @@ import {
   nodesServedBy,
   partsOfInstanceId,
   relativeName,
+  serverNodeOf,
   servesSites,
   type Step,
   targetsAllReplicas,
@@ -114,7 +115,9 @@ function directClientsOf(
   const targetsReplica = (edge: Edge) => {
     const target = vertexes.get(edge.target);
     const remote = target && externalNodeOf(target);
-    if (remote) return remote.service === ownerName && nodes.includes(remote.node);
+    if (remote) {
+      return remote.service === ownerName && nodes.includes(serverNodeOf(owner.clout, remote.node));
+    }
     return isSameService &&
       (edge.isExact && !replica.handover
         ? edge.target === replica.vertex

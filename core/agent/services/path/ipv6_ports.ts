@@ -5,7 +5,7 @@
 import { parseIp } from "../../../base/mod.ts";
 import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
 import { exposesReplicas, portOfRelationship } from "../../../mesh/mod.ts";
-import { externalNodesIn, isOpenToServices, isSitePort, outermost } from "../../../plan/mod.ts";
+import { externalNodesIn, isSitePort, outermost, servesOtherServices } from "../../../plan/mod.ts";
 import { isBridged, passiveTypes } from "../../../plugin/mod.ts";
 import { reservesType } from "../state/open_ports.ts";
 
@@ -36,7 +36,7 @@ export function portsAtHostAddress(clout: Clout, program: Vertex): Vertex[] {
     )
   ).map((edge) => portOfRelationship(edge, ports));
   // Another service connects to the first port by default.
-  if (isOpenToServices(program)) used.push(ports[0]);
+  if (servesOtherServices(clout, program.name)) used.push(ports[0]);
   return ports.filter((each) => isSitePort(each) || used.includes(each));
 }
 

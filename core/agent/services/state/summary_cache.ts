@@ -21,7 +21,7 @@ export interface CachedSummary {
 }
 
 /** Increment this when the summary format changes, because all agents that run from a checkout have the same version. */
-const formatVersion = 9;
+const formatVersion = 10;
 
 /**
  * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that

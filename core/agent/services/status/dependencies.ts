@@ -3,7 +3,7 @@ import { formatSite, siteUrl } from "../../../base/mod.ts";
 import type { Vertex } from "../../../clout/mod.ts";
 import {
   hasFronts,
-  isOpenToServices,
+  serverNodes,
   servesSites,
   sitesIn,
   targetsAllReplicas,
@@ -37,9 +37,8 @@ export function dependenciesOf(state: ServiceState): Dependencies {
       )
     )
   );
-  const open = new Set(clout.vertexes.values().filter(isOpenToServices).map(({ name }) => name));
-  const servers = [...open].map((name) =>
-    [name, availabilityOf(state, (node) => node?.name === name)] as const
+  const servers = [...serverNodes(clout)].map(([name, server]) =>
+    [name, availabilityOf(state, (node) => node?.name === server)] as const
   );
   const idleSites = idleSitesOf(state);
   return {
