@@ -26,6 +26,15 @@ export const requestCases: DirectedCases = {
     n3: node("Elsewhere"),
   }, edit("property", { "n1.version": 1 })),
 
+  "clients-reach-a-substituted-server-in-another-service": {
+    ...tosca({
+      n0: node("Process", { links: { n2: "Connection" } }),
+      n1: node("Process", { links: { n2: link("Connections", { lookup: "file" }) } }),
+      n2: node("Elsewhere"),
+    }, edit("property", { "n0.version": 1 })),
+    packaging: { isSubstituted: true },
+  },
+
   "site-starts-first-for-the-certificate-of-a-renamed-server": tosca({
     n0: node("Process", { links: { n1: "Reserves", n2: "TrustedWatch" }, policies: checked }),
     n1: site,

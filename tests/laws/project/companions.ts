@@ -9,24 +9,27 @@ import { formatYaml } from "./tosca.ts";
 
 export const stockRole = "stock";
 
+const version = { tosca_definitions_version: "tosca_2_0" };
+const builtIn = { profile: "org.khutulun:1.1" };
+const stockProfile = { profile: "org.laws.stock:1.0" };
+const capabilities = { connectable: { directives: ["internal", "external"] } };
+const witness = {
+  type: "Process",
+  properties: { command: ["witness", stockRole, "0", "tcp:http={{PORT}}"], auto_environment: true },
+  requirements: [{ port: "http" }],
+};
+const check = { type: "HealthCheck", targets: ["server"], properties: { path: "/" } };
+
 /** The service that `Elsewhere` and `Account` nodes refer to. */
 const stockText = formatYaml({
-  tosca_definitions_version: "tosca_2_0",
-  imports: [{ profile: "org.khutulun:1.1" }],
+  ...version,
+  imports: [builtIn],
   service_template: {
     node_templates: {
       http: { type: "Port" },
-      server: {
-        type: "Process",
-        properties: {
-          command: ["witness", stockRole, "0", "tcp:http={{PORT}}"],
-          auto_environment: true,
-        },
-        capabilities: { connectable: { directives: ["internal", "external"] } },
-        requirements: [{ port: "http" }],
-      },
+      server: { ...witness, capabilities },
     },
-    policies: [{ check: { type: "HealthCheck", targets: ["server"], properties: { path: "/" } } }, {
+    policies: [{ check }, {
       accounts: {
         type: "Offer",
         targets: ["server"],
@@ -38,6 +41,35 @@ const stockText = formatYaml({
     }],
   },
 });
+
+/** The service `facade`, whose server is substituted. The `Elsewhere` nodes of a substituted case refer to it. */
+const facadeFiles = {
+  "profile.yaml": formatYaml({
+    ...version,
+    ...stockProfile,
+    imports: [builtIn],
+    node_types: { Stock: { capabilities: { connectable: "Connectable" } } },
+  }),
+  "inner.yaml": formatYaml({
+    ...version,
+    imports: [builtIn, stockProfile],
+    service_template: {
+      substitution_mappings: {
+        node_type: "Stock",
+        capabilities: { connectable: ["server", "connectable"] },
+      },
+      node_templates: { http: { type: "Port" }, server: witness },
+      policies: [{ check }],
+    },
+  }),
+  "service.yaml": formatYaml({
+    ...version,
+    imports: [stockProfile],
+    service_template: {
+      node_templates: { server: { type: "Stock", directives: ["substitute"], capabilities } },
+    },
+  }),
+};
 
 /** `versions` are all versions of the case's service. A world keeps its companions from one case to the next. */
 export async function prepareCompanions(
@@ -87,6 +119,16 @@ export async function prepareCompanions(
       `${namespace} stock`,
       () => session.succeed(session.scoped("service", "deploy", "stock", "common/stock.yaml")),
     );
+  }
+  if (packaging.isSubstituted && nodes.some(({ type }) => type === "Elsewhere")) {
+    await once(`${namespace} facade`, async () => {
+      await session.writeFolder("facade", facadeFiles);
+      await session.succeed(session.scoped("profile", "register", "facade/profile.yaml"));
+      await session.succeed(
+        session.scoped("template", "register", "facade/inner.yaml", "--name", "facade"),
+      );
+      await session.succeed(session.scoped("service", "deploy", "facade", "facade/service.yaml"));
+    });
   }
   if (nodes.some((node) => sitesOf(node).length > 0)) {
     await once("front", async () => {

@@ -90,7 +90,7 @@ export class ToscaNodes {
             { path: sharedPathOf(this.nodes, id, this.packaging) },
         };
       case "Elsewhere":
-        return { service: "stock", node: "server" };
+        return { service: this.packaging.isSubstituted ? "facade" : "stock", node: "server" };
       case "Account":
         return { service: "stock", name: "reader", variable: accountVariableOf(id) };
       default:
