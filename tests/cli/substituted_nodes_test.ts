@@ -93,7 +93,6 @@ Deno.test("a command that names a substituted node is refused with the inner nam
         ["why mail/store"],
         ["data backup mail store", "spool"],
         ["data restore mail store --empty --confirm", "spool"],
-        ["data export mail store", "spool"],
       ]
     ) {
       const { code, stderr } = await cli.run(command);
@@ -103,6 +102,12 @@ Deno.test("a command that names a substituted node is refused with the inner nam
     await rejects(
       cli.host.clock.run(cli.agent.handlers.services.exec(ref, "store", ["true"])),
       ({ problem }) => /store\.imapd-0/.test(problem.fix),
+    );
+    const { signal } = new AbortController();
+    const exported = cli.agent.handlers.data.export(ref, { directory: "store" }, signal);
+    await rejects(
+      cli.host.clock.run(exported.next()),
+      ({ problem }) => /store\.spool-0/.test(problem.fix),
     );
   }));
 
