@@ -156,8 +156,10 @@ export interface StateBackupSpec {
 export interface BackupsSpec {
   /** By `POLICY/DIRECTORY`. */
   readonly series: Readonly<Record<string, SeriesSpec>>;
-  /** The backup that was last restored, by directory. */
-  readonly restored?: Readonly<Record<string, { readonly backup: string; readonly at: string }>>;
+  /** The backup that was last restored, by directory. `key` is the restore's value of `Instance.restores`, which older versions did not record. */
+  readonly restored?: Readonly<
+    Record<string, { readonly backup: string; readonly at: string; readonly key?: string }>
+  >;
   /** By shared volume: the last restore (`Instance.restoring`) that has begun to rename its copy into place. */
   readonly replacing?: Readonly<Record<string, string>>;
 }

@@ -109,7 +109,9 @@ export class BackupHandler {
   async #recordRestored(ref: ServiceRef, results: readonly BackupResult[]): Promise<void> {
     const { clock, store } = this.#context;
     const at = formatRfc3339(clock.nowMs());
-    const entries = results.map(({ directory, backup }) => [directory, { backup, at }]);
+    const entries = results.map((
+      { directory, backup, copy },
+    ) => [directory, { backup, at, key: restoreKey(copy!) }]);
     await changeDocument(store.maintenance.backups(ref), (before) => ({
       series: {},
       ...before,

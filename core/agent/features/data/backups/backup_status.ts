@@ -11,9 +11,10 @@ import {
 import type { StatusNotes } from "../../../engine/feature.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { gauge, type MetricFamily } from "../../../runtime/context/metric_family.ts";
+import { isEmptyKey } from "../../../services/data/restore_keys.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
-import { findVolume, isOnShare, volumeId } from "../directories/volume_hosts.ts";
+import { findDirectory, findVolume, isOnShare, volumeId } from "../directories/volume_hosts.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
 import { dueMs, keyOf, seriesOf } from "./series.ts";
 import type { BackupView } from "./views.ts";
@@ -87,11 +88,16 @@ export async function backupNotes(
 ): Promise<StatusNotes> {
   const views = await viewBackups(context, state);
   if (views.length === 0) return { lines: [] };
-  const { restored = {} } = (await context.store.maintenance.backups(state.ref).newest())?.spec ??
-    {};
+  const { replacing = {}, restored = {} } =
+    (await context.store.maintenance.backups(state.ref).newest())?.spec ??
+      {};
   const formatAge = (from: string, untilMs: number) =>
     formatDurationMs(Math.max(1, Math.round((untilMs - Date.parse(from)) / 1_000)) * 1_000);
-  const restores = Object.entries(restored).map(([directory, { backup, at }]) =>
+  const current = Object.entries(restored).filter(([directory, { key }]) => {
+    const last = lastRestoreOf(state, directory, replacing);
+    return last !== undefined && (key === undefined ? !isEmptyKey(last) : key === last);
+  });
+  const restores = current.map(([directory, { backup, at }]) =>
     `${directory} was restored at ${at} from backup ${backup}, which was ` +
     `${
       formatAge(madeAt(backup), Date.parse(at))
@@ -129,6 +135,19 @@ export async function backupNotes(
     ],
     preferredFix: fix,
   };
+}
+
+/** Returns the key of the restore or move from which a directory has its current data. `volumes` has the keys of shared volumes. */
+function lastRestoreOf(
+  state: ServiceState,
+  id: string,
+  volumes: Readonly<Record<string, string>>,
+): string | undefined {
+  const instance = findDirectory(state, id);
+  if (instance === undefined) return undefined;
+  if (isOnShare(state, instance)) return instance.restoring ?? volumes[id];
+  const held = state.observed.get(instance.host)?.holds?.find((each) => each.directory.id === id);
+  return instance.restores ?? held?.restored;
 }
 
 /** Returns the ids of a host's local data directories, and of the shared volumes that the host uses. */
