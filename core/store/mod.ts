@@ -24,6 +24,7 @@ export type {
   HostDataSpec,
   KeptDataSpec,
   KeptDirectorySpec,
+  RemovedDataSpec,
   StaleFolderSpec,
 } from "./schemas/data.ts";
 export { type StateDocument, stateFormat } from "./schemas/documents.ts";

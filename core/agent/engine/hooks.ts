@@ -126,7 +126,7 @@ export interface ReconcileHooks extends PlanHooks {
     ref: ServiceRef,
     item: string,
     effect: RemoveEffect & { readonly aside: string },
-    facts: { readonly wasNewest?: boolean },
+    facts: SetAsideFacts,
   ): Promise<boolean>;
   /** Called after a plan that has set directories aside. */
   afterSetAside?(): Promise<void>;
@@ -180,4 +180,10 @@ export interface PassHooks {
   /** Returns the data directories for this host's status. */
   heldData?(): readonly HeldDirectorySpec[];
   afterPass?(): Promise<void>;
+}
+
+/** The facts that the record of a set-aside directory stores. See `AsideSpec`. */
+export interface SetAsideFacts {
+  readonly wasNewest?: boolean;
+  readonly removal?: string;
 }

@@ -45,6 +45,13 @@ export interface DataDirectorySpec extends HeldDirectorySpec {
   readonly leaves?: true;
 }
 
+/** A data directory whose node has left the template of a running service. */
+export interface RemovedDataSpec extends Pick<HeldDirectorySpec, "directory" | "users"> {
+  /** Identifies the removal. See `AsideSpec.removal`. */
+  readonly key: string;
+  readonly host: string;
+}
+
 /** A file system that this host has used for data. */
 export interface DiskSpec {
   /** The mount point. */
@@ -85,6 +92,8 @@ export interface AsideSpec {
   readonly sizeBytes?: number;
   /** The directory was in use until it was set aside, and no other host had newer data for the instance. */
   readonly wasNewest?: true;
+  /** The key of the removal (`RemovedDataSpec`) for which the directory was set aside. */
+  readonly removal?: string;
   /** The backup from which the copy was created. Such a copy was never in use. */
   readonly from?: string;
   /** The copy is being deleted. */
@@ -111,6 +120,8 @@ export interface HostDataSpec {
     /** The mount point of the directory's disk, set while the disk is not mounted. */
     readonly unmounted?: string;
   })[];
+  /** The newest values of `removal`, including those of deleted copies. An empty directory leaves no copy, and therefore no key. */
+  readonly removals?: readonly string[];
 }
 
 /** A directory that has stayed at its path after its service or its node was removed. */

@@ -1,6 +1,7 @@
 /** The desired state of a service: its request and its graph. */
 import type { Json, JsonObject } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
+import type { RemovedDataSpec } from "./data.ts";
 import type { PackageRef } from "./packages.ts";
 
 /** The request for a service: its template, inputs and options. */
@@ -164,6 +165,8 @@ export interface GraphSpec<Instances = readonly JsonObject[]> {
   readonly workingPorts?: readonly string[];
   /** The generation that last changed each program, by instance id. A later graph omits the changes that hosts have applied. */
   readonly changedIn?: Readonly<Record<string, number>>;
+  /** The directories of removed nodes, which get their data back if the nodes return. Oldest first. */
+  readonly removedData?: readonly RemovedDataSpec[];
   /**
    * Marks the final generation of a removed service. Only the store sees this marker, and then deletes the remaining
    * files.

@@ -13,6 +13,7 @@ import type { GenerationCause } from "../../runtime/context/events.ts";
 import { knownRequester, type RequestedBy } from "../../runtime/context/progress.ts";
 import { freeTakenClaims } from "../../services/claims/free_claims.ts";
 import { takeClaims } from "../../services/claims/take_claims.ts";
+import { nextRemovals } from "../../services/data/removed_data.ts";
 import { nodesWithChangedCheck } from "../../services/items/health.ts";
 import { folderIndexOf, requireFolders } from "../../services/packages/folder_index.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
@@ -100,6 +101,10 @@ export async function writeDraft(
         ...changedInOf(state, { ...planned, changes, hosts: draft.hosts, hasNewTemplate }),
         ...target,
         ...workingPorts,
+        ...nextRemovals(state, planned, {
+          at: spec.asked.at,
+          isNewRequest: asked.generation !== state.graph?.spec.serviceGeneration,
+        }),
       },
       { isPart: true },
     );

@@ -3,6 +3,7 @@ import { type HostPlan, joinSteps, type Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { filesAt } from "../../runtime/context/files_at.ts";
 import type { EngineContext } from "../engine_context.ts";
+import type { SetAsideFacts } from "../hooks.ts";
 import { type EffectPorts, runStep } from "./effects.ts";
 import { execute, type ExecutionResult, type Executor, isStillRunning } from "./execute.ts";
 import type { CommandRequester } from "./background_commands.ts";
@@ -18,8 +19,8 @@ export interface StepHooks extends Partial<Pick<Executor, "gate" | "report">> {
   readonly after?: (step: Step) => void;
   /** Identifies the requester of a background command. By default, the command counts as a removal. */
   readonly requester?: (step: Step) => Omit<CommandRequester, "ref">;
-  /** Whether this host has the newest data of an item. The default is false. */
-  readonly isNewest?: (item: string) => boolean;
+  /** Describes the data of an item that is set aside. */
+  readonly setAsideFacts?: (item: string) => SetAsideFacts;
   /** Returns a more detailed error to throw for a failed step, or `undefined` to ignore the failure. */
   readonly explain?: (step: Step, error: unknown) => Promise<unknown>;
 }
@@ -59,8 +60,8 @@ export async function executePlan(
     disown: ({ item, owns }) => own.ledger.removeResources(ref, [{ item, resources: owns }]),
     openSecret: (source) => features.first("openSecret", source)!,
     setAside: async ({ item }, effect) => {
-      const wasNewest = hooks.isNewest?.(item);
-      if (await features.first("setAside", ref, item, effect, { wasNewest })) {
+      const facts = hooks.setAsideFacts?.(item) ?? {};
+      if (await features.first("setAside", ref, item, effect, facts)) {
         asides.push({ item, aside: effect.aside });
       }
     },

@@ -11,6 +11,7 @@ import {
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
+import { removalKey } from "../../services/data/removed_data.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { stopsProgram } from "../../services/items/replica_clients.ts";
 import { isOfScripts } from "../../services/state/edge_scripts.ts";
@@ -99,7 +100,10 @@ export function runPlan(
       isRemoval: pass.items.some((each) => each.item.id === item && each.item.want === "absent"),
       progress: { generation, done, total },
     }),
-    isNewest: (item) => hasNewestData(state, context.host, item),
+    setAsideFacts: (item) => ({
+      wasNewest: hasNewestData(state, context.host, item),
+      removal: removalKey(state, context.host, item),
+    }),
     explain: (step, error) =>
       isOfScripts(step.item)
         ? memory.scriptRetries.onError(state, pass.item(step.item)?.item, step, error)

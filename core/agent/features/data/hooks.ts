@@ -12,6 +12,7 @@ import {
 import type { StaleScriptFolders } from "./directories/stale_script_folders.ts";
 import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
 import { restoreData } from "./restore/restore_data.ts";
+import { returnRemovedData } from "./restore/return_data.ts";
 import type { VolumeRestores } from "./restore/volume_restores.ts";
 
 /** The hooks that protect data directories while the engine plans and executes steps. */
@@ -62,6 +63,7 @@ async function passHooks(
       }
       const hasRestores = state.instances.some(({ restores }) => restores !== undefined);
       const problems = volumeRestores.problems(state);
+      problems.push(...await returnRemovedData(context, state, snapshot, tracker));
       if (tracker.records.all.length > 0 || hasRestores) {
         problems.push(
           ...await restoreData(context, await snapshot(), tracker, signal),

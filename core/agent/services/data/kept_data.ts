@@ -3,6 +3,7 @@ import { mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import {
   contentKind,
+  type HeldData,
   type HostPlan,
   isDirectoryNode,
   mayHoldData,
@@ -11,6 +12,7 @@ import {
 import { type KeptDirectorySpec, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { heldData } from "./held_data.ts";
+import { readRemovedData, type RemovalStore } from "./removed_data.ts";
 import { listSetAside } from "./set_aside.ts";
 
 export type KeptDirectory = KeptDirectorySpec & { readonly host: string };
@@ -35,15 +37,28 @@ export async function listKept(
   );
 }
 
-/** Returns the kept directories to which the nodes of a graph return: the newest copy of each directory that has no other data. */
+/** Returns the data to which the nodes of a graph return: kept directories, and the set-aside directories of removed nodes. */
 export async function returningData(
-  store: DataStore,
+  store: DataStore & RemovalStore,
+  state: ServiceState,
+  clout: Clout,
+): Promise<HeldData[]> {
+  if (!clout.vertexes.values().some(mayHoldData)) return [];
+  const removed = await readRemovedData(store, state, ({ vertex }) => clout.vertexes.has(vertex));
+  return newestUnused(state, clout, [
+    ...await listKept(store, state.ref),
+    ...removed.filter(({ copy }) => copy !== undefined),
+  ]);
+}
+
+/** Returns the newest copy of each directory of a graph that has no other data. */
+export function newestUnused<Data extends HeldData>(
   state: ServiceState,
   { vertexes }: Clout,
-): Promise<KeptDirectory[]> {
-  if (!vertexes.values().some(mayHoldData)) return [];
+  all: readonly Data[],
+): Data[] {
   const held = new Set(heldData(state).map(({ directory }) => directory.id));
-  const kept = (await listKept(store, state.ref)).filter(({ directory: { id, vertex }, host }) =>
+  const kept = all.filter(({ directory: { id, vertex }, host }) =>
     vertexes.has(vertex) && mayHoldData(vertexes.get(vertex)!) && !held.has(id) &&
     !state.instances.some((each) => each.id === id && each.want !== "absent" && each.host !== host)
   );

@@ -22,7 +22,7 @@ PLAN_DATA_EMPTY:
   cause: >-
     The new template renames, removes or replaces a directory that holds data, changes its mount
     path, or mounts another directory in its place, so a program would start without that data. Or a replica that was scaled
-    down cannot return to the host that has its data. The change is refused unless you confirm it.
+    down, or a node that was removed, cannot return to its data. The change is refused unless you confirm it.
   fix: >-
     To keep the data, keep the names of the Directory node and of the nodes that use it, and the mount path. To start
     without the data, repeat the command with `--confirm`. The data of a removed node is set aside

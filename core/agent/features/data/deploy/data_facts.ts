@@ -19,6 +19,7 @@ import { absentUserFacts } from "./absent_users.ts";
 import { type DataFacts, placedDirectories, type PlacedDirectory } from "./directory_facts.ts";
 import { idleDataFacts } from "./idle_data.ts";
 import { keptDataFacts } from "./kept_data_facts.ts";
+import { removedDataFacts } from "./removed_data_facts.ts";
 import { sharedDataFacts } from "./share_changes.ts";
 
 export async function dataFacts(
@@ -44,6 +45,7 @@ export async function dataFacts(
     idleDataFacts(change),
     absentUserFacts(change),
     await keptDataFacts(context.store, change, planned),
+    await removedDataFacts(context.store, change, planned),
   ];
   const earlier = [
     ...heldData(state),

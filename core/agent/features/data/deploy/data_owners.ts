@@ -33,20 +33,7 @@ export async function sharedPathWarnings(
 ): Promise<Problem[]> {
   const own = writtenPaths(ref, clout, instances);
   if (own.length === 0) return [];
-  const keys = new Set(own.flatMap(({ path }) => overlappingPathKeys(path)));
-  const candidates = await possibleReferrers(store, [...keys]);
-  const deployed = await mapConcurrently(candidates, readsMax, async (other) => {
-    // A damaged service must not block the deploys of other services.
-    const graph = await store.graph(other).listed().catch(skipDamaged);
-    return graph ? writtenPaths(other, graph.spec.clout, instancesOf(graph)) : [];
-  });
-  const kept = (await listKept(store, {})).filter(({ isMade }) => isMade).map((each) => ({
-    ...each,
-    ref: each,
-  }));
-  const others = [...deployed.flat(), ...kept].filter((each) =>
-    formatServiceRef(each.ref) !== formatServiceRef(ref)
-  );
+  const others = await pathsOfOtherServices(store, ref, own.map(({ path }) => path));
   return own.flatMap(({ host, path, subject }) => {
     const other = others.find((each) => each.host === host && overlaps(each.path, path));
     if (other === undefined) return [];
@@ -60,6 +47,28 @@ export async function sharedPathWarnings(
       fix: "Unless you intend that, use another path, or mount the directory read-only",
     });
   });
+}
+
+/** Returns the paths at which other services write or keep data. The result includes all that overlap with `paths`. */
+export async function pathsOfOtherServices(
+  store: Store,
+  ref: ServiceRef,
+  paths: readonly string[],
+): Promise<WrittenPath[]> {
+  const keys = new Set(paths.flatMap((path) => overlappingPathKeys(path)));
+  const candidates = await possibleReferrers(store, [...keys]);
+  const deployed = await mapConcurrently(candidates, readsMax, async (other) => {
+    // A damaged service must not block the deploys of other services.
+    const graph = await store.graph(other).listed().catch(skipDamaged);
+    return graph ? writtenPaths(other, graph.spec.clout, instancesOf(graph)) : [];
+  });
+  const kept = (await listKept(store, {})).filter(({ isMade }) => isMade).map((each) => ({
+    ...each,
+    ref: each,
+  }));
+  return [...deployed.flat(), ...kept].filter((each) =>
+    formatServiceRef(each.ref) !== formatServiceRef(ref)
+  );
 }
 
 function writtenPaths(

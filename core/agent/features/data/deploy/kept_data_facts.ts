@@ -7,7 +7,7 @@ import { heldData } from "../../../services/data/held_data.ts";
 import {
   type KeptDirectory,
   listKept,
-  returningData,
+  newestUnused,
   writtenNodes,
 } from "../../../services/data/kept_data.ts";
 import type { DataFacts, PlacedDirectory } from "./directory_facts.ts";
@@ -21,7 +21,7 @@ export async function keptDataFacts(
   const added = planned.filter(({ id, mayHoldData }) => mayHoldData && !existing.has(id));
   if (after === undefined || added.length === 0) return {};
   const { vertexes } = after.clout;
-  const returning = await returningData(store, state, after.clout);
+  const returning = newestUnused(state, after.clout, await listKept(store, state.ref));
   // In a running service, the data of a removed node was part of an earlier impact.
   const records = existing.size === 0 ? await listKept(store, state.ref, { withEmpty: true }) : [];
   const orphans = records.filter((each) => !each.isEmpty && !vertexes.has(each.directory.vertex));

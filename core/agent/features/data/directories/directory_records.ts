@@ -5,6 +5,7 @@ import type { DataContext } from "./data_context.ts";
 import type { DirectoryUsers } from "./directory_users.ts";
 import { type LocalDirectories, realPathOf } from "./local_directories.ts";
 import { writtenNodes } from "../../../services/data/kept_data.ts";
+import { removalKey } from "../../../services/data/removed_data.ts";
 import { isMountedByService, isSharedVolume } from "../../../../plan/mod.ts";
 
 /** Maintains the directory records of one service on the local disk, and publishes them in the host's status. */
@@ -214,7 +215,8 @@ export class DirectoryRecords {
     if (mount === undefined || !await this.#directories.isDiskMissing(record)) return;
     // Mount points, and directories that another service uses, stay in place.
     if (mount === await realPathOf(files, path) || await this.#isUsedByOtherService(path)) return;
-    await copies.awaitDisk(this.#state.ref, id, { path, mount, inode });
+    const removal = removalKey(this.#state, this.#parts.host, id);
+    await copies.awaitDisk(this.#state.ref, id, { path, mount, inode, removal });
   }
 
   async #isUsedByOtherService(path: string): Promise<boolean> {

@@ -139,7 +139,10 @@ export class SetAsideRecords {
       }),
     );
     const before = await document.read();
-    if (!sameJson(before?.aside ?? [], aside)) await document.write({ aside });
+    if (sameJson(before?.aside ?? [], aside)) return;
+    const keys = new Set([...before?.removals ?? [], ...aside.flatMap((it) => it.removal ?? [])]);
+    const removals = [...keys].slice(-publishedMax);
+    await document.write({ aside, ...(removals.length > 0 && { removals }) });
   }
 
   #load(): Promise<Map<string, AsideSpec>> {

@@ -19,6 +19,7 @@ import {
   skipDamaged,
   type Store,
 } from "../../../../store/mod.ts";
+import type { SetAsideFacts } from "../../../engine/hooks.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
@@ -83,7 +84,7 @@ export class SetAsideStore {
     { namespace, service }: ServiceRef,
     item: string,
     { path, aside }: RemoveEffect & { readonly aside: string },
-    { wasNewest = false }: { readonly wasNewest?: boolean } = {},
+    { removal, wasNewest }: SetAsideFacts = {},
   ): Promise<boolean> {
     const { files } = this.#parts;
     if (await removeEmpty(files, path)) {
@@ -94,7 +95,11 @@ export class SetAsideStore {
     const { at, hours } = await this.#stamp();
     const mount = mountOf(await readMounts(files), await files.realPath(absoluteParentOf(path)))
       ?.at;
-    const optional = { ...(mount !== undefined && { mount }), ...(wasNewest && { wasNewest }) };
+    const optional = {
+      ...(mount !== undefined && { mount }),
+      ...(wasNewest && { wasNewest }),
+      ...(removal !== undefined && { removal }),
+    };
     const record = { copy, namespace, service, item, path, aside, ...optional, at, hours };
     await this.#renameWithNested(copy, path, aside, async () => {
       await this.#records.add(record).catch((error) => {
@@ -121,7 +126,9 @@ export class SetAsideStore {
   async awaitDisk(
     { namespace, service }: ServiceRef,
     item: string,
-    { path, mount, inode }: Pick<AsideSpec, "path" | "inode"> & { readonly mount: string },
+    { path, mount, inode, removal }: Pick<AsideSpec, "path" | "inode" | "removal"> & {
+      readonly mount: string;
+    },
   ): Promise<void> {
     const copy = copyName(this.#parts.host, path, inode ?? 0);
     const known = (await this.#records.all()).find((each) => each.copy === copy);
@@ -135,6 +142,7 @@ export class SetAsideStore {
     const pending = {
       ...await this.#stamp(),
       ...(inode !== undefined && { inode }),
+      ...(removal !== undefined && { removal }),
       isAwaited: true as const,
     };
     await this.#records.add({ copy, namespace, service, item, ...where, ...pending });

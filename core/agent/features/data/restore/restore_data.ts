@@ -25,7 +25,7 @@ import {
   mayHoldData,
   type Step,
 } from "../../../../plan/mod.ts";
-import type { Files } from "../../../../ports/mod.ts";
+import { type Files, ifMissing } from "../../../../ports/mod.ts";
 import type { AsideSpec } from "../../../../store/mod.ts";
 import { executePlan } from "../../../engine/execute/execute_plan.ts";
 import type { EventValues } from "../../../runtime/context/events.ts";
@@ -181,29 +181,44 @@ export class Restore {
 
   /** Returns the directory's path. */
   async run(source: EventValues["restored"], signal: AbortSignal): Promise<string> {
-    const { setAsideStore: copies, own, recorder } = this.#context;
-    const { ref } = this.#snapshot;
-    const { id } = this.#instance;
     const path = this.#path();
-    if (this.#copy) {
-      await this.#checkSameFileSystem(this.#copy, path);
-      if (isProgram(this.#snapshot.clout.vertexes.get(this.#instance.vertex))) {
-        const unsafe = await checkProgramFolder(this.#context, id, this.#copy.aside);
-        if (unsafe) throw new ProblemError(unsafe);
-      }
-      // Do this before stopping instances, so that a failure causes no downtime.
-      await this.#makeParent(path);
-    }
+    // Do this before stopping instances, so that a failure causes no downtime.
+    await this.#prepare(path);
     const clearPath = await this.#clearPathStep(path);
     await this.#stopUsers(signal);
     if (clearPath) await this.#executePlan([clearPath], signal);
+    await this.#putInPlace(path, source);
+    return path;
+  }
+
+  /** Restores a directory that no program has used yet. The path must be empty or absent. */
+  async fillEmpty(path: string, source: EventValues["restored"]): Promise<void> {
+    await this.#prepare(path);
+    await this.#context.files.removeDirectory(path).catch(ifMissing(undefined));
+    await this.#putInPlace(path, source);
+  }
+
+  async #prepare(path: string): Promise<void> {
+    if (this.#copy === undefined) return;
+    const { id, vertex } = this.#instance;
+    await this.#checkSameFileSystem(this.#copy, path);
+    if (isProgram(this.#snapshot.clout.vertexes.get(vertex))) {
+      const unsafe = await checkProgramFolder(this.#context, id, this.#copy.aside);
+      if (unsafe) throw new ProblemError(unsafe);
+    }
+    await this.#makeParent(path);
+  }
+
+  async #putInPlace(path: string, source: EventValues["restored"]): Promise<void> {
+    const { setAsideStore: copies, own, recorder } = this.#context;
+    const { ref } = this.#snapshot;
+    const { id } = this.#instance;
     if (this.#copy) {
       await own.ledger.add(ref, [{ item: id, resources: [`directory:${path}`] }]);
       await copies.restore(this.#copy, path);
     }
     await copies.publish();
     await recorder.record({ ref, item: id, type: "restored", data: source });
-    return path;
   }
 
   /** Returns the directory's current path, which may differ from the path at which the copy was set aside. */

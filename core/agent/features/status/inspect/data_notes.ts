@@ -6,6 +6,7 @@ import {
   suggest,
 } from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
+import { isReturnKey, type RemovedData } from "../../../services/data/removed_data.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataView } from "../../data/moves/requests.ts";
 
@@ -26,14 +27,18 @@ const linesMax = 5;
 export function dataNotes(
   state: ServiceState,
   views: readonly DataView[],
+  removed: readonly RemovedData[],
   instance?: string,
 ): DataNotes {
   const used = new Map(
     views.filter((each) => each.state === "used").map((each) => [each.directory, each]),
   );
-  const relevant = views.filter(({ directory }) =>
+  const isRelevant = (directory: string) =>
     instance === undefined || directory === instance ||
-    used.get(directory)?.usedBy.includes(instance)
+    used.get(directory)?.usedBy.includes(instance);
+  const relevant = views.filter(({ directory }) => isRelevant(directory));
+  const lost = removed.filter(({ directory: { id }, loss }) =>
+    loss !== undefined && isRelevant(id) && isMissed(state, id)
   );
   const unused = relevant.filter((each) => each.state === "left" || each.state === "aside");
   const missed = unused.filter(({ directory }) => isMissed(state, directory));
@@ -42,6 +47,9 @@ export function dataNotes(
   );
   const lines = [
     ...moving.map((each) => describeMove(state, each)),
+    ...lost.slice(-linesMax).map(({ directory, loss }) =>
+      `${directory.id} has started without its earlier data. ${loss}`
+    ),
     ...unused.slice(-linesMax).map(describeUnusedData),
   ];
   const [first] = moving;
@@ -52,13 +60,15 @@ export function dataNotes(
       suggest(`service move ${service} ${first.id} --to ${first.host}`),
     )
     : restoreFix(service, missed.at(-1));
-  return { isMissed: missed.length > 0, lines, ...(fix !== undefined && { fix }) };
+  return { isMissed: missed.length + lost.length > 0, lines, ...(fix !== undefined && { fix }) };
 }
 
-/** Whether a directory is in use and was not restored by a user. */
-function isMissed({ instances }: ServiceState, directory: string): boolean {
+/** Whether a directory is in use and was restored neither by a user nor at its node's return. */
+function isMissed({ instances, observed }: ServiceState, directory: string): boolean {
   const now = instances.find(({ id, want }) => id === directory && want !== "absent");
-  return now !== undefined && now.restores === undefined;
+  if (now === undefined || now.restores !== undefined) return false;
+  const held = observed.get(now.host)?.holds?.find((each) => each.directory.id === directory);
+  return !isReturnKey(held?.restored);
 }
 
 function describeMove({ away }: ServiceState, { id, host, moves }: Instance): string {

@@ -240,7 +240,11 @@ function explainService(
   const { rolledBack } = state.asked?.spec ?? {};
   if (rolledBack !== undefined && unsettled.length === 0) {
     const { what, why, fix } = rolledBackProblem(state.ref, rolledBack);
-    return { subject, phase, lines: [what, why!, "The previous version is ready"], fix, events };
+    const outcome = `The previous version is ready${
+      data.isMissed ? ", but does not use all of its data" : ""
+    }`;
+    const lines = [what, why!, outcome];
+    return { subject, phase, lines, fix: data.isMissed && data.fix || fix, events };
   }
   const stopped = state.instances.filter((each) => stoppedBy(each) !== undefined)
     .map((each) => describeStopped(state, each));

@@ -12,6 +12,7 @@ import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
 import { readServiceStatus } from "../../../engine/status/service_status.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
+import { readRemovedData } from "../../../services/data/removed_data.ts";
 import type { ExternalNodes } from "../../../services/items/built_item.ts";
 import { checkSites } from "../../sites/check_sites.ts";
 import { frontWarnings } from "../../sites/front_warnings.ts";
@@ -94,7 +95,8 @@ async function explainAmong(
   const placementFailure = subject.kind === "service" || await mustLeaveHost(context, subject)
     ? await placementFailures(ref)
     : [];
-  const notes = dataNotes(subject.state, await data(subject.state), item);
+  const removed = await readRemovedData(context.store, subject.state, () => true);
+  const notes = dataNotes(subject.state, await data(subject.state), removed, item);
   const checked = subject.kind === "service"
     ? await checkedStatus(context, subject.state)
     : undefined;
