@@ -25,6 +25,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
   session.note(`Edit: ${edit.edit}${edit.breaks ? `, which breaks ${edit.breaks}` : ""}`);
   const deploy = await service.write(after);
   const resources = edit.breaks ? await session.world.resources() : [];
+  const { seen } = service;
   const earlierEvents = await session.world.buildEvents();
   let [isDeployed, keepsData] = [false, true];
   await underLoad(service, deploy, after, async () => {
@@ -48,8 +49,10 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
         await rollBack(service);
       }
       isDeployed = true;
-      service.forgetDataUnusedBy(after);
-      await service.check("history", { keepsData, withinMs: 120_000 });
+      await service.check("history", {
+        keepsData: !changesContent(before, after),
+        withinMs: 120_000,
+      });
       return await awaitRemovals(service, resources);
     }
     isDeployed = await service.isAccepted(deploy, outcome, "declared");
@@ -66,6 +69,7 @@ export async function playEdit(service: Service, edit: Edit): Promise<boolean> {
     const { isConfirmed } = await rollBack(service);
     [service.declared, service.current] = [declared, before];
     await service.check("history", { keepsData: keepsData && !isConfirmed });
+    if (!changesContent(before, after)) service.checkData("history", seen);
   });
   await service.builds.check("history");
   return true;

@@ -111,17 +111,6 @@ export class Service {
     return isRefusal(outcome, forNetwork);
   }
 
-  /** A version sets aside the data of the directories that it no longer uses, and a rollback does not restore data. */
-  forgetDataUnusedBy(nodes: Nodes): void {
-    const programs = this.seen.programs.map((each) => ({
-      ...each,
-      data: Object.fromEntries(
-        Object.entries(each.data).filter(([id]) => nodes[each.role]?.links[id]),
-      ),
-    }));
-    this.seen = { ...this.seen, programs };
-  }
-
   async checkUnchanged(): Promise<void> {
     const format = ({ programs }: Observation): string =>
       programs.filter(isGenerated).map(({ role, host, pid }) => `${role}@${host}:${pid}`).sort()
@@ -140,7 +129,12 @@ export class Service {
   async check(law: Law, { keepsData = true, withinMs = settleMs } = {}): Promise<void> {
     const before = this.seen;
     this.seen = await this.until(law, (seen) => this.#differences(seen), withinMs);
-    const lost = keepsData ? lostData(this.current, before, this.seen) : undefined;
+    if (keepsData) this.checkData(law, before);
+  }
+
+  /** Fails unless the programs have the data of an earlier observation. */
+  checkData(law: Law, earlier: Observation): void {
+    const lost = lostData(this.current, earlier, this.seen);
     if (lost) throw new Violation(law, "data", lost);
   }
 

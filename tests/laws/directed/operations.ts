@@ -20,6 +20,42 @@ export const operationCases: DirectedCases = {
     edit("rename", { "n1.renames": 1 }),
   ),
 
+  "rollback-returns-the-data-of-a-removed-node": tosca(
+    {
+      n0: node("Process"),
+      n1: node("Process", { links: { n2: "Uses" } }),
+      n2: node("Directory"),
+    },
+    edit("remove", { n1: undefined, n2: undefined }, { isRolledBack: true }),
+  ),
+
+  "automatic-rollback-returns-the-data-of-a-removed-node": tosca(
+    {
+      n0: node("Process", { links: { n3: "Reserves" }, policies: checked }),
+      n1: node("Process", { links: { n2: "Uses" } }),
+      n2: node("Directory", { properties: { path: "/srv/law/b1" } }),
+      n3: node("Port"),
+    },
+    edit("remove", { n1: undefined, n2: undefined }, { breaks: "n0" }),
+  ),
+
+  "rollback-returns-the-data-of-a-renamed-directory": tosca(
+    { n0: node("Process", { links: { n1: "Uses" } }), n1: node("Directory") },
+    edit("rename", { "n1.renames": 1 }, { isRolledBack: true }),
+  ),
+
+  "rollback-returns-the-data-of-a-removed-volume": compose(
+    {
+      n0: node("Container", { links: { n3: "Uses" } }),
+      n1: node("Container", {
+        links: { n2: link("Uses", { properties: { inside: "/data/a1" } }), n3: "Uses" },
+      }),
+      n2: node("Directory"),
+      n3: node("Network"),
+    },
+    edit("remove", { n1: undefined, n2: undefined }, { isRolledBack: true }),
+  ),
+
   "backup-runs-after-in-the-restarted-container": tosca({
     n0: node("Container", { links: { n1: "Uses" } }),
     n1: node("Directory", { policies: { Backup: { to: backupFolder, after: ["true"] } } }),
