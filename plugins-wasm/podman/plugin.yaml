@@ -297,6 +297,8 @@ commands:
       /etc/ufw/sysctl.conf,
     ]
   - change: [nft, delete, chain, inet, netavark, '/nv_\w+/']
+  - change: [nft, '/delete rule inet netavark nv_[\w ;]+/']
+  - change: [iptables, -w, -t, nat, -D, '/NETAVARK-DN-\w+/', "**"]
   - change: [
       sh,
       -c,

@@ -99,6 +99,34 @@ for (const driver of ["nftables", "iptables"] as const) {
   });
 }
 
+for (const [driver, other] of [["nftables", "iptables"], ["iptables", "nftables"]] as const) {
+  Deno.test(`after a change from ${driver} to ${other}, one round replaces the port rules`, async () => {
+    await withHost(driver, async ({ netavark, round }) => {
+      const rules = new Set(netavark.rules);
+      netavark.changeDriver(other);
+      deepEqual([await round(), netavark.left.size, netavark.rules], [[], 0, rules]);
+      netavark.changeDriver(driver);
+      netavark.reloadError = "Error: netavark";
+      deepEqual([await round(), netavark.left.size], [["podman rules shop batch pod"], 2]);
+    });
+  });
+
+  Deno.test(`stale ${driver} rules are deleted without a reload, and the rules of other containers stay`, async () => {
+    await withHost("nftables", async ({ detector, netavark, round, sweep }) => {
+      netavark.start({ name: "manual", network: shop, address: "10.1.0.200" });
+      const stale = [[90, "10.1.0.2"], [80, "10.1.0.3"], [91, "10.1.0.9"], [81, "10.88.0.9"]];
+      const foreign = [[92, "10.1.0.200"], [93, "10.88.0.9"], [94, "10.7.0.2"]];
+      for (const [port, address] of [...stale, ...foreign]) {
+        netavark.leave({ driver, port, address });
+      }
+      await sweep();
+      detector.invalidate();
+      deepEqual([await round(), netavark.reloaded], [[], []]);
+      deepEqual([...netavark.left.values()].map(({ address, port }) => [port, address]), foreign);
+    });
+  });
+}
+
 Deno.test("rules return after a flush that has kept netavark's chains", async () => {
   await withHost("nftables", async ({ netavark, round }) => {
     const rules = new Set(netavark.rules);

@@ -7,6 +7,7 @@ import { checkNameServers } from "./name_servers";
 import { NetavarkRules } from "./netavark_rules";
 import { reloadCommands } from "./network_reload";
 import { readRunningContainers, RunningContainer, unitsOf } from "./running_containers";
+import { checkStaleRules } from "./stale_rules";
 
 const reloadFix =
   "The agent repairs this by itself. If the fault remains, run there: podman network reload --all";
@@ -32,6 +33,7 @@ export function findPathDrift(request: Request): Drift {
     checkForwarding(drift, containers, options.at("resources").asTexts());
     const known = options.has("memo") ? options.at("memo").asText() : null;
     checkNameServers(drift, containers, found.server, known);
+    checkStaleRules(drift, rules, containers, owners);
     const chosen = rules.toReload(found.withoutRules);
     drift.fault(
       "rules",

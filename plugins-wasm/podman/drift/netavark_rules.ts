@@ -2,27 +2,34 @@
 import { Drift, listDirectory, readFile } from "../../../plugin-pdk/assemblyscript/mod";
 import { noPacketFilter } from "../../_shared/packet_filter";
 import { noSuchPath, probe } from "../../_shared/probe";
+import { parseIptablesRules, parseNftablesRules, PortRule } from "./port_rules";
 import { Attachment, RunningContainer } from "./running_containers";
 
 const folder = "/run/containers/networks";
 const driverPath = `${folder}/firewall/firewall-driver`;
 const listNat = ["iptables", "-w", "-t", "nat", "-S"];
+const listTable = ["nft", "--handle", "list table inet netavark"];
 
 export class NetavarkRules {
-  /** Only `nftables` and `iptables` are checked. */
-  private readonly driver: string;
+  /** Only `nftables` and `iptables` are checked for missing rules. */
+  driver: string;
+  /** The rules of both drivers, because netavark leaves the rules of its former driver. */
+  portRules: PortRule[] = [];
+  /** The listing of the current driver. */
   private listed: string = "";
 
   constructor() {
-    const driver = readDriver();
-    this.driver = driver;
-    if (driver == "nftables") {
-      this.listed = probe(["nft", "--handle", "list table inet netavark"], noSuchPath).stdout;
-    } else if (driver == "iptables") {
-      const found = probe(listNat, noPacketFilter);
-      if (found.isOk) this.listed = found.stdout;
-      else this.driver = "";
-    }
+    this.driver = readDriver();
+    if (this.driver != "") this.list();
+  }
+
+  private list(): void {
+    const driver = this.driver;
+    const table = probe(listTable, noSuchPath.concat(driver == "nftables" ? [] : noPacketFilter));
+    const nat = probe(listNat, noPacketFilter);
+    this.portRules = parseNftablesRules(table.stdout).concat(parseIptablesRules(nat.stdout));
+    this.listed = driver == "nftables" ? table.stdout : nat.stdout;
+    if (driver == "iptables" && !nat.isOk) this.driver = "";
   }
 
   /** One chain costs a third of the table, and its handles change if the table is replaced. */

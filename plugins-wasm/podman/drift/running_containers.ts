@@ -3,6 +3,7 @@ import { Json, parseJson } from "../../../plugin-pdk/assemblyscript/mod";
 import { noSuchContainer, probe } from "../../_shared/probe";
 import { podmanName, runningMarker } from "../names";
 import { podPrefix } from "../pod";
+import { Redirect } from "./port_rules";
 
 const containerFormat = '{"name":{{json .Name}},"id":{{json .ID}},"runs":{{json .State.Running}},' +
   '"pid":{{json .State.Pid}},"mode":{{json .HostConfig.NetworkMode}},"dns":{{json .HostConfig.Dns}},' +
@@ -29,6 +30,10 @@ export class Attachment {
     this.subnet = subnetOf(address, facts.integerOr("IPPrefixLen", 32) as u32);
     this.aliases = facts.textsOr("Aliases", []);
   }
+
+  hasInSubnet(address: string): bool {
+    return subnetOf(address, U32.parseInt(this.subnet.split("/")[1])) == this.subnet;
+  }
 }
 
 /** A pod is represented by its infra container, which has the network. */
@@ -36,7 +41,8 @@ export class RunningContainer {
   readonly id: string;
   readonly pid: i64;
   readonly isOnBridge: bool;
-  readonly publishesPorts: bool;
+  /** The published IPv4 ports. */
+  readonly redirects: Redirect[];
   /** The container's copy of resolv.conf. Empty if the container has its own DNS servers, or shares another container's. */
   readonly resolvConf: string;
   readonly attachments: Attachment[] = [];
@@ -47,9 +53,13 @@ export class RunningContainer {
     this.id = facts.at("id").asText();
     this.pid = facts.at("pid").asInteger();
     this.isOnBridge = mode == "bridge";
-    this.publishesPorts = publishesIpv4Port(facts.objectOr("ports"));
+    this.redirects = redirectsOf(facts.objectOr("ports"));
     const hasCopy = (mode == "bridge" || mode == "host") && facts.textsOr("dns", []).length == 0;
     this.resolvConf = hasCopy ? facts.textOr("resolvConf", "") : "";
+  }
+
+  get publishesPorts(): bool {
+    return this.redirects.length > 0;
   }
 
   /** Whether the host forwards packets for the container. */
@@ -103,6 +113,15 @@ export function readRunningContainers(owners: Json[]): RunningContainer[] {
   return containers;
 }
 
+/** Returns the IPv4 addresses of all containers on the host, including those that are not Khutulun's. */
+export function readAllAddresses(): string[] {
+  const ids = probe(["podman", "container", "ls", "--all", "--quiet"]).stdout.trim();
+  if (ids == "") return [];
+  const format = "{{range .NetworkSettings.Networks}}{{println .IPAddress}}{{end}}";
+  const inspect = ["podman", "container", "inspect", "--format", format];
+  return probe(inspect.concat(ids.split("\n")), noSuchContainer).stdout.split("\n");
+}
+
 export function unitsOf(containers: RunningContainer[]): string[] {
   return containers.map<string>((each: RunningContainer): string => each.owner.unit);
 }
@@ -134,14 +153,23 @@ function readBridgeNetworks(): Map<string, string[]> {
   return networks;
 }
 
-function publishesIpv4Port(ports: Json): bool {
+/** @param ports For example, `{"80/tcp": [{"HostIp": "", "HostPort": "8080"}]}`. */
+function redirectsOf(ports: Json): Redirect[] {
+  const redirects: Redirect[] = [];
   const keys = ports.keys();
   for (let i = 0; i < keys.length; i++) {
     const found = ports.find(keys[i]);
     if (found === null) continue;
-    if (found.asList().some((each: Json) => !each.textOr("HostIp", "").includes(":"))) return true;
+    const parts = keys[i].split("/");
+    const bindings = found.asList();
+    for (let n = 0; n < bindings.length; n++) {
+      const address = bindings[n].textOr("HostIp", "");
+      if (address.includes(":")) continue;
+      const hostPort = `${parts[1]}/${bindings[n].textOr("HostPort", "")}`;
+      redirects.push(new Redirect(address, hostPort, I32.parseInt(parts[0])));
+    }
   }
-  return false;
+  return redirects;
 }
 
 function subnetOf(address: string, length: u32): string {

@@ -12,6 +12,13 @@ export interface NetworkedContainer {
   readonly aliases?: readonly string[];
 }
 
+/** A port rule that no running container has added. */
+export interface LeftRule {
+  readonly driver: "nftables" | "iptables";
+  readonly port: number;
+  readonly address: string;
+}
+
 export const aardvarkFolder = "/run/containers/networks/aardvark-dns";
 export const ipForwardPath = "/proc/sys/net/ipv4/ip_forward";
 
@@ -22,6 +29,8 @@ export class FakeNetavark {
   readonly rules = new Set<string>();
   /** The subnets that have a chain. Netavark's nftables driver adds no rule for such a subnet. */
   readonly chains = new Set<string>();
+  /** The port rules of a former driver or of a failed teardown, by handle. */
+  readonly left = new Map<number, LeftRule>();
   /** The output of `iptables -S`. */
   filter = "-P INPUT ACCEPT\n-P FORWARD ACCEPT\n";
   readonly reloaded: string[] = [];
@@ -33,9 +42,10 @@ export class FakeNetavark {
   /** The text of resolv.conf that the DNS server has read. */
   resolver = "";
   #serverPid = 700;
+  #handles = 100;
   #disk!: MemoryDisk;
 
-  constructor(private readonly driver: "nftables" | "iptables") {}
+  constructor(private driver: "nftables" | "iptables") {}
 
   attach(disk: MemoryDisk): void {
     this.#disk = disk;
@@ -71,16 +81,31 @@ export class FakeNetavark {
     else this.#disk.remove(`/proc/${this.#serverPid}/comm`);
   }
 
+  leave(rule: LeftRule): void {
+    this.left.set(this.#handles++, rule);
+  }
+
+  /** Netavark records the new driver when the next container starts, and removes none of the former driver's rules. */
+  changeDriver(driver: "nftables" | "iptables"): void {
+    for (const { address, port } of this.containers.values()) {
+      if (port && this.rules.has(address)) this.leave({ driver: this.driver, port, address });
+    }
+    this.rules.clear();
+    this.chains.clear();
+    this.driver = driver;
+    this.write("/run/containers/networks/firewall/firewall-driver", driver);
+  }
+
   flushRuleset(): void {
+    this.left.clear();
     this.rules.clear();
     this.chains.clear();
   }
 
   get commands(): Record<string, FakeCommand> {
     const commands: Record<string, FakeCommand> = {
-      podman: ([, kind, , , , ...names]) =>
-        kind === "network" ? { stdout: this.#listNetworks() } : this.#inspect(names),
-      iptables: (argv) => ({ stdout: argv.includes("nat") ? this.#listNat() : this.filter }),
+      podman: (argv) => this.#podman(argv),
+      iptables: (argv) => this.#iptables(argv),
       nft: (argv) => this.#nft(argv),
       rm: ([, , path]) => (this.#disk.remove(path), {}),
       grep: ([, , pattern]) => ({
@@ -99,6 +124,30 @@ export class FakeNetavark {
             : run(argv, ...rest),
       ]),
     );
+  }
+
+  #podman([, kind, verb, , format, ...names]: readonly string[]): ReturnType<FakeCommand> {
+    if (kind === "network") return { stdout: this.#listNetworks() };
+    if (verb === "ls") return { stdout: [...this.containers.keys()].join("\n") };
+    if (!format.includes("println .IPAddress")) return this.#inspect(names);
+    return { stdout: names.map((each) => `${this.containers.get(each)!.address}\n`).join("") };
+  }
+
+  #iptables(argv: readonly string[]): ReturnType<FakeCommand> {
+    if (!argv.includes("-D")) {
+      return { stdout: argv.includes("nat") ? this.#listNat() : this.filter };
+    }
+    const text = `-A ${argv.slice(5).join(" ")}\n`;
+    const found = this.#leftOf("iptables").find(([, rule]) => iptablesRule(rule) === text);
+    return found && this.left.delete(found[0]) ? {} : { exit: 1, stderr: "iptables: Bad rule\n" };
+  }
+
+  #leftOf(driver: LeftRule["driver"]): [number, LeftRule][] {
+    return [...this.left].filter(([, rule]) => rule.driver === driver);
+  }
+
+  #portOf(address: string): number {
+    return this.containers.values().find((each) => each.address === address)?.port ?? 8080;
   }
 
   #script(verb: string, words: readonly string[]): ReturnType<FakeCommand> {
@@ -167,8 +216,8 @@ export class FakeNetavark {
     return [...this.driver === "iptables" ? this.rules : []].map((each) =>
       each.includes("/")
         ? `-A POSTROUTING -s ${each} -j NETAVARK-1D8721804F16F\n`
-        : `-A NETAVARK-DN-1D8721804F16F -p tcp -j DNAT --to-destination ${each}:80\n`
-    ).join("");
+        : iptablesRule({ address: each, port: this.#portOf(each) })
+    ).concat(this.#leftOf("iptables").map(([, rule]) => iptablesRule(rule))).join("");
   }
 
   #nft(argv: readonly string[]): ReturnType<FakeCommand> {
@@ -178,18 +227,36 @@ export class FakeNetavark {
       this.chains.delete([...this.chains].find((each) => chainOf(each) === argv.at(-1))!);
       return {};
     }
-    if (this.chains.size === 0) return { exit: 1, stderr: "Error: No such file or directory\n" };
+    if (argv[1].startsWith("delete rule")) {
+      for (const [, handle] of argv[1].matchAll(/handle (\d+)/g)) this.left.delete(Number(handle));
+      return {};
+    }
+    const isUsed = this.driver === "nftables";
+    const left = this.#leftOf("nftables");
+    if (!(isUsed && this.chains.size > 0) && left.length === 0) {
+      return { exit: 1, stderr: "Error: No such file or directory\n" };
+    }
     const isTable = argv[2].startsWith("list table");
-    const rules = [...this.rules].map((each) =>
+    const rules = [...isUsed ? this.rules : []].map((each) =>
       each.includes("/")
         ? `\t\tip saddr ${each} jump ${chainOf(each)}\n`
         : isTable
-        ? `\t\ttcp dport 8080 dnat ip to ${each}:80\n`
+        ? nftablesRule({ address: each, port: this.#portOf(each) }, 1)
         : ""
     );
     const chains = [...isTable ? this.chains : []].map((it) => `\tchain ${chainOf(it)} {\n\t}\n`);
-    return { stdout: [...rules, ...chains].join("") };
+    if (!isTable) return { stdout: rules.join("") };
+    const leftRules = left.map(([handle, rule]) => nftablesRule(rule, handle));
+    return { stdout: ["\tchain nv_2f259bab_dnat {\n", ...leftRules, ...rules, ...chains].join("") };
   }
+}
+
+function iptablesRule({ address, port }: Omit<LeftRule, "driver">): string {
+  return `-A NETAVARK-DN-1D8721804F16F -p tcp -m tcp --dport ${port} -j DNAT --to-destination ${address}:80\n`;
+}
+
+function nftablesRule({ address, port }: Omit<LeftRule, "driver">, handle: number): string {
+  return `\t\ttcp dport ${port} dnat ip to ${address}:80 # handle ${handle}\n`;
 }
 
 function resolvConfOf({ name }: NetworkedContainer): string {

@@ -5,7 +5,9 @@
  * 2. A fault's repair runs here, outside any pass, so that no rolling update or backoff of a service delays the repair.
  * 3. A fault that remains is reported as a fault of the packet path.
  *
- * The check is periodic. To run the check at once, call `bus.publish({ kind: "check-drift" })`.
+ * The check is periodic. A program's start or stop can leave rules behind without changing any watched input, so the plugins are also
+ * called when an instance becomes ready, and in the round after any new status of this host.
+ * To run the check at once, call `bus.publish({ kind: "check-drift" })`.
  */
 import { lowerFirst, type ServiceRef, toProblem, waitAtMost } from "../../../base/mod.ts";
 import type { DriftFault } from "../../../plugin/mod.ts";
@@ -83,7 +85,13 @@ export class DriftDetector {
         this.context.bus.requestReconcile(ref, "firewall");
       }
     }
-    for (const each of current) await this.#repair(each, owners, signal);
+    for (const each of current) {
+      const known = new Set(each.check.report.faults.map(({ id }) => id));
+      await this.#repair(each, owners, signal);
+      // A repair can cause a second fault: restored rules make those of a former firewall driver obsolete.
+      const hasNewFault = each.check.report.faults.some(({ id }) => !known.has(id));
+      if (hasNewFault && !signal.aborted) await this.#repair(each, owners, signal);
+    }
     await this.#report(owners);
   }
 
@@ -217,10 +225,11 @@ export function driftController(
     triggers: [
       onHeartbeat(context.heartbeat, roundBeats),
       (enqueue) =>
-        context.bus.listen(({ kind }) => {
-          if (kind !== "check-drift") return;
-          isRequested = true;
-          enqueue();
+        context.bus.listen((signal) => {
+          const isUrgent = signal.kind === "check-drift" ||
+            signal.kind === "event" && signal.event.type === "ready";
+          isRequested ||= isUrgent || signal.kind === "reported";
+          if (isUrgent) enqueue();
         }),
     ],
     retryDelay: { beats: roundBeats },
