@@ -1,6 +1,7 @@
 import { describeOtherService, type ServiceRef } from "../../base/mod.ts";
 import { hashText } from "./hash.ts";
 import type { Claim, ClaimWanted } from "../instances/instance.ts";
+import { parseItemName } from "../instances/names.ts";
 import { hasClaimOf, indexClaims } from "./claim_index.ts";
 import type { HeldClaim, HostInventory } from "./inventory.ts";
 
@@ -80,10 +81,20 @@ export class HostState {
     const planned = this.#planned.get(key);
     if (planned !== undefined && planned !== id) return `instance "${planned}" of this service`;
     const claim = this.#held.get(key);
-    if (claim === undefined) return replaces ? undefined : this.#foreign.get(key)?.holder;
+    if (claim === undefined) {
+      return replaces ? undefined : this.managedHolderOf(key) ?? this.#foreign.get(key)?.holder;
+    }
     if (this.#isOwn(claim)) return undefined;
     const holder = `instance "${claim.instance}" of service "${claim.service}"`;
     return describeOtherService(claim, this.#ref, holder);
+  }
+
+  /** Describes the instance that listens without a claim, for example on a container's loopback port. */
+  managedHolderOf(key: string): string | undefined {
+    const item = parseItemName(this.unitOf(key)?.replace(/\.service$/, "") ?? "");
+    if (item === undefined) return undefined;
+    const holder = `instance "${item.id}" of service "${item.ref.service}"`;
+    return describeOtherService(item.ref, this.#ref, holder);
   }
 
   /** Returns the systemd unit of the unmanaged program that holds a claim, if known. */

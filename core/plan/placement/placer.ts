@@ -355,7 +355,8 @@ class Placer {
         }
         const what = describeClaim(kind, want.key);
         const key = `${kind}/${want.key}`;
-        const isForeign = hostState.holderOf(key, { ...member, replaces: true }) === undefined;
+        const isForeign = hostState.holderOf(key, { ...member, replaces: true }) === undefined &&
+          hostState.managedHolderOf(key) === undefined;
         const unit = hostState.unitOf(key);
         return {
           why: `${what} is held by ${hostState.holderOf(key, member)}`,

@@ -189,6 +189,24 @@ Deno.test("planService() names the holder of a required port that is in use", ()
   );
 });
 
+Deno.test("planService() names the instance that holds a port without a claim, and does not suggest adopting it", () => {
+  const fixed = graph({
+    web: { to: { port: "http" } },
+    http: { type: "Port", properties: { port: 8080 } },
+  });
+  for (
+    const [unit, holder] of [
+      ["khutulun.repo.svn-0.service", /held by instance "svn-0" of service "repo"/],
+      ["khutulun.team.repo.svn-0.service", /held by a service of another namespace/],
+    ] as const
+  ) {
+    const taken = host("a", { listeners: [{ key: "tcp/8080", holder: "conmon (pid 9)", unit }] });
+    const [{ why, fix }] = plan(fixed, [taken]).problems;
+    assert.match(why!, holder);
+    assert.match(fix!, /^Free tcp port 8080 on host "a", or change it/);
+  }
+});
+
 Deno.test("planService() lets a replacing instance take an unmanaged program's port, but not another service's port", () => {
   const adopting = graph({
     web: { properties: { replaces: "nginx" }, to: { port: "http" } },
