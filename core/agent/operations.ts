@@ -2,7 +2,7 @@
 
 import { jsonToClout } from "../clout/mod.ts";
 import { planLocalHost } from "./engine/deploy/local_plan.ts";
-import type { Feature } from "./engine/feature.ts";
+import type { Feature, PeerRequestHandlers } from "./engine/feature.ts";
 import { HookChain } from "./engine/hook_chain.ts";
 import type { Kernel } from "./engine/mod.ts";
 import { engineHandlers, engineOperations } from "./engine/operations.ts";
@@ -18,6 +18,7 @@ import { type statusHandlers, statusOperations } from "./features/status/operati
 import { type taskHandlers, taskOperations } from "./features/tasks/operations.ts";
 import { ownedHere } from "./runtime/members/owned_resources.ts";
 import type { PeerHandlers } from "./runtime/members/peers.ts";
+import { unclaimedListeners } from "./services/claims/claim_controllers.ts";
 import { packageHandlers, packageOperations } from "./services/packages/operations.ts";
 import { type stateMoveHandlers, stateMoveOperations } from "./features/state_move/operations.ts";
 import { type usageHandlers, usageOperations } from "./features/usage/operations.ts";
@@ -65,7 +66,10 @@ export function kernelPeerHandlers(
   kernel: Kernel,
   features: readonly Feature[],
 ): Pick<PeerHandlers, "unmetRequirements" | "hostPlan" | "owned" | "upkeep"> {
-  const requests = new HookChain(features.flatMap(({ peerRequests }) => peerRequests ?? []));
+  const requests = new HookChain<PeerRequestHandlers>([
+    { listeners: async () => ({ listeners: await unclaimedListeners(kernel) }) },
+    ...features.flatMap(({ peerRequests }) => peerRequests ?? []),
+  ]);
   return {
     unmetRequirements: (requirements) => kernel.requirementChecker.unmet(requirements),
     hostPlan: async (request) => await planLocalHost(kernel, request, jsonToClout(request.clout)),

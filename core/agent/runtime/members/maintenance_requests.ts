@@ -48,11 +48,13 @@ const challenges = z.strictObject({
 
 /**
  * `look`: reread the maintenance documents. `reboot`: fail if the host cannot reboot. `authority`: install a new CA (PEM).
+ * `listeners`: list the listening sockets that have no claim.
  * `probe`: probe these TCP ports of `host`, which is the sender or the receiver.
  * `duplicate`: the sender is a copy of `host`; with `relay`, the receiver forwards the request to that host.
  */
 export const upkeepRequest = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("look") }),
+  z.strictObject({ ask: z.literal("listeners") }),
   z.strictObject({ ask: z.literal("state") }),
   z.strictObject({ ask: z.literal("state-copy") }),
   z.strictObject({ ask: z.literal("move-target"), id: shortText, to: z.string() }),
@@ -110,6 +112,9 @@ export const upkeepAnswer = z.strictObject({
   warnings: z.array(z.string()).optional(),
   siteFault: siteFault.optional(),
   probes: z.array(pathResult).optional(),
+  listeners: z.array(
+    z.strictObject({ key: z.string(), holder: z.string(), unit: z.string().optional() }),
+  ).optional(),
   needsReboot: z.boolean().optional(),
   backups: z.array(backupResult).optional(),
 }).meta({ id: "UpkeepAnswer" });

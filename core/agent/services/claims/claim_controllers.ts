@@ -18,6 +18,7 @@ import {
   type ServiceState,
   withStatuses,
 } from "../state/service_state.ts";
+import type { Listener } from "./listeners.ts";
 import { takeMissingClaims } from "./take_claims.ts";
 import { readShares } from "../data/host_shares.ts";
 
@@ -72,10 +73,19 @@ export function claimReviewController(context: ServicesContext, deployer: Deploy
   };
 }
 
+/** Returns this host's listening sockets that have no claim. */
+export async function unclaimedListeners(
+  { host, listeners, store }: Pick<ServicesContext, "host" | "listeners" | "store">,
+): Promise<Listener[]> {
+  const claims = await store.claims(host).list();
+  return await listeners.find(new Set(claims.map(({ kind, key }) => `${kind}/${key}`)));
+}
+
 /** Publishes the sockets that other programs listen on, so that placement avoids their ports, and the host's shares. */
 export function listenersController(
-  { files, heartbeat, host, listeners: sockets, store }: ServicesContext,
+  context: ServicesContext,
 ): Controller {
+  const { files, heartbeat, host, store } = context;
   const keys = (all: readonly { readonly key: string }[]) => all.map(({ key }) => key).join();
   return {
     name: "listeners",
@@ -83,9 +93,7 @@ export function listenersController(
     triggers: [onStart, onHeartbeat(heartbeat, beatsPerReview)],
     retryDelay: { beats: beatsPerReview },
     async reconcile() {
-      const claims = await store.claims(host).list();
-      const claimed = new Set(claims.map(({ kind, key }) => `${kind}/${key}`));
-      const listeners = await sockets.find(claimed);
+      const listeners = await unclaimedListeners(context);
       const shares = await readShares(files);
       const before = await store.listeners(host).read();
       if (
