@@ -1,5 +1,6 @@
 import { exec, Host, panic, readFile } from "../../plugin-pdk/assemblyscript/mod";
 import { failProbe, hasExited, probe } from "../_shared/probe";
+import { requireSettled } from "./dpkg_lock";
 
 /**
  * Shields a package manager from signals, which would leave packages half-configured. The manager gets its own session, so a stop of
@@ -51,6 +52,8 @@ export class PackageManager {
   /** True for apt, false for dnf. */
   readonly isApt: bool;
   readonly isKnown: bool;
+  /** Without units, the agent's own installation looks like another program's. */
+  private readonly hasStepUnits: bool;
   /** The versions of installed packages, by name. */
   private versions: Map<string, string> = new Map();
   /** Maps virtual packages to the installed packages that provide them, such as `awk` to `mawk`. */
@@ -61,6 +64,7 @@ export class PackageManager {
     const isApt = distribution.includes("debian") || distribution.includes("ubuntu");
     this.distribution = distribution;
     this.isApt = isApt;
+    this.hasStepUnits = host.systemd == "system";
     this.isKnown = isApt || distribution.includes("fedora") || distribution.includes("rhel") ||
       distribution.includes("centos");
   }
@@ -81,7 +85,9 @@ export class PackageManager {
     const lines = result.stdout.split("\n");
     for (let i = 0; i < lines.length; i++) {
       const fields = lines[i].split("\t");
-      if (fields.length == 3 && fields[1] == "installed") this.versions.set(fields[0], fields[2]);
+      if (fields.length != 3) continue;
+      if (fields[1] == "installed") this.versions.set(fields[0], fields[2]);
+      else if (this.hasStepUnits) requireSettled(fields[0], fields[1]);
     }
     const others: string[] = [];
     for (let i = 0; i < names.length; i++) {
@@ -98,11 +104,13 @@ export class PackageManager {
     const lines = probe(["dpkg-query", "--show", "--showformat", format]).stdout.split("\n");
     for (let i = 0; i < lines.length; i++) {
       const fields = lines[i].split("\t");
-      if (fields.length != 4 || fields[1] != "installed" || fields[3].length == 0) continue;
+      if (fields.length != 4 || fields[3].length == 0) continue;
       const provided = fields[3].split(", ");
       for (let n = 0; n < provided.length; n++) {
         const name = provided[n].split(" ")[0];
-        if (names.includes(name)) this.provide(name, fields[0], fields[2]);
+        if (!names.includes(name)) continue;
+        if (fields[1] == "installed") this.provide(name, fields[0], fields[2]);
+        else if (this.hasStepUnits) requireSettled(fields[0], fields[1]);
       }
     }
   }

@@ -9,6 +9,7 @@ commands:
   - observe: [rpm, --query, --queryformat, "*", "**"]
   - observe: [apt-mark, showauto, "**"]
   - observe: [dnf, --version]
+  - observe: [lslocks, --noheadings, --raw, "--output=PID,PATH"]
   - change: [apt-get, update]
   - change: [
       env,
@@ -101,6 +102,7 @@ commands:
     ]
 reads:
   - /var/lib/apt/extended_states
+  - /proc/*/cgroup
 writes:
   - "{data}/{name}"
   - "{data}/{name}/*"

@@ -154,6 +154,33 @@ Deno.test("apt-mark is queried only for packages that apt's file of marks lists"
   }
 });
 
+Deno.test("a half-configured package is installed again, unless another program is still changing it", async () => {
+  let locks = "";
+  const halfConfigured: Record<string, FakeCommand> = {
+    ...commands(new Set()),
+    "dpkg-query": () => ({ stdout: "default-jre\thalf-configured\t1.3\n" }),
+    lslocks: () => ({ stdout: `7 /run/other.lock\n${locks}` }),
+  };
+  const options = { commands: halfConfigured, facts: { distribution: "debian" } };
+  await PluginHost.with(options, async (host) => {
+    const { disk } = host.machine;
+    for (const [pid, unit] of [[8, "khutulun-step-1.service"], [9, "apt-daily-upgrade.service"]]) {
+      disk.makeDirectory(`/proc/${pid}`, 0o755, true);
+      const text = new TextEncoder().encode(`0::/system.slice/${unit}\n`);
+      disk.writeNew(`/proc/${pid}/cgroup`, text, 0o644);
+    }
+    for (locks of ["", "8 /var/lib/dpkg/lock-frontend\n"]) {
+      const { steps } = await host.call("package", "reconcile", [java()]);
+      assert.equal(steps.at(-1)?.key, "install package default-jre");
+    }
+    locks = "9 /var/lib/dpkg/lock-frontend\n";
+    await assert.rejects(
+      host.call("package", "reconcile", [java()]),
+      ({ problem }: ProblemError) => problem.code === "PLUGIN_CANNOT_CHECK",
+    );
+  });
+});
+
 Deno.test("a virtual package counts as installed if a provider is installed, and the provider is protected from autoremove", async () => {
   const awk = java({ properties: { names: { debian: "awk", fedora: "awk" } } });
   const provides = (automatic: string): Record<string, FakeCommand> => ({
