@@ -82,7 +82,10 @@ export class HostState {
     if (planned !== undefined && planned !== id) return `instance "${planned}" of this service`;
     const claim = this.#held.get(key);
     if (claim === undefined) {
-      return replaces ? undefined : this.managedHolderOf(key) ?? this.#foreign.get(key)?.holder;
+      // A service can make its container's loopback port public.
+      const listener = this.#listenerOf(key);
+      if (replaces || listener && this.#isOwn(listener.ref)) return undefined;
+      return this.managedHolderOf(key) ?? this.#foreign.get(key)?.holder;
     }
     if (this.#isOwn(claim)) return undefined;
     const holder = `instance "${claim.instance}" of service "${claim.service}"`;
@@ -91,7 +94,7 @@ export class HostState {
 
   /** Describes the instance that listens without a claim, for example on a container's loopback port. */
   managedHolderOf(key: string): string | undefined {
-    const item = parseItemName(this.unitOf(key)?.replace(/\.service$/, "") ?? "");
+    const item = this.#listenerOf(key);
     if (item === undefined) return undefined;
     const holder = `instance "${item.id}" of service "${item.ref.service}"`;
     return describeOtherService(item.ref, this.#ref, holder);
@@ -148,7 +151,11 @@ export class HostState {
     return held && this.#isOwn(held) && held.instance !== instance ? held.instance : undefined;
   }
 
-  #isOwn({ namespace, service }: HeldClaim): boolean {
+  #listenerOf(key: string): ReturnType<typeof parseItemName> {
+    return parseItemName(this.unitOf(key)?.replace(/\.service$/, "") ?? "");
+  }
+
+  #isOwn({ namespace, service }: ServiceRef): boolean {
     return namespace === this.#ref.namespace && service === this.#ref.service;
   }
 }

@@ -207,6 +207,16 @@ Deno.test("planService() names the instance that holds a port without a claim, a
   }
 });
 
+Deno.test("planService() gives a required port to the service that listens on it without a claim", () => {
+  const fixed = graph({
+    web: { to: { port: "http" } },
+    http: { type: "Port", properties: { port: 8080 } },
+  });
+  const unit = `khutulun.${plan(fixed, [host("a")]).ref.service}.web-0.service`;
+  const taken = host("a", { listeners: [{ key: "tcp/8080", holder: "conmon (pid 9)", unit }] });
+  assert.deepEqual(plan(fixed, [taken]).problems, []);
+});
+
 Deno.test("planService() lets a replacing instance take an unmanaged program's port, but not another service's port", () => {
   const adopting = graph({
     web: { properties: { replaces: "nginx" }, to: { port: "http" } },
