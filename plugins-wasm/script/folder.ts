@@ -120,8 +120,13 @@ export class OperationsFolder {
     return `write ${path}`;
   }
 
+  /** Appends the step that writes the runner. It also owns the flag that other runners may set, so the flag is not mistaken for data. */
   writeOnce(): string {
-    return this.write("once", "0755", once, `write the script runner for ${this.item.id}`);
+    const path = `${this.path}/once`;
+    const names = this.item.json.textOr("side", "") == "target" ? ["once", repeatFlag] : ["once"];
+    this.step(`write ${path}`, `write the script runner for ${this.item.id}`, names)
+      .write(path, "0755", once);
+    return `write ${path}`;
   }
 
   /**
