@@ -35,6 +35,21 @@ export const relationshipScriptCases: DirectedCases = {
     { operation: "scale", node: "n1", replicas: 1 },
   ),
 
+  "rollback-of-a-renamed-server-restores-a-shared-login": tosca(
+    {
+      n0: node("Process", {
+        links: { n2: "Reserves" },
+        policies: { Placement: { hosts: ["h2"] } },
+      }),
+      n1: node("Process", {
+        links: { n0: link("Connection", { lookup: "file", scripts: "login" }) },
+        policies: { Redundancy: { max: 2 } },
+      }),
+      n2: node("Port", { properties: { port: 31004 } }),
+    },
+    breakingScripts(edit("rename", { "n0.renames": 1 }), "n1"),
+  ),
+
   "revocation-that-needs-a-moved-server-is-given-up": tosca({
     n0: node("Process", { links: { n1: "Uses" } }),
     n1: node("Directory"),

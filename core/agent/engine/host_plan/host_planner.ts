@@ -221,6 +221,7 @@ export class HostPlanner {
     const requested = await withRepeatedSetups(
       withTexts(answers.steps, texts),
       items,
+      planned,
       async (others) =>
         (await this.ask("reconcile", snapshot.resolver, others, { repeat: true })).steps,
     );

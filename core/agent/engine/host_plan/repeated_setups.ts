@@ -4,17 +4,22 @@
  *
  * 1. The runner of the teardown flags the script folders of the other relationships, so a crash cannot lose a repetition.
  * 2. The repetitions follow the teardown in the same plan. They are steps of the teardown's item, so they need no turn of their own.
- * 3. A relationship that is outdated is not repeated, because its own turn runs its setup.
+ * 3. A relationship that is outdated is not repeated, because its own turn runs its setup. It is flagged even if it has a new target,
+ *    because a rollback can cancel that turn.
  */
 import type { Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { isRepeatedSetup, sideOfScripts } from "../../services/state/edge_scripts.ts";
 
-/** @param planRepetitions Returns the steps that would repeat the setup of the items. */
+/**
+ * @param planned The items whose steps are complete. Any other item may be outdated.
+ * @param planRepetitions Returns the steps that would repeat the setup of the items.
+ */
 export async function withRepeatedSetups(
   steps: readonly Step[],
   items: readonly BuiltItem[],
+  planned: ReadonlySet<string>,
   planRepetitions: (items: readonly BuiltItem[]) => Promise<readonly Step[]>,
 ): Promise<readonly Step[]> {
   const scripts = Map.groupBy(steps.filter((step) => targetOfStep(step)), targetOfStep);
@@ -31,13 +36,17 @@ export async function withRepeatedSetups(
       ...step,
       needs: [...new Set([...step.needs, ...keys])],
     });
+    const scripted = new Set(all.map(({ item }) => item));
+    const outdated = items.filter(({ item: { id } }) =>
+      sideOfScripts(id) === "target" && (scripted.has(id) || !planned.has(id))
+    );
+    const flagged = new Set([...related, ...outdated]);
     for (const step of all) {
-      replaced.set(step, [isTeardown(step) ? flagging(step, related) : afterTeardowns(step)]);
+      replaced.set(step, [isTeardown(step) ? flagging(step, [...flagged]) : afterTeardowns(step)]);
     }
     // If the target changes too, the next round finds the flags, and waits for the target.
     const isTargetSteady = !changing.has(target!) &&
       items.some(({ item }) => item.id === target && item.want === "running");
-    const scripted = new Set(all.map(({ item }) => item));
     const unchanged = related.filter(({ item, problem, waitsFor }) =>
       !scripted.has(item.id) && problem === undefined && waitsFor === undefined
     );
