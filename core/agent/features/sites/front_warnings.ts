@@ -6,8 +6,20 @@ import { responseTimeoutMs } from "./check_sites.ts";
 import { siteErrorsFileOf } from "./fronts.ts";
 import { localSiteErrors, siteErrorProblem, siteErrorsMax } from "./site_errors.ts";
 import type { SitesContext } from "./sites_context.ts";
+import { unmanagedFrontWarnings } from "./unmanaged_fronts.ts";
 
+/** Also warns about the fronts that serve without an agent. */
 export async function frontWarnings(
+  context: SitesContext,
+  state: ServiceState,
+): Promise<Problem[]> {
+  return [
+    ...await unmanagedFrontWarnings(context, state),
+    ...await siteErrorWarnings(context, state),
+  ];
+}
+
+async function siteErrorWarnings(
   context: SitesContext,
   state: ServiceState,
 ): Promise<Problem[]> {

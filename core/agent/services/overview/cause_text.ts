@@ -39,9 +39,12 @@ export function describeDownHost(
   const rest = moved > 0
     ? "Its instances have moved to other hosts"
     : "No instance depends on this host";
+  const front = !isLost && failed.some(({ isFront }) => isFront)
+    ? ["If only its agent has stopped, its front still serves, but gets no changes"]
+    : [];
   return {
     title: liveness === "left" ? `${name} has left` : `${name} is down`,
-    reason: sentences.length > 0 ? sentences.join(". ") : rest,
+    reason: [...sentences.length > 0 ? sentences : [rest], ...front].join(". "),
     fix: bound.length > 0
       ? message(
         `Start ${name}. If it will not return, restore its data on another host:\n`,

@@ -8,6 +8,7 @@ import {
   nodesOnEachHost,
   partsOfInstanceId,
   scheduleOf,
+  servesSites,
 } from "../../../plan/mod.ts";
 import { failurePartsOf } from "./failure_parts.ts";
 import { stateOf } from "./make_views.ts";
@@ -41,6 +42,7 @@ export interface InstanceIssue extends FailureParts {
   readonly code?: string;
   readonly restarts?: number;
   readonly isProgram?: true;
+  readonly isFront?: true;
   /** The instance has data on a host that is down. */
   readonly hasData?: true;
   /** The directories that hold the instance's data. */
@@ -105,6 +107,7 @@ function issuesOf(state: ServiceState, unready: readonly Instance[]): InstanceIs
       ...held,
       ...(held && { since: observedHere(state, each)?.since }),
       ...(isProgram(vertex) && { isProgram: true }),
+      ...(servesSites(vertex) && { isFront: true }),
       ...(how === "lost" && hasData(state, each) &&
         { hasData: true, directories: dataDirectories(state, each), ...replicatedOf(state, each) }),
       ...(how === "lost" && isStranded(state, each) && { isStranded: true }),

@@ -796,6 +796,7 @@ AGENT_SITE_UNREACHABLE:
   cause: >-
     The service's instances run, but a front has not served one of its sites within a minute. Usually the
     program listens on another port than the site has, or only on 127.0.0.1. The change is not rolled back.
+    As a warning, the code can also mean that a front still serves while its host's agent is down.
   fix: >-
     Compare the site's port with the program's log, and deploy again. With a health check, a deploy waits
     for a slow start, and an update that does not listen is rolled back.
