@@ -155,6 +155,8 @@ export interface PassOutcome {
   isDown(id: string): boolean;
   /** Whether an instance has loaded the files that the pass has rendered. */
   hasLoadedConfiguration(id: string): boolean;
+  /** Whether a local program waits for its turn in a rolling update. */
+  waitsForTurn(id: string): boolean;
 }
 
 export interface PassHooks {

@@ -54,6 +54,7 @@ export async function reportPass(
   const delays = pass.hooks.call("beforeReport", pass.subject.snapshot, {
     isDown: (id) => pass.isDown(id),
     hasLoadedConfiguration: (id) => pass.hasLoadedConfiguration(id, pending),
+    waitsForTurn: (id) => records.has(id, "outdated"),
   });
   for (const delayMs of delays) pass.requeueAfter(delayMs);
   const hostFacts = { boot: pass.boot, ...pass.slots.field, ...pass.builds() };

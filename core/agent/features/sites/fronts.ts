@@ -11,6 +11,7 @@ import {
 import type { Clout, Vertex } from "../../../clout/mod.ts";
 import { hasFronts, hasSites, servesSites, sitesIn } from "../../../plan/mod.ts";
 import { isDamaged, skipDamaged, type Store } from "../../../store/mod.ts";
+import type { Membership } from "../../runtime/members/membership.ts";
 import {
   isAsWanted,
   type Presence,
@@ -21,6 +22,8 @@ import { readSiteHolders } from "./site_claims.ts";
 import type { DrainingFronts, Front } from "../../services/items/draining_fronts.ts";
 
 const sitesPerSecond = 50;
+/** After its host's last heartbeat, a front with a lease may keep a floating address for this long. */
+const leaseMs = 11_000;
 
 export interface Fronts {
   readonly all: readonly Front[];
@@ -59,8 +62,17 @@ export async function readFronts({ store, presence }: Sources): Promise<Fronts> 
 
 /** Returns the file in which a front lists its site errors, or `undefined` if the node has none. */
 export function siteErrorsFileOf(node: Vertex | undefined): string | undefined {
+  return frontVariable(node, "SITE_ERRORS_FILE");
+}
+
+/** Returns the file by which the agent renews a front's lease, or `undefined` if the node has none. */
+export function leaseFileOf(node: Vertex | undefined): string | undefined {
+  return frontVariable(node, "SITE_LEASE_FILE");
+}
+
+function frontVariable(node: Vertex | undefined, name: string): string | undefined {
   const environment = servesSites(node) ? node!.properties.get("environment") : undefined;
-  const path = environment instanceof Map ? environment.get("SITE_ERRORS_FILE") : undefined;
+  const path = environment instanceof Map ? environment.get(name) : undefined;
   return typeof path === "string" ? path : undefined;
 }
 
@@ -77,9 +89,9 @@ export function hostsOfFronts({ all }: Fronts): string[] {
 export async function readDrainingFronts(
   state: ServiceState,
   clout: Clout,
-  sources: Sources,
+  sources: Sources & { readonly presence: Pick<Membership, "stillMs"> },
 ): Promise<DrainingFronts> {
-  const { store } = sources;
+  const { presence, store } = sources;
   const holders = await readSiteHolders(store).catch(skipDamaged);
   if (!holders?.some((each) => each.sites && isSameService(each, state.ref))) {
     return { fronts: [], former: new Set() };
@@ -92,8 +104,15 @@ export async function readDrainingFronts(
     ? vertexesWithSites(previous.spec.clout).difference(now)
     : new Set<string>();
   const { all } = await readFronts(sources);
-  const fronts = all.filter(({ instance, service }) =>
-    instance.want === "running" && !service.away.has(instance.host)
+  // A host counts as down before its front's lease has expired, and only its agent may have stopped.
+  const mayHaveLease = ({ instance, service }: Front): boolean => {
+    const stillMs = presence.stillMs(instance.host);
+    return stillMs > 0 && stillMs < leaseMs &&
+      leaseFileOf(service.graph?.spec.clout.vertexes.get(instance.vertex)) !== undefined;
+  };
+  const fronts = all.filter((front) =>
+    front.instance.want === "running" &&
+    (!front.service.away.has(front.instance.host) || mayHaveLease(front))
   );
   return { fronts, former, reloadMs: reloadAllowanceMs(holders) };
 }

@@ -23,7 +23,7 @@ export async function checkLocalFronts(
   context: SitesContext,
   { service, sites }: { readonly service: string; readonly sites: readonly string[] },
 ): Promise<SiteFault | undefined> {
-  const { loaded, loading } = context.siteWatcher;
+  const { loaded, loading, pending } = context.siteWatcher;
   // A reload in progress may remove a replica that has just returned.
   for (const all of [...loaded.length > 0 ? loaded : [[]], ...loading]) {
     const own = all.filter((each) => formatServiceRef(each) === service);
@@ -39,6 +39,10 @@ export async function checkLocalFronts(
         return { site, kind: "no-route" };
       }
       const fault = reached.has(route.backend) ? undefined : await checkReplicas(context, route);
+      // The replicas of an outdated configuration may be gone, which is the front's fault.
+      if (fault?.replica && pending.some((each) => formatSite(each) === site)) {
+        return { site, kind: "no-route" };
+      }
       if (fault) return fault;
       reached.add(route.backend);
     }

@@ -21,17 +21,23 @@ import { siteFacts } from "./site_facts.ts";
 import type { SitesContext } from "./sites_context.ts";
 import { siteSnapshot } from "./site_snapshot.ts";
 import { loadedSitesHooks } from "./loaded_sites.ts";
+import { FrontLeases } from "./front_leases.ts";
 import { frontCauses } from "./front_causes.ts";
 import { skipDamaged } from "../../../store/mod.ts";
 
 export function sitesFeature(kernel: SitesContext) {
   const { membership, store } = kernel;
+  const leases = new FrontLeases(kernel);
   return {
-    controllers: [kernel.siteWatcher.controller(), new SiteMonitor(kernel).controller()],
+    controllers: [
+      kernel.siteWatcher.controller(),
+      new SiteMonitor(kernel).controller(),
+      leases.controller(),
+    ],
     extendSnapshot: (parts) => siteSnapshot(kernel, parts),
     hooks: {
       beforePass: (state) => kernel.siteWatcher.track(state),
-      forPass: () => Promise.resolve(loadedSitesHooks(kernel)),
+      forPass: () => Promise.resolve(loadedSitesHooks(kernel, leases)),
       frontServices: () => readFrontServices(store).catch(skipDamaged),
       serviceCauses: (services) => frontCauses(kernel, services),
     },

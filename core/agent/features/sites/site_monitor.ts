@@ -17,6 +17,8 @@ import type { SitesContext } from "./sites_context.ts";
 const beats = 5;
 /** Together with `beats`, this gives a program 40 seconds to listen. */
 const failuresMin = 5;
+/** A front that has not loaded a change is reported within 30 seconds. A front that only waits for another front is reported later. */
+const pendingRoundsMin = 3;
 /** A site that works is probed only in every third round. */
 const workingRounds = 3;
 const probesMax = 16;
@@ -48,10 +50,16 @@ export class SiteMonitor {
   async #check(): Promise<void> {
     const { host, siteWatcher, store } = this.context;
     const { loaded, pending } = siteWatcher;
-    const served = [...loaded.flat(), ...pending].filter(({ to }) =>
+    // The replicas of an outdated configuration may be gone, which is the front's fault.
+    const outdated = new Set(pending.map(({ backend }) => backend));
+    const current = loaded.flat().filter(({ backend }) => !outdated.has(backend));
+    const served = [...current, ...pending].filter(({ to }) =>
       to.some(({ phase }) => phase === "ready")
     );
-    const routes = Map.groupBy(served, ({ backend, to }) => stableJson([backend, to]));
+    const routes = Map.groupBy(
+      served,
+      ({ backend, to }) => stableJson([backend, outdated.has(backend) ? [] : to]),
+    );
     const isFullRound = ++this.#round % workingRounds === 0;
     const errors = await siteErrorsByBackend(this.context);
     const failing = new Set<string>();
@@ -61,7 +69,7 @@ export class SiteMonitor {
       const error = errors.get(route.backend);
       const isPending = pending.includes(route);
       const isSkipped = before === 0 && !isFullRound && error === undefined && !isPending;
-      const urls = sites.filter((each) => !isPending || pending.includes(each)).map(siteUrl);
+      const urls = sites.map(siteUrl);
       const count = isSkipped ? 0 : await this.#probe(route, (before ?? 0) + 1, {
         error,
         isPending,
@@ -91,7 +99,7 @@ export class SiteMonitor {
       readonly urls: readonly string[];
     },
   ): Promise<number> {
-    const { host, membership, store } = this.context;
+    const { host, membership, siteWatcher, store } = this.context;
     const fault = isPending
       ? { site: formatSite(route), kind: "no-route" as const }
       : await checkReplicas(this.context, route);
@@ -100,7 +108,9 @@ export class SiteMonitor {
       ? siteProblem(this.context, ref, host, fault)
       : error && siteErrorProblem(host, error);
     if (!found) return 0;
-    if (count < failuresMin) return count;
+    if (count < (isPending && !siteWatcher.waitsForTurn ? pendingRoundsMin : failuresMin)) {
+      return count;
+    }
     // One front's report is enough.
     const reporter =
       (await store.maintenance.failures().listed())?.spec.failures[keyOf(route)]?.host ?? host;

@@ -36,8 +36,10 @@ export class SiteWatcher {
   readonly #loaded = new Map<string, readonly ServedSite[]>();
   /** The sites that a running pass is about to load into each local front service, by name. */
   readonly #loading = new Map<string, readonly ServedSite[]>();
-  /** The sites, or their new settings, that each local front service should have loaded, by name. */
+  /** The sites, or their new settings or replicas, that each local front service should have loaded, by name. */
   readonly #pending = new Map<string, readonly ServedSite[]>();
+  /** The names of the local front services that wait for their turn in a rolling update. */
+  readonly #waiting = new Set<string>();
   /** The files in which each local front service lists its site errors. */
   readonly #errorFiles = new Map<string, readonly string[]>();
   /** The monotonic time of each local front service's first pass. */
@@ -67,7 +69,14 @@ export class SiteWatcher {
       this.#errorFiles.set(formatServiceRef(ref), here.flatMap((it) => siteErrorsFileOf(it) ?? []));
     } else {
       for (
-        const each of [this.#errorFiles, this.#loaded, this.#loading, this.#pending, this.#placedMs]
+        const each of [
+          this.#errorFiles,
+          this.#loaded,
+          this.#loading,
+          this.#pending,
+          this.#placedMs,
+          this.#waiting,
+        ]
       ) {
         each.delete(formatServiceRef(ref));
       }
@@ -104,11 +113,22 @@ export class SiteWatcher {
   }
 
   /** Records the sites of a configuration that a service's running fronts have not loaded. */
-  recordPending(front: ServiceRef, sites: readonly ServedSite[]): void {
+  recordPending(front: ServiceRef, sites: readonly ServedSite[], waitsForTurn: boolean): void {
     const name = formatServiceRef(front);
-    const keyOf = (site: ServedSite): string => stableJson([formatSite(site), site.settings]);
+    if (waitsForTurn) this.#waiting.add(name);
+    else this.#waiting.delete(name);
+    const keyOf = (site: ServedSite): string =>
+      stableJson([
+        formatSite(site),
+        site.settings,
+        site.to.map(({ address, port }) => [address, port]),
+      ]);
     const loaded = new Set(sites.length > 0 ? this.#loaded.get(name)?.map(keyOf) : []);
     this.#pending.set(name, sites.filter((each) => !loaded.has(keyOf(each))));
+  }
+
+  get waitsForTurn(): boolean {
+    return this.#waiting.size > 0;
   }
 
   get pending(): readonly ServedSite[] {
