@@ -1,7 +1,8 @@
 #!/bin/bash
-# Runs keepalived for the floating address, and gives the address away if HAProxy on this host fails or is about to stop.
+# Runs keepalived for the floating address, and gives the address away if HAProxy on this host fails, is outdated or is about to stop.
 #   floating.sh run      the main process
 #   floating.sh clean    removes the address and the packet filter, even after a crash
+#   floating.sh ask HOST prints the response of another front to the question whether it is current
 # service.yaml sets the upper-case variables. The file HOSTS lists this host's address, then those of the other fronts.
 set -u
 
@@ -13,6 +14,12 @@ router_id=$((ROUTER_ID > 0 ? ROUTER_ID : (${address##*.} + 254) % 255 + 1))
 check_seconds=0.5
 check_timeout_seconds=2
 failed_checks_max=3
+# The agent renews the lease every 2 seconds. These ages and delays are numbers of checks.
+current_age_max=7
+# Longer than a restart of the agent, and shorter than the 10 seconds for which a stopping replica waits for this front.
+holder_age_max=16
+ask_interval=4
+handover_interval=60
 
 fail() {
   echo "$1" >&2
@@ -70,9 +77,10 @@ wait_for_holder() {
 }
 
 proxy_responds() {
-  local status
+  local status path=/
+  ((outdated)) || path=/khutulun-current
   {
-    printf 'HEAD / HTTP/1.0\r\n\r\n' >&3 && read -r -t "$check_timeout_seconds" -u 3 status
+    printf 'HEAD %s HTTP/1.0\r\n\r\n' "$path" >&3 && read -r -t "$check_timeout_seconds" -u 3 status
   } 2> /dev/null 3<> /dev/tcp/127.0.0.1/80 && [[ $status == HTTP/* ]]
 }
 
@@ -82,6 +90,50 @@ set_fault() {
   fault=$1
   echo "$fault" > "$run/fault.new"
   mv "$run/fault.new" "$run/fault"
+}
+
+# With 1, keepalived lowers its priority.
+set_outdated() {
+  [ "$1" != "$outdated" ] || return 0
+  outdated=$1
+  echo "$outdated" > "$run/outdated.new"
+  mv "$run/outdated.new" "$run/outdated"
+}
+
+# The agent creates the lease file only while HAProxy has loaded the latest sites.
+check_lease() {
+  if [ -e "$run/lease" ] && rm -f "$run/lease"; then
+    lease_age=0 ask_delay=0
+  else
+    ((++lease_age))
+  fi
+  set_outdated $((lease_age > current_age_max))
+}
+
+# If this host is a trusted proxy, the other HAProxy may require the PROXY protocol.
+ask() {
+  local prefix status
+  for prefix in '' 'PROXY UNKNOWN\r\n'; do
+    {
+      printf '%bHEAD /khutulun-standby HTTP/1.0\r\n\r\n' "$prefix" >&3 && read -r -u 3 status
+    } 2> /dev/null 3<> "/dev/tcp/$1/80" && echo "$status" && return
+  done
+}
+
+has_current_peer() {
+  grep -q '^HTTP/1.. 204' < <(xargs -r -n 1 -P 0 timeout 1 bash "$SCRIPT" ask < "$run/peers" 2> /dev/null)
+}
+
+# A lower priority alone moves no address, because keepalived does not preempt. If no other front is current, the address stays.
+yield_if_outdated() {
+  ((ask_delay > 0 && ask_delay--))
+  ((lease_age > holder_age_max && ask_delay == 0)) || return 0
+  ask_delay=$ask_interval
+  has_address && has_current_peer || return 0
+  echo "The configuration of this front may be outdated, and another front is current"
+  hand_over
+  # The address returns if the other front does not take it.
+  ask_delay=$handover_interval
 }
 
 # Whether a response is unacknowledged, or HAProxy has a connection to a replica, as it has for each request in progress.
@@ -120,7 +172,7 @@ hand_over() {
 }
 
 run() {
-  is_stopping=0 is_changed=0 fault=
+  is_stopping=0 is_changed=0 fault= outdated= ask_delay=0
   trap 'is_stopping=1' TERM
   trap 'is_changed=1' HUP
   trap '' PIPE
@@ -138,6 +190,10 @@ run() {
 
   wait_for_holder
   write_instance
+  # The age of an existing lease is unknown.
+  rm -f "$run/lease"
+  lease_age=$current_age_max
+  check_lease
   if proxy_responds && [ ! -e "$proxy_run/stopping" ]; then set_fault 0; else set_fault 1; fi
   local pid_files=(--pid "$run/keepalived.pid" --vrrp_pid "$run/vrrp.pid")
   # A keepalived with BFD support creates this file even if BFD is unused.
@@ -154,11 +210,13 @@ run() {
       write_instance
       kill -HUP "$keepalived"
     fi
+    check_lease
     if [ -e "$proxy_run/stopping" ]; then
       hand_over
     elif proxy_responds; then
       failed_checks=0
       set_fault 0
+      yield_if_outdated
     elif ((++failed_checks >= failed_checks_max)); then
       set_fault 1
     fi
@@ -183,4 +241,5 @@ clean() {
 case $1 in
   run) run ;;
   clean) clean ;;
+  ask) ask "$2" ;;
 esac

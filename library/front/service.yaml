@@ -135,6 +135,8 @@ service_template:
           CERTIFICATES: /run/khutulun-front/certificates.list
           # The agent reads this file, for a deploy and for "khutulun why".
           SITE_ERRORS_FILE: /run/khutulun-front/site-errors
+          # The agent creates this file while the configuration is current, and floating.sh consumes it.
+          SITE_LEASE_FILE: /run/khutulun-floating/lease
           HTTP_PORT: { $text: [*http_port] }
           PREPARE_SCRIPT: { $get_artifact: [SELF, prepare] }
           RELOAD_SCRIPT: { $get_artifact: [SELF, reload] }
