@@ -36,6 +36,48 @@ service_template:
   await cluster.run("service deploy shop shop/service.yaml");
 }
 
+Deno.test("a script on the target's host reads the attributes of its relationship and its source", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const template = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: "org.khutulun:1.1" }]
+service_template:
+  node_templates:
+    sql: { type: Port, properties: { port: 31001 } }
+    http: { type: Port, properties: { port: 31002 } }
+    db: { type: Process, properties: { command: [sleep, infinity] }, requirements: [{ port: sql }] }
+    app:
+      type: Process
+      properties: { command: [sleep, infinity] }
+      requirements:
+        - port: http
+        - connection:
+            node: db
+            relationship:
+              type: Connection
+              interfaces:
+                configure:
+                  inputs:
+                    ACTION: set
+                    MARK: ${markFolders.local}/granted
+                    VERSION:
+                      $concat:
+                        - $text: [{ $get_attribute: [SELF, port] }]
+                        - " "
+                        - $text: [{ $get_attribute: [SELF, SOURCE, RELATIONSHIP, port, 0, TARGET, port] }]
+                  operations: { add_source: { primary: { type: Script, file: grant.sh } } }
+  policies:
+    - server: { type: Placement, targets: [db], properties: { hosts: [h2] } }
+    - clients: { type: Placement, targets: [app], properties: { hosts: [h3] } }
+`.replaceAll("[sleep, infinity]", '[/usr/local/bin/witness, any, "0"]');
+    const files = { "service.yaml": template, "grant.sh": scriptOf(node("Process")) };
+    await cluster.world.writeFolder("shop", files);
+    await cluster.run("service deploy shop shop/service.yaml --timeout 30s");
+    const marks = cluster.world.cluster.of("h2").host.machine.disk.texts(markFolders.local);
+    assert.deepEqual(Object.values(marks), ["31001 31002.0\n"]);
+    assert.equal(cluster.world.scriptRuns().length, 1);
+  });
+});
+
 Deno.test("a new secret reaches the scripts of each replica just before its restart", async () => {
   await FolderCluster.with({}, async (cluster) => {
     const { world } = cluster;
