@@ -41,6 +41,19 @@ Deno.test("a changed mount path needs confirmation, unless the program's setting
     await cli.succeed("service rollback app");
   }));
 
+Deno.test("a changed subpath needs confirmation, unless the files keep their paths", () =>
+  withImpactHost(async (cli) => {
+    const part = (target, subpath) =>
+      mounting(cli, [{ type: "volume", source: "store", target, volume: { subpath } }]);
+    await cli.succeed(mounting(cli, ["store:/data"]));
+    match(await refusalOf(cli, part("/data", "up"), "PLAN_DATA_EMPTY"), /its folder "up"/);
+    await cli.succeed(`${part("/data/up", "up")} --confirm`);
+    await refusalOf(cli, part("/data/up", "down"), "PLAN_DATA_EMPTY");
+    await refusalOf(cli, mounting(cli, ["store:/data/up"]), "PLAN_DATA_EMPTY");
+    deepEqual(await dataImpactOf(cli, part("/data/up", "./up/")), []);
+    deepEqual(await dataImpactOf(cli, mounting(cli, ["store:/data"])), []);
+  }));
+
 Deno.test("the data of a scaled-down replica, and of a renamed container, keeps its path too", () =>
   withImpactHost(async (cli) => {
     await cli.succeed(mounting(cli, ["/srv/app:/data"]));

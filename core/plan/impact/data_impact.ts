@@ -119,6 +119,14 @@ class DataComparison {
       const next = there ?? uses.find(({ directory }) => directory.replacement === "empty");
       return { ...common, ...withoutDirectory(old, next?.directory) };
     }
+    if (holding[0].subpath !== user.subpath) {
+      const folder = holding[0].subpath?.slice(1);
+      return {
+        ...common,
+        why: `, but ${folder ? `its folder "${folder}"` : "the whole directory"} would be mounted`,
+        keep: "keep the subpath of the mount",
+      };
+    }
     return {
       ...common,
       why: there
@@ -130,12 +138,16 @@ class DataComparison {
   }
 
   #isFoundAt(old: DirectoryUser, next: DirectoryUser): boolean {
-    if (old.path === undefined || next.path === undefined || old.path === next.path) return true;
+    if (old.path === undefined || next.path === undefined) return true;
+    const [oldFolder, nextFolder] = [old.subpath ?? "", next.subpath ?? ""];
+    if (!`${oldFolder}/`.startsWith(`${nextFolder}/`)) return false;
+    const nextPath = next.path + oldFolder.slice(nextFolder.length);
+    if (old.path === nextPath) return true;
     const before = this.#before.programs.get(old.program)?.pathWords ?? [];
     const after = this.#after.programs.get(next.program)?.pathWords ?? [];
     // The image of a container has a built-in path. A process knows only the paths of its settings.
     return old.isMounted && next.isMounted
-      ? rewritesPath(before, after, old.path, next.path)
+      ? rewritesPath(before, after, old.path, nextPath)
       : !keepsPath(before, after, old.path);
   }
 

@@ -74,6 +74,8 @@ export interface DirectoryUser {
   readonly path?: string;
   /** The path is a mount point in a container. */
   readonly isMounted?: boolean;
+  /** The folder of the directory that is mounted, such as `/uploads`. Absent if the whole directory is mounted. */
+  readonly subpath?: string;
 }
 
 export interface RouteFact extends ConfiguredSite {

@@ -61,7 +61,17 @@ function directoryUser(
   const path = inside ?? vertexes.get(target)!.properties.get("path");
   const isPassed = inside === undefined && readsNode(source.properties, target);
   if (typeof path !== "string" || isPassed) return { program };
-  return { program, path: path.replace(/(?<=.)\/+$/, ""), isMounted };
+  const subpath = isMounted ? subpathAt(source.properties.get("mount_options"), path) : "";
+  return { program, path: path.replace(/(?<=.)\/+$/, ""), isMounted, ...(subpath && { subpath }) };
+}
+
+/** Returns the normalised `subpath` among a container's options for a mount point, or an empty string. */
+function subpathAt(mountOptions: Value | undefined, path: string): string {
+  const options = mountOptions instanceof Map ? mountOptions.get(path) : undefined;
+  const prefix = "subpath=";
+  const option = [options].flat().findLast((it) => typeof it === "string" && it.startsWith(prefix));
+  return String(option ?? "").slice(prefix.length).split("/")
+    .filter((name) => name !== "" && name !== ".").map((name) => `/${name}`).join("");
 }
 
 /** Returns the uses of a directory node by other nodes. `nameOf` returns the programs of a node. */
