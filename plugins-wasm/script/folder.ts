@@ -15,6 +15,12 @@ import { Operation } from "./operation";
 /** The file that stores how to run `stop` and `delete`, for use after the node is removed from the template. */
 const teardownFile = "leave.json";
 
+/** The key of the deferred teardowns in the teardown file. */
+export const formerKey = "former_sources";
+
+/** Starts the marker of a deferred teardown. */
+export const formerPrefix = "former:";
+
 /** An item's script folder on the host, with its scripts and the records of completed operations. */
 export class OperationsFolder {
   readonly path: string;
@@ -64,6 +70,11 @@ export class OperationsFolder {
 
   isDone(operation: string): bool {
     return this.records.has(operation);
+  }
+
+  /** Whether the teardown of the current setup has succeeded. A deferred teardown does not count. */
+  isUndone(undoing: string): bool {
+    return this.isDone(undoing) && !this.markOf(undoing).startsWith(formerPrefix);
   }
 
   /** Returns the version marker of an operation's last success, or an empty string if it has not succeeded. */
@@ -136,11 +147,20 @@ export class OperationsFolder {
   writeTeardown(leave: Json): string {
     const path = `${this.path}/${teardownFile}`;
     let names = [teardownFile];
-    const operations = leave.keys();
+    const operations = leave.keys().filter((each) => each != formerKey);
     for (let i = 0; i < operations.length; i++) names = names.concat(recordFiles(operations[i]));
     this.step(`write ${path}`, `save the teardown operations of ${this.item.id}`, names)
       .write(path, "0600", `${leave.toString()}\n`);
     return `write ${path}`;
+  }
+
+  /** Appends the step that stores the teardown operations that remain after the step `after`, and returns its key. */
+  writeRemainingTeardown(leave: Json, after: string, gate: string): string {
+    const key = `record ${after}`;
+    this.step(key, `save the remaining teardown operations of ${this.item.id}`, [teardownFile])
+      .needingAll([after]).gated(gate)
+      .write(`${this.path}/${teardownFile}`, "0600", `${leave.toString()}\n`);
+    return key;
   }
 
   /** Appends the step that deletes an operation's success record, and returns its key. */

@@ -2,7 +2,8 @@ import { Item, Json, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { packageFilesOf } from "../_shared/package_files";
 import { shellWords } from "../_shared/texts";
 import { bootOfStart, currentBoot, recordBoot, withBoot, withoutBoot } from "./boot";
-import { OperationsFolder, recordFiles } from "./folder";
+import { formerPrefix, OperationsFolder, recordFiles } from "./folder";
+import { formerAddressIn, FormerSources } from "./former_sources";
 import { repeatMark, voidPrefix } from "./once";
 import { Operation, operationsOf } from "./operation";
 import { withoutRestores, withRestores } from "./restores";
@@ -28,15 +29,25 @@ export class Lifecycle {
   /** The host's current boot. Empty if a boot does not rerun `start`, because systemd starts the item's program. */
   private readonly boot: string;
   private readonly secrets: SecretVersions;
+  private readonly former: FormerSources;
+  /** The content of the teardown file after the steps that are planned so far. */
+  private teardown: Json;
 
   /** Reads the host, so it must be called before the first step. */
   constructor(private readonly item: Item, request: Request) {
     const isBeside = request.options.booleanOr("beside", false);
-    this.roles = rolesOf(item);
+    const roles = rolesOf(item);
+    this.roles = roles;
     const folder = new OperationsFolder(item, request.host, isBeside ? ".operations" : "");
     const operations = operationsOf(item);
     this.folder = folder;
     this.secrets = new SecretVersions(item, folder, operations.values());
+    this.former = new FormerSources(
+      item,
+      folder,
+      teardownOf(roles, operations).find(roles.undoing),
+    );
+    this.teardown = folder.teardown;
     this.operations = operations;
     this.isBeside = isBeside;
     this.boot = !isBeside && operations.has(starting) ? currentBoot() : "";
@@ -46,9 +57,12 @@ export class Lifecycle {
   due(): string[] {
     if (this.item.want == "running") return this.dueToRun();
     const undoing = this.folder.teardown.find(this.roles.undoing);
-    if (undoing === null || this.folder.isDone(this.roles.undoing)) return [];
+    if (this.folder.isUndone(this.roles.undoing)) return [];
+    const due = this.former.due();
+    if (undoing === null) return due;
     const after = undoing.at("after").asText();
-    return after.length == 0 || this.folder.hasBegun(after) ? [this.roles.undoing] : [];
+    if (after.length == 0 || this.folder.hasBegun(after)) due.push(this.roles.undoing);
+    return due;
   }
 
   /**
@@ -69,15 +83,9 @@ export class Lifecycle {
   prepare(): string[] {
     const folder = this.folder;
     const undoing = this.roles.undoing;
-    const deleting = this.roles.deleting;
     const changing = this.roles.changing;
-    const leave = Json.object();
-    const leaving = [undoing, deleting];
-    for (let i = 0; i < leaving.length; i++) {
-      if (!this.has(leaving[i])) continue;
-      const call = this.operations.get(leaving[i]).call();
-      leave.set(leaving[i], call.setText("after", this.last()));
-    }
+    const leave = this.former.addedTo(teardownOf(this.roles, this.operations));
+    this.teardown = leave;
     const hasOnce = folder.hasOnce;
     const differing = folder.differing(this.operations.values());
     const keys: string[] = [];
@@ -106,6 +114,10 @@ export class Lifecycle {
     let needs = after;
     for (let i = 0; i < names.length; i++) {
       const name = names[i];
+      if (formerAddressIn(name).length > 0) {
+        needs = [this.runDeferred(formerAddressIn(name), needs, gate)];
+        continue;
+      }
       const isLeaving = name == this.roles.undoing || name == this.roles.deleting;
       const call = isLeaving ? this.folder.teardown.at(name) : this.operations.get(name).call();
       const key = `${name} ${this.folder.path}`;
@@ -148,6 +160,20 @@ export class Lifecycle {
     return content;
   }
 
+  /** Appends the steps that run a deferred teardown and remove it from the teardown file. Returns the last key. */
+  private runDeferred(address: string, needs: string[], gate: string): string {
+    const name = this.roles.undoing;
+    const call = this.former.take(address);
+    const key = `${name} ${address} ${this.folder.path}`;
+    const why = `run "${name}" of ${this.item.id} for its former address ${address}`;
+    const argv = [`${this.folder.path}/once`, name, formerPrefix + address];
+    this.folder.step(key, why, recordFiles(name))
+      .needingAll(needs).gated(gate).lasting().within(scriptMsMax).fix(this.fixOf(name))
+      .having(this.withIdentity(call.at("variables")))
+      .exec(argv.concat([call.at("script").asText(), call.at("after").asText()]));
+    return this.folder.writeRemainingTeardown(this.former.addedTo(this.teardown), key, gate);
+  }
+
   /** Adds the names of the service and its namespace. They are in no marker, so their addition has rerun no script. */
   private withIdentity(variables: Json): Json {
     const all = Json.object().setText("KHUTULUN_NAMESPACE", this.item.json.at("namespace").asText())
@@ -168,17 +194,19 @@ export class Lifecycle {
 
   private dueToRun(): string[] {
     const names = this.roles.settingUp;
-    const due: string[] = [];
+    let due: string[] = [];
     for (let i = 0; i < names.length; i++) {
       if (this.has(names[i]) && (due.length > 0 || this.isOutdated(names[i]))) due.push(names[i]);
     }
     const undoing = this.roles.undoing;
     const isUp = this.folder.isDone(this.last()) && !this.folder.isDone(undoing) &&
       !this.folder.markOf(starting).startsWith(voidPrefix);
-    const isReplaced = isUp && !this.isOnlyRestored(due);
-    if (due.length > 0 && isReplaced && !this.isBeside && this.folder.teardown.has(undoing)) {
-      due.unshift(undoing);
-    }
+    const isReplaced = due.length > 0 && isUp && !this.isOnlyRestored(due) &&
+      !this.former.defers(this.folder.markOf(this.last()));
+    const deferred = this.former.due();
+    if (deferred.length > 0 && due.length == 0 && this.has(this.last())) due.push(this.last());
+    due = deferred.concat(due);
+    if (isReplaced && !this.isBeside && this.folder.teardown.has(undoing)) due.unshift(undoing);
     // The boot has ended the program, and `stop` could signal another process with the program's former id.
     if (due.length == 0 && this.hasBootedSinceStart()) due.push(starting);
     const changing = this.roles.changing;
@@ -206,9 +234,7 @@ export class Lifecycle {
 
   /** Returns the item's last setup operation, or an empty string if it has none. */
   private last(): string {
-    const names = this.roles.settingUp;
-    for (let i = names.length - 1; i >= 0; i--) if (this.has(names[i])) return names[i];
-    return "";
+    return lastSetupOf(this.roles, this.operations);
   }
 
   /** Whether the item's first operation has not succeeded yet. */
@@ -294,4 +320,22 @@ export class Lifecycle {
     }
     return marks.join(".");
   }
+}
+
+function lastSetupOf(roles: Roles, operations: Map<string, Operation>): string {
+  const names = roles.settingUp;
+  for (let i = names.length - 1; i >= 0; i--) if (operations.has(names[i])) return names[i];
+  return "";
+}
+
+/** Returns the calls of an item's teardown operations, by name. */
+function teardownOf(roles: Roles, operations: Map<string, Operation>): Json {
+  const teardown = Json.object();
+  const names = [roles.undoing, roles.deleting];
+  for (let i = 0; i < names.length; i++) {
+    if (!operations.has(names[i])) continue;
+    const call = operations.get(names[i]).call();
+    teardown.set(names[i], call.setText("after", lastSetupOf(roles, operations)));
+  }
+  return teardown;
 }

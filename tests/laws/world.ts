@@ -49,6 +49,8 @@ export interface BuildEvent {
   readonly role: string;
   readonly host: string;
   readonly atMs: number;
+  /** The unit of a witness. Only the simulator records it. */
+  readonly unit?: string;
   /** The user of a command. */
   readonly uid?: number;
   readonly why?: string;
@@ -61,6 +63,8 @@ export interface ScriptRun {
   readonly mark: string;
   /** The id of the source instance. */
   readonly source: string;
+  readonly sourceAddress: string;
+  readonly targetAddress: string;
   readonly atMs: number;
   readonly hasFailed: boolean;
 }

@@ -6,7 +6,11 @@ import { markFolders, scriptOf, teardownSeconds } from "../laws/project/scripts.
 import { FolderCluster } from "../support/simulation/folder_cluster.ts";
 
 /** Deploys a server on h2 and three clients on h3. `inputs` are further inputs of the scripts. */
-async function deploy(cluster: FolderCluster, inputs: string): Promise<void> {
+async function deploy(
+  cluster: FolderCluster,
+  inputs: string,
+  { replicas = 3, hosts = "[h3]" } = {},
+): Promise<void> {
   const script = (action: string): string =>
     `{ implementation: { primary: { type: Script, file: grant.sh } }, inputs: { ACTION: ${action} } }`;
   const template = `tosca_definitions_version: tosca_2_0
@@ -27,9 +31,9 @@ service_template:
                   inputs: { MARK: ${markFolders.local}/granted, ${inputs} }
                   operations: { add_source: ${script("set")}, remove_source: ${script("clear")} }
   policies:
-    - three: { type: Redundancy, targets: [app], properties: { max: 3 } }
+    - three: { type: Redundancy, targets: [app], properties: { max: ${replicas} } }
     - server: { type: Placement, targets: [db], properties: { hosts: [h2] } }
-    - clients: { type: Placement, targets: [app], properties: { hosts: [h3] } }
+    - clients: { type: Placement, targets: [app], properties: { hosts: ${hosts} } }
 `;
   const files = { "service.yaml": template, "grant.sh": scriptOf(node("Process")) };
   await cluster.world.writeFolder("shop", files);
@@ -198,5 +202,68 @@ Deno.test("a restore reruns the setup scripts on the target, without their teard
       const runs = world.scriptRuns().slice(count);
       assert.deepEqual(runs.map(({ operation }) => operation), ["add_source"]);
     }
+  });
+});
+
+/** Deploys a server on h2 and a client on h3, and returns a function that lists the later scripts. */
+async function deployMovable(cluster: FolderCluster): Promise<() => string[]> {
+  const { world } = cluster;
+  await deploy(cluster, "", { replicas: 1, hosts: "[h1, h3]" });
+  if ((await world.witnesses()).some(({ role, host }) => role === "app" && host === "h1")) {
+    await cluster.run("service move shop app-0 --to h3");
+    await world.sleep(30_000);
+  }
+  const runs = world.scriptRuns();
+  const old = runs.at(-1)!.sourceAddress;
+  return () =>
+    world.scriptRuns().slice(runs.length)
+      .map(({ operation, sourceAddress }) =>
+        `${operation} ${sourceAddress === old ? "old" : "new"}`
+      );
+}
+
+Deno.test("a moved source keeps its grant until its old replica has stopped", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const runs = await deployMovable(cluster);
+    await cluster.run("service move shop app-0 --to h1");
+    await cluster.world.sleep(10_000);
+    assert.deepEqual(runs(), ["add_source new", "remove_source old", "add_source new"]);
+    assert.match((await cluster.run("why shop")).stdout, /^shop is ready/);
+  });
+});
+
+Deno.test("a source whose replacement fails keeps its grant, and a move back revokes only the new grant", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const { world } = cluster;
+    const runs = await deployMovable(cluster);
+    const { machine } = world.cluster.of("h1").host;
+    machine.onStart((process) => {
+      if (!process.argv.includes("app")) return;
+      Object.assign(process, { behaviour: { exitsAfterMs: 20, exitCode: 1 } });
+    });
+    const { code } = await world.khutulun(["service", "move", "shop", "app-0", "--to", "h1"]);
+    assert.equal(code, 1);
+    await world.sleep(120_000);
+    assert.deepEqual(runs(), ["add_source new"]);
+    await cluster.run("service move shop app-0 --to h3");
+    await world.sleep(30_000);
+    assert.deepEqual(runs().filter((run) => run.startsWith("remove")), ["remove_source new"]);
+    assert.equal(runs().at(-1), "add_source old");
+    assert.match((await cluster.run("why shop")).stdout, /^shop is ready/);
+  });
+});
+
+Deno.test("a deletion during a move revokes the grants of both replicas", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const { world } = cluster;
+    const runs = await deployMovable(cluster);
+    await cluster.run("service move shop app-0 --to h1 --no-wait");
+    await cluster.until("the new grant is requested", () => Promise.resolve(runs().length > 0));
+    await cluster.run("service delete shop --confirm");
+    await world.sleep(10_000);
+    assert.deepEqual(
+      runs().filter((run) => run.startsWith("remove")),
+      ["remove_source old", "remove_source new"],
+    );
   });
 });

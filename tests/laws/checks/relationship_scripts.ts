@@ -1,7 +1,7 @@
 /** Checks the order and the retries of the relationship scripts that one step has run. */
 import type { Nodes, Step } from "../cases/model.ts";
 import { isJob, isProgram } from "../cases/queries.ts";
-import type { ScriptRun } from "../world.ts";
+import type { BuildEvent, ScriptRun } from "../world.ts";
 import type { Service } from "./service.ts";
 import { Violation } from "./session.ts";
 
@@ -17,6 +17,9 @@ export async function checkRelationshipScripts(
     world.scriptRuns?.().filter(({ atMs }) => atMs >= fromMs) ?? [];
   const runs = runsSince(sinceMs);
   if (isUpdateInPlace(current, step)) checkTurns(runs);
+  if (runs.length > 0) {
+    checkMovedSources(runs, (await world.buildEvents()).filter(({ atMs }) => atMs >= sinceMs));
+  }
   if (!runs.some(({ hasFailed }) => hasFailed)) return;
   const settledMs = world.nowMs();
   await world.sleep(retryMsMax);
@@ -50,5 +53,23 @@ function checkTurns(runs: readonly ScriptRun[]): void {
       const detail = `the grants of ${revoked} and ${source} were revoked at the same time`;
       throw new Violation("makeBeforeBreak", "script turn", detail);
     }
+  }
+}
+
+/** A replica that serves until its replacement on another host has started keeps its grant until it stops. */
+function checkMovedSources(runs: readonly ScriptRun[], events: readonly BuildEvent[]): void {
+  for (const { atMs, mark, operation, source, sourceAddress, targetAddress } of runs) {
+    if (operation !== "remove_source") continue;
+    const first = runs.find((each) =>
+      each.operation === "add_source" && each.mark === mark && each.source === source &&
+      each.targetAddress === targetAddress
+    );
+    if (first === undefined || first.sourceAddress === sourceAddress) continue;
+    const own = events.filter(({ unit }) => unit?.includes(`.${source}.`));
+    const [start, stop] = own.toSorted((a, b) => a.atMs - b.atMs);
+    const isHandover = start?.kind === "start" && stop?.kind === "stop" && start.host !== stop.host;
+    if (!isHandover || stop.atMs <= atMs) continue;
+    const detail = `the grant of ${source} was revoked while it still ran on ${stop.host}`;
+    throw new Violation("makeBeforeBreak", "grant of a moved source", detail);
   }
 }

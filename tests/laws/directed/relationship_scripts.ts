@@ -50,6 +50,15 @@ export const relationshipScriptCases: DirectedCases = {
     breakingScripts(edit("rename", { "n0.renames": 1 }), "n1"),
   ),
 
+  "moved-source-keeps-its-grant-until-it-stops": tosca(
+    {
+      n0: node("Process", { policies: { Placement: { hosts: ["h3"] } } }),
+      n1: node("Process", { links: granted.n1.links }),
+    },
+    { operation: "drain", node: "n1" },
+    { operation: "move", node: "n1" },
+  ),
+
   "revocation-that-needs-a-moved-server-is-given-up": tosca({
     n0: node("Process", { links: { n1: "Uses" } }),
     n1: node("Directory"),

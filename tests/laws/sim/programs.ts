@@ -140,9 +140,9 @@ export class HostPrograms {
     }
     this.#started.add({ process, launch, witness });
     if (witness && !witness.has("job")) {
-      this.record({ kind: "start", role: witness.role });
+      this.record({ kind: "start", role: witness.role, unit: process.unit });
       this.machine.onExit((ended) =>
-        ended === process && this.record({ kind: "stop", role: witness.role })
+        ended === process && this.record({ kind: "stop", role: witness.role, unit: process.unit })
       );
     }
     if (witness?.folderFault()) this.checkFolders();

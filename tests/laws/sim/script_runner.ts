@@ -42,7 +42,15 @@ export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeComman
       !programs.witnesses().some(({ role }) => role === env.SERVER);
     if (env.SOURCE) {
       const [atMs, hasFailed] = [clock.monotonicMs() + waitMs, isBroken || lacksServer];
-      programs.scriptRuns.push({ operation, mark: env.MARK, source: env.SOURCE, atMs, hasFailed });
+      programs.scriptRuns.push({
+        operation,
+        mark: env.MARK,
+        source: env.SOURCE,
+        sourceAddress: env.SOURCE_ADDRESS,
+        targetAddress: env.TARGET_ADDRESS,
+        atMs,
+        hasFailed,
+      });
     }
     if (lacksServer) applyScript(disk, text, { ...env, PWD: folder });
     if (isBroken || lacksServer) return { exit: 1, stderr: "the script has failed\n" };

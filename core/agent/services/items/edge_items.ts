@@ -1,7 +1,9 @@
-import { operationSide, type ResourceId } from "../../../plan/mod.ts";
+import type { JsonObject } from "../../../base/mod.ts";
+import { type Instance, operationSide, type ResourceId } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { endsAsInputs, hasScripts, scriptsItemId } from "../state/edge_scripts.ts";
 import { edgeItemId } from "../state/evaluation.ts";
+import { isRemoved } from "../state/service_state.ts";
 import { isOrdering, type Link } from "../state/wiring.ts";
 import type { BuiltItem } from "./built_item.ts";
 import { type ItemValues, obstacleOf, valuesForPlugin, withPartialValues } from "./item_values.ts";
@@ -42,8 +44,7 @@ function edgeScripts(values: ItemValues, link: Link, side: Side): BuiltItem[] {
   );
   const item = {
     ...baseItem(values, link, side, id),
-    ...(side === "target" && target.restoreCount &&
-      { properties: { restore_count: target.restoreCount } }),
+    ...(side === "target" && { properties: targetProperties(values, link) }),
     relations: [values.relation(link, side, plugin, false)],
     ...(operations && { operations }),
   };
@@ -59,6 +60,23 @@ function edgeScripts(values: ItemValues, link: Link, side: Side): BuiltItem[] {
     seen: values.seen,
     ...(want !== "absent" && obstacle),
   }];
+}
+
+function targetProperties(values: ItemValues, { source, target }: Link): JsonObject {
+  const serving = source.want === "running" ? servingAddresses(values, source) : [];
+  return {
+    ...(target.restoreCount && { restore_count: target.restoreCount }),
+    ...(serving.length > 0 && { serving_addresses: serving }),
+  };
+}
+
+/** Returns the addresses at which old replicas of a moved source still serve. The plugin defers their teardown. */
+function servingAddresses({ snapshot }: ItemValues, source: Instance): string[] {
+  const { addresses, instances, state } = snapshot;
+  return instances.filter((each) =>
+    each.handsOver && each.id === source.id &&
+    !(state && (isRemoved(state, each) || state.away.has(each.host)))
+  ).flatMap(({ host }) => addresses.get(host) ?? []);
 }
 
 function edgeItem(values: ItemValues, link: Link, side: Side): BuiltItem[] {
