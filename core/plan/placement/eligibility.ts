@@ -151,7 +151,7 @@ function whyNotHost(host: HostInventory, demand: HostDemand): Reason | undefined
       lack: { kind: "away", liveness },
     };
   }
-  const other = whyNotFitting(host, demand) ?? (host.isReadOnly ? readOnlyReason : undefined);
+  const other = whyNotFitting(host, demand) ?? whyNotWritable(host);
   if (!isDraining && !isCordoned) return other;
   return {
     why: isDraining ? "it is being drained" : "it is cordoned",
@@ -220,10 +220,13 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
   }
 }
 
-const readOnlyReason: Reason = {
-  why: "it has a read-only disk",
-  lack: { kind: "requirement", fix: "make the disk writable" },
-};
+function whyNotWritable({ isIsolated, isReadOnly }: HostInventory): Reason | undefined {
+  if (!isIsolated && !isReadOnly) return undefined;
+  const [why, fix] = isIsolated
+    ? ["it cannot write to shared storage", "repair its mount of shared storage"]
+    : ["it has a read-only disk", "make the disk writable"];
+  return { why, lack: { kind: "requirement", fix } };
+}
 
 const livenessReasons = {
   suspect: "it does not answer (it may be down)",

@@ -17,6 +17,8 @@ export interface HostInventory {
   readonly isCordoned?: boolean;
   /** Like `isCordoned`, because the host cannot write to its own folders. */
   readonly isReadOnly?: boolean;
+  /** The host cannot write to shared storage. It keeps its instances, but gets no new ones. */
+  readonly isIsolated?: boolean;
   /** The host accepts no new instances, and its existing instances are moved away. */
   readonly isDraining?: boolean;
   /** The service's `host_local` nodes and plugin servers that other services need on this host. Only set if the host is draining. */

@@ -17,6 +17,7 @@ import { routeDestinations } from "../../../ports/mod.ts";
 import { type Claims, type HostSpec, skipDamaged } from "../../../store/mod.ts";
 import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { isolatedHosts } from "../../services/overview/isolated_hosts.ts";
 import { readShares } from "../../services/data/host_shares.ts";
 
 export type InventoryContext = Pick<
@@ -66,6 +67,7 @@ export async function takeInventory(
     Object.values(recorded?.spec.failures ?? {}).filter(({ blocksPlacement }) => blocksPlacement)
       .map(({ host }) => host),
   );
+  const isolated = isolatedHosts(context.membership);
   const hosts = await mapConcurrently(ids, hostConcurrency, async (id) => {
     const known = await readHost(context, id, options);
     if (known === undefined) return [];
@@ -73,6 +75,7 @@ export async function takeInventory(
       ...known,
       ...(used.has(id) && { used: used.get(id) }),
       ...(readOnly.has(id) && { isReadOnly: true }),
+      ...(isolated.has(id) && { isIsolated: true }),
     }];
   });
   return hosts.flat();

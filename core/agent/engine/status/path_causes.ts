@@ -2,6 +2,7 @@
 import { formatServiceRef } from "../../../base/mod.ts";
 import { skipDamaged } from "../../../store/mod.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
+import { isolationFailures } from "../../services/overview/isolated_hosts.ts";
 import { withoutExplained } from "../../services/path/path_faults.ts";
 import type { ServiceSummary } from "../../services/state/summary_cache.ts";
 import {
@@ -22,8 +23,9 @@ export async function recordedCauses(
   const withSites = new Set(
     services.filter(({ needsFront }) => needsFront).map(({ view }) => formatServiceRef(view.ref)),
   );
+  const isolated = await isolationFailures({ membership, store }, services);
   const failures = withoutExplained(
-    Object.entries({ ...hooks.first("localFailures"), ...recorded?.spec.failures })
+    Object.entries({ ...isolated, ...hooks.first("localFailures"), ...recorded?.spec.failures })
       .filter(([, { host }]) => host === undefined || !isAway(membership.liveness(host))),
   );
   const hasPathFault = failures.some(([, { kind }]) => kind === "path");

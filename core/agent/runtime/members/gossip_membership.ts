@@ -257,8 +257,11 @@ export class GossipMembership implements Membership {
       this.#facts.set(name, facts);
       // A host with an outdated state follows no placement, so only its heartbeat can show that it is back.
       this.#gossipLiveness.set(name, state?.isOutdated && liveness !== "left" ? "dead" : liveness);
-      if (state && !sameJson(state, this.stateFacts.get(name))) {
-        this.stateFacts.set(name, state);
+      // A new agent has announced no facts yet. Its start has needed a write to shared storage.
+      const before = this.stateFacts.get(name);
+      const { unwrittenSince: _, ...lasting } = before ?? {};
+      if ((state ?? before) && !sameJson(state ?? lasting, before)) {
+        this.stateFacts.set(name, state ?? lasting);
         this.#stateChanges.emit(name);
       }
       this.#recordApi(name, facts.api);

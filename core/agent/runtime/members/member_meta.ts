@@ -31,12 +31,13 @@ export function decodeMeta(bytes: Uint8Array): MemberMeta {
 }
 
 function stateFactsOf(
-  { serial, isOutdated, isLocal, lossesMax }: Record<string, unknown>,
+  { serial, isOutdated, isLocal, lossesMax, unwrittenSince }: Record<string, unknown>,
 ): StateFacts {
   return {
     ...(Number.isSafeInteger(serial) && { serial: serial as number }),
     ...(isOutdated === true && { isOutdated }),
     ...(typeof isLocal === "boolean" && { isLocal }),
     ...(typeof lossesMax === "number" && { lossesMax }),
+    ...(typeof unwrittenSince === "string" && { unwrittenSince }),
   };
 }

@@ -29,6 +29,8 @@ export interface StateFacts {
   readonly isLocal?: boolean;
   /** Set if the host has a brick of the state: how many such hosts may be down. */
   readonly lossesMax?: number;
+  /** Set while the host's heartbeats fail: the time of the first failure. */
+  readonly unwrittenSince?: string;
 }
 
 /** A gossip notification that a service has a new generation, or that a host has written a new status. */

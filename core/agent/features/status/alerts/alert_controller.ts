@@ -11,6 +11,7 @@ import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { notifyMaintenanceChange } from "../../../runtime/members/peer_requests.ts";
 import type { UpkeepAnswer } from "../../../runtime/members/maintenance_requests.ts";
 import { nodePaths } from "../../../services/overview/cause_text.ts";
+import { isolationCauseIds } from "../../../services/overview/isolated_hosts.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
 import {
   AlertDispatcher,
@@ -228,7 +229,10 @@ export class AlertController {
       title: `${host} is the only host left`,
       lines: ["If this host also fails, all services stop, and no host can send an alert"],
     };
-    const all = [...isAlone ? [alone] : [], ...causes.map(toAlertCause)];
+    // An isolated host sends its own alert.
+    const isolated = isolationCauseIds(membership);
+    const others = causes.filter(({ id }) => !isolated.has(id));
+    const all = [...isAlone ? [alone] : [], ...others.map(toAlertCause)];
     const namespaces = causes.length === 0
       ? []
       : this.#receivers.flatMap(({ namespace }) => namespace ?? []);

@@ -11,6 +11,7 @@ import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 import type { HostFacts } from "../../../services/overview/cause.ts";
 import { type FailureCause, failuresAsCauses } from "../../../services/overview/failures.ts";
 import { findCauses, type Symptoms } from "../../../services/overview/find_causes.ts";
+import { isolationFailures } from "../../../services/overview/isolated_hosts.ts";
 import type { CauseView, ClusterOverview, OverviewHost } from "../../../services/overview/views.ts";
 import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
 import { buildOverview } from "./build_overview.ts";
@@ -104,11 +105,15 @@ export class OverviewHandler {
     const symptoms = same?.symptoms ?? await this.#symptomsOf(facts);
     const overview = same ? { ...same.overview, hosts } : {
       ...buildOverview(services, hosts),
-      causes: [...findCauses(symptoms), ...viewServiceCauses(services, hosts)],
+      causes: withServiceCauses(findCauses(symptoms), services, hosts),
     };
     const live = hosts.filter(({ liveness }) => liveness === undefined || liveness === "suspect");
     const names = new Map(live.map(({ name, id = name }) => [id, name]));
-    const failures = await failuresAsCauses(this.context.store, names, this.parts.pressure?.());
+    // `unwritten` covers this host.
+    const isolated = Object.entries(await isolationFailures(this.context, []))
+      .filter(([, { host }]) => host !== this.context.host);
+    const unrecorded = { ...Object.fromEntries(isolated), ...this.parts.pressure?.() };
+    const failures = await failuresAsCauses(this.context.store, names, unrecorded);
     const withFailures = failures.length > 0
       ? {
         ...overview,
@@ -199,10 +204,20 @@ function overviewOf(
   return {
     ...buildOverview(services, facts.hosts),
     causes: withFailureCauses(
-      [...causes, ...viewServiceCauses(services, facts.hosts)],
+      withServiceCauses(causes, services, facts.hosts),
       failures.flatMap((each) => isVisible(each) ? each.cause : each.forAll ?? []),
     ),
   };
+}
+
+/** This host's failure to write to shared storage is in both lists, and is shown once. */
+function withServiceCauses(
+  traced: readonly CauseView[],
+  services: readonly ServiceWithStatus[],
+  hosts: readonly OverviewHost[],
+): CauseView[] {
+  const own = traced.find(({ kind }) => kind === "cluster")?.title;
+  return [...traced, ...viewServiceCauses(services, hosts).filter(({ title }) => title !== own)];
 }
 
 /** A lack of disk space or memory comes first, because it often explains the other causes. */

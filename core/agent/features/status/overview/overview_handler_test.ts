@@ -30,7 +30,11 @@ function open(parts: Partial<OverviewOptions> = {}) {
       wanted: () => ({ listed: () => Promise.resolve({ spec: { drained: cluster.drained } }) }),
       heartbeat: () => Promise.resolve("boot 7 cpu=0.10 2026-01-02T03:04:05.000Z\n"),
     },
-    membership: { liveness: () => cluster.liveness, isRestarting: () => false },
+    membership: {
+      liveness: () => cluster.liveness,
+      isRestarting: () => false,
+      stateFacts: new Map(),
+    },
     hooks: new HookChain(),
     loads: { of: () => Promise.resolve(new Map()) },
     summaries: { all: () => Promise.resolve((cluster.lists++, [...cluster.services])) },
