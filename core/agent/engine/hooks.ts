@@ -5,7 +5,7 @@
 
 import type { JsonObject, Message, Problem, ServiceRef } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
-import type { keepData, RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
+import type { Instance, keepData, RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
 import type { Item, Phase } from "../../plugin/mod.ts";
 import type { FailureSpec, HeldDirectorySpec } from "../../store/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../services/items/built_item.ts";
@@ -16,6 +16,15 @@ import type { FoundCause } from "../services/status/service_cause.ts";
 
 /** Problems by item id. */
 export type ItemProblems = ReadonlyMap<string, Problem>;
+
+/** A request for the downloads of the instances that a move will place on this host. */
+export interface Arrival {
+  readonly move: string;
+  /** Returns the service's instances after the move. */
+  predictInstances(): Promise<readonly Instance[]>;
+  /** Called when all downloads have succeeded, or when a download has failed. */
+  report(failure: Problem | undefined): void;
+}
 
 /** Returns the path of a directory instance, or `undefined` if the path is not known yet. */
 export type PathOf = (directory: string) => string | undefined;
@@ -92,7 +101,9 @@ export interface ReconcileHooks extends PlanHooks {
   onService?(state: ServiceState): void;
   /** Returns instances that this pass must keep stopped. `seen` is called after the pass has reported their status. */
   stoppedInstances?(ref: ServiceRef): { readonly ids: ReadonlySet<string>; seen(): void };
-  /** Creates only the secret files: before the boot gate opens, and before an image is pulled ahead of a replacement. */
+  /** Returns the moves to this host that wait for their downloads. */
+  arrivals?(state: ServiceState): readonly Arrival[];
+  /** Creates only the secret files: before the boot gate opens, and before an image is pulled ahead of a replacement or a move. */
   provideSecrets?(items: readonly Item[]): Promise<unknown>;
   /** Called once for each pass, for hooks that keep state during the pass. */
   forPass?(state: ServiceState): Promise<PassHooks>;

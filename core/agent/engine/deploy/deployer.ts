@@ -14,7 +14,7 @@ import {
   toProblem,
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { isPlacementFailure, siteUrlsIn } from "../../../plan/mod.ts";
+import { type Instance, isPlacementFailure, siteUrlsIn } from "../../../plan/mod.ts";
 import type { GenerationCause } from "../../runtime/context/events.ts";
 import type { RequestedBy } from "../../runtime/context/progress.ts";
 import { Backoff } from "../../runtime/controllers/backoff.ts";
@@ -220,6 +220,12 @@ export class Deployer {
     return graph
       ? (await placeGraph(this.#context, graph)).problems.filter(isPlacementFailure)
       : [];
+  }
+
+  /** Returns the instances that a change would result in. Changes nothing. */
+  async predictInstances(state: ServiceState, change: ServiceChange): Promise<readonly Instance[]> {
+    const { graph } = await this.#drafter.prepareChange(state, change);
+    return graph ? (await placeGraph(this.#context, graph)).instances : state.instances;
   }
 
   /** Deletes a service and its children. If deleting a child fails, the service's hosts retry (`ParentWatch`). */

@@ -14,6 +14,8 @@ export interface AppliedItem {
   readonly needs: readonly string[];
   /** The item is being removed, because a newer graph does not place it on this host. */
   readonly leaves?: true;
+  /** The move for which this host has fetched the item's downloads. The item `leaves` only after that move has been cancelled. */
+  readonly arrives?: string;
 }
 
 export function appliedItems(

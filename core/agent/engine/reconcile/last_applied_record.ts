@@ -83,6 +83,26 @@ export class LastAppliedRecord {
     return new Map();
   }
 
+  /** Records items before the downloads of their move, so that the downloads can be removed if the move is cancelled. */
+  async addArriving(
+    move: string,
+    pins: AppliedItems["pins"],
+    built: readonly BuiltItem[],
+  ): Promise<void> {
+    const known = new Map((await this.items()).map((each) => [each.item.id, each]));
+    if (built.every(({ item }) => known.get(item.id)?.arrives === move)) return;
+    for (const each of built) {
+      known.set(each.item.id, { ...toAppliedItem(each), leaves: true, arrives: move });
+    }
+    const before = await this.read();
+    this.#written = undefined;
+    await this.#write({
+      generation: before?.generation ?? 0,
+      pins: { ...pins, ...before?.pins },
+      items: asJson([...known.values()]),
+    });
+  }
+
   /**
    * Records a generation after its pass. `resting` lists data directories that are kept even if the graph omits them.
    */

@@ -16,9 +16,9 @@ import {
   planRemoval,
   replacedItems,
 } from "../host_plan/applied_items.ts";
-import { downloadSteps } from "../host_plan/replacing_steps.ts";
 import { isPartOf } from "./item_records.ts";
 import type { LastAppliedRecord } from "./last_applied_record.ts";
+import { runDownloads } from "./run_downloads.ts";
 import type { ScriptRetries } from "./script_retries.ts";
 
 /** How long a service must be missing from shared storage to count as deleted. NFS listings can be a minute stale. */
@@ -83,13 +83,16 @@ export class OrphanCleanup {
 
   /**
    * Removes the items that belong to no instance in the graph. Returns the problems and the delay until the next check.
+   *
+   * @param arriving The items that an unfinished move brings to this host.
    */
   async remove(
     state: ServiceState,
     here: () => readonly BuiltItem[],
     signal: AbortSignal,
+    arriving: ReadonlySet<string> = new Set(),
   ): Promise<Removal & { readonly requeueAfterMs?: number }> {
-    const orphans = await this.#find(state, here);
+    const orphans = (await this.#find(state, here)).filter((id) => !arriving.has(id));
     this.#leaving = [];
     if (orphans.length === 0) {
       this.#missingSinceMs = undefined;
@@ -136,7 +139,7 @@ export class OrphanCleanup {
 
   /**
    * Removes instances whose node type has changed, using the old type's plugin, because the new plugin does not know
-   * their resources. Instances for which `prepareReplacements` returns a problem keep running.
+   * their resources. Instances for which `runDownloads` returns a problem keep running.
    */
   async removeReplaced(
     generation: number,
@@ -154,7 +157,7 @@ export class OrphanCleanup {
       this.#settled = generation;
       return none;
     }
-    const waiting = await prepareReplacements(this.#context, { generation, snapshot }, all, signal);
+    const waiting = await runDownloads(this.#context, { generation, snapshot, ids: all }, signal);
     const replaced = all.filter((id) => !waiting.has(id));
     if (replaced.length === 0 || signal.aborted) return { ...none, waiting };
     const staying = built.map(({ item }) => item).filter(({ id }) => !replaced.includes(id));
@@ -255,33 +258,4 @@ export class OrphanCleanup {
     }
     return { done, problems, failed: failures };
   }
-}
-
-/**
- * Runs the slow preparation steps of items, such as image pulls, while the instances that they replace keep running.
- * Returns a problem for each item whose preparation is still running or has failed.
- */
-async function prepareReplacements(
-  context: EngineContext,
-  { generation, snapshot }: { readonly generation: number; readonly snapshot: ServiceSnapshot },
-  ids: readonly string[],
-  signal: AbortSignal,
-): Promise<ReadonlyMap<string, Problem>> {
-  const { hooks, planner } = context;
-  const { snapshot: predicted } = await planner.predictAttributes(snapshot);
-  const { plan, items } = await planner.plan(predicted);
-  const steps = downloadSteps(plan.steps, ids);
-  if (steps.length === 0) return new Map();
-  // Pulling an image may require registry credentials.
-  const preparing = items.map(({ item }) => item).filter(({ id }) => ids.includes(id));
-  await hooks.run("provideSecrets", preparing);
-  const progress = { generation, done: 0, total: plan.steps.length };
-  const { outcomes } = await executePlan(context, snapshot.ref, { ...plan, steps }, {
-    requester: () => ({ isRemoval: false, progress }),
-  }, signal);
-  return new Map(steps.flatMap(({ item, key }) => {
-    const outcome = outcomes.get(key);
-    if (outcome === undefined || outcome.kind === "done") return [];
-    return [[item, outcome.problem.cause ?? outcome.problem] as const];
-  }));
 }

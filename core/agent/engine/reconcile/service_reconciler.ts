@@ -30,6 +30,7 @@ import type { Deployer } from "../deploy/deployer.ts";
 import { rollBackFailedUpdate } from "../deploy/rollbacks.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
+import { Arrivals } from "./arrivals.ts";
 import { bootChecks } from "./boot_gate.ts";
 import { CheckHistory } from "./check_history.ts";
 import { ItemLogs } from "./item_logs.ts";
@@ -70,6 +71,7 @@ export class ServiceReconciler {
   readonly #memory: PassMemory;
   readonly #lastApplied: LastAppliedRecord;
   readonly #orphans: OrphanCleanup;
+  readonly #arrivals: Arrivals;
   /** The other services that this service's graph refers to. */
   #others: ReadonlySet<string> = new Set();
   /** The services that serve this service's plugins. */
@@ -90,6 +92,7 @@ export class ServiceReconciler {
     this.#lastApplied = new LastAppliedRecord(() => context.own.placements(ref));
     const scriptRetries = new ScriptRetries(context);
     this.#orphans = new OrphanCleanup(context, ref, this.#lastApplied, scriptRetries);
+    this.#arrivals = new Arrivals(context, this.#lastApplied);
     this.#parent = new ParentWatch(context, deployer);
     const crashLoops = new CrashLoopTracker();
     this.#memory = {
@@ -230,8 +233,8 @@ export class ServiceReconciler {
     await hooks.run("beforePass", state);
     const parentMs = await this.#parent.check(state);
     // Cancel obsolete background commands before planning, so that the plan sees any resources they leave behind.
-    const isRemoved = (item: string): boolean => !isWantedOn(host, item, state.instances);
-    await lasting.end(this.#ref, isRemoved, state.graph?.generation);
+    const arriving = await this.#endObsoleteCommands(state, state.graph?.generation);
+    await this.#arrivals.removeCancelledFiles(state);
     if (state.graph === undefined) {
       if (state.asked !== undefined) {
         return { generation: 0, problems: [], requeueAfterMs: parentMs };
@@ -263,7 +266,7 @@ export class ServiceReconciler {
     const left = await orphanedScripts(this.#context, state, wanted);
     const snapshot = left.length > 0 ? { ...wanted, left } : wanted;
     const here = () => this.#context.planner.items(snapshot);
-    const { problems, failed = [] } = await this.#orphans.remove(state, here, signal);
+    const { problems, failed = [] } = await this.#orphans.remove(state, here, signal, arriving);
     const replaced = await this.#orphans.removeReplaced(generation, snapshot, signal);
     if (replaced.isDone) {
       const hasSucceeded = replaced.problems.length === 0 && !signal.aborted;
@@ -291,6 +294,7 @@ export class ServiceReconciler {
     if (state.isPartlyRead) pass.requeueAfter(this.notifications.dueInMs(begunMs));
     const result = await runPass(pass);
     if (result.isGone) this.#context.redactors.retain(this.#ref, () => false);
+    await this.#arrivals.download(state, applied.leaving, signal);
     if (!signal.aborted) {
       for (const each of stopped) each.seen();
       lasting.forget(this.#ref, begunMs);
@@ -298,7 +302,12 @@ export class ServiceReconciler {
     // Keep the old record while an instance still runs as its old node type, because its removal needs that record.
     if (!result.isGone && !signal.aborted && waiting.size === 0) {
       const resting = await idleDirectories(this.#context, state);
-      await this.#lastApplied.replace(generation, { ...applied, built: pass.items }, resting);
+      const leaving = [...applied.leaving, ...await this.#arrivals.pending(state)];
+      await this.#lastApplied.replace(
+        generation,
+        { ...applied, leaving, built: pass.items },
+        resting,
+      );
     }
     const requeueAfterMs = parentMs === undefined
       ? result.requeueAfterMs
@@ -330,11 +339,8 @@ export class ServiceReconciler {
     if (forbidden.length === 0 && !hasSecrets && !hasLeftovers) return;
     const snapshot = await currentSnapshot(this.#context, state);
     if (hasLeftovers) {
-      await this.#context.backgroundCommands.end(
-        this.#ref,
-        (id) => !isWantedOn(host, id, state.instances),
-      );
-      await this.#orphans.remove(state, () => planner.items(snapshot), signal);
+      const arriving = await this.#endObsoleteCommands(state);
+      await this.#orphans.remove(state, () => planner.items(snapshot), signal, arriving);
     }
     if (forbidden.length > 0) {
       const previousStatus = state.observed.get(host);
@@ -346,6 +352,19 @@ export class ServiceReconciler {
       kind === "instance" && !forbidden.some((each) => each.id === id)
     );
     await hooks.run("provideSecrets", starting);
+  }
+
+  /** Stops the background commands of items that neither run on this host nor move here. Returns the items that move here. */
+  async #endObsoleteCommands(
+    state: ServiceState,
+    generation?: number,
+  ): Promise<ReadonlySet<string>> {
+    const { backgroundCommands, host } = this.#context;
+    const arriving = new Set((await this.#arrivals.pending(state)).map(({ item }) => item.id));
+    const isRemoved = (id: string): boolean =>
+      !arriving.has(id) && !isWantedOn(host, id, state.instances);
+    await backgroundCommands.end(this.#ref, isRemoved, generation);
+    return arriving;
   }
 
   /** Makes this host's records follow the ids of the graph, which change when a surge replica replaces an old replica. */

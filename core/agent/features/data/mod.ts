@@ -25,6 +25,7 @@ import { dataHooks } from "./hooks.ts";
 import { DataHandler } from "./moves/data_handler.ts";
 import { DataExports } from "./moves/data_exports.ts";
 import { IncomingMoves } from "./moves/incoming_moves.ts";
+import { MoveDownloads } from "./moves/move_downloads.ts";
 import { MoveHandler } from "./moves/move_handler.ts";
 import { previewUnusedData, purgeUnusedData } from "./moves/unused_data.ts";
 import { dataHandlers } from "./operations.ts";
@@ -50,7 +51,8 @@ export async function dataFeature(
   await counter.start();
   const staleFolders = new StaleScriptFolders(context);
   const moves = new MoveHandler(context);
-  const incoming = new IncomingMoves(context, moves);
+  const downloads = new MoveDownloads(context);
+  const incoming = new IncomingMoves(context, moves, downloads);
   const exports = new DataExports(context);
   const archives = new ArchiveImporter(context);
   const queue = new BackupQueue(context, random);
@@ -88,6 +90,7 @@ export async function dataFeature(
       ...dataHooks(context, staleFolders, counter, volumeRestores),
       localServices: () => incoming.servicesWithCopies(),
       stoppedInstances: (ref) => outgoing.stopped(ref),
+      arrivals: (state) => downloads.arrivals(state),
       onService(state) {
         for (const each of [incoming, exports, backups, volumeRestores]) {
           each.onServiceChanged(state);

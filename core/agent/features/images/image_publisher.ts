@@ -177,8 +177,10 @@ export class ImagePublisher {
     }).sort((a, b) => rank(a.need) - rank(b.need));
     const needs = wanted.map(({ need }) => need);
     const steps = new Set(needs.map((need) => buildStepOf(ref, need)));
+    // An instance that moves here may be building its image before the graph places it on this host.
+    const hasArrivals = state.instances.some(({ moves }) => moves?.to === this.kernel.host);
     const isObsolete = (key: string): boolean =>
-      key.startsWith(`build ${formatServiceRef(ref)} `) && !steps.has(key);
+      !hasArrivals && key.startsWith(`build ${formatServiceRef(ref)} `) && !steps.has(key);
     await this.kernel.backgroundCommands.cancel(isObsolete, readMs);
     let index = await pruneImages(this.kernel, state, needs);
     const delays: number[] = [];

@@ -18,6 +18,7 @@ import { copyOf, pathOf, serviceOf } from "../directories/copy_of.ts";
 import { type DataContext, livePeer } from "../directories/data_context.ts";
 import { copySourceId, movedKey, movedWith } from "../directories/moved_data.ts";
 import type { MoveRef } from "../directories/outgoing_moves.ts";
+import type { MoveDownloads } from "./move_downloads.ts";
 import type { MoveHandler } from "./move_handler.ts";
 
 /** The maximum number of concurrent moves to one host. */
@@ -57,7 +58,7 @@ interface Task {
 /**
  * Copies the data of instances that move to this host (`Instance.moves`).
  *
- * 1. This host copies the data in rounds, while the instances keep running on the source host.
+ * 1. This host copies the data in rounds and fetches missing images, while the instances keep running on the source host.
  * 2. The source host stops the instances, and this host copies the remaining changes and compares the result.
  * 3. The source host writes the graph that places the instances here. Until then, the source host's data is
  *    authoritative.
@@ -67,6 +68,7 @@ interface Task {
 export class IncomingMoves {
   readonly #context: DataContext;
   readonly #handler: Pick<MoveHandler, "cancel">;
+  readonly #downloads: Pick<MoveDownloads, "fetch">;
   /** The moves to this host that are in progress, by move id. */
   readonly #tasks = new Map<string, Task>();
   /** The removals in progress, by the name of the copy. */
@@ -75,7 +77,12 @@ export class IncomingMoves {
   /** The graphs under which this host had neither copies nor moves. A new move needs a new graph. */
   readonly #checkedGraphs = new WeakSet<object>();
 
-  constructor(context: DataContext, handler: Pick<MoveHandler, "cancel">) {
+  constructor(
+    context: DataContext,
+    handler: Pick<MoveHandler, "cancel">,
+    downloads: Pick<MoveDownloads, "fetch">,
+  ) {
+    this.#downloads = downloads;
     this.#context = context;
     this.#handler = handler;
     this.#queue = new WorkQueue(context.clock);
@@ -196,11 +203,13 @@ export class IncomingMoves {
     for (const copy of copies) await copy.unplace();
     for (const copy of copies) await copy.check(signal);
     await this.#recordStage(current, source, { stage: "copying" });
-    for (const copy of copies) {
-      for (let round = 1; round <= roundsMax; round++) {
-        if ((await copy.round(signal, limits)).durationMs < shortRoundMs) break;
+    await this.#prepare(ref, move, signal, async () => {
+      for (const copy of copies) {
+        for (let round = 1; round <= roundsMax; round++) {
+          if ((await copy.round(signal, limits)).durationMs < shortRoundMs) break;
+        }
       }
-    }
+    });
     const step = { ref, instance: source.id, move };
     const finished = new AbortController();
     const holdSignal = AbortSignal.any([signal, finished.signal]);
@@ -231,6 +240,34 @@ export class IncomingMoves {
       throw error;
     } finally {
       finished.abort();
+    }
+  }
+
+  /**
+   * Runs the copy rounds and the downloads concurrently. Repeats the rounds after a long wait for a download, because the data has
+   * changed since. Repeats the downloads if the graph has changed, because the graph may name another image.
+   */
+  async #prepare(
+    ref: ServiceRef,
+    move: string,
+    signal: AbortSignal,
+    copyRounds: () => Promise<void>,
+  ): Promise<void> {
+    const { clock, membership, store } = this.#context;
+    for (;;) {
+      const failed = new AbortController();
+      const fetching = this.#downloads.fetch(ref, move, AbortSignal.any([signal, failed.signal]));
+      const settled = Promise.allSettled([fetching]);
+      await copyRounds().catch(async (error) => {
+        failed.abort();
+        await settled;
+        throw error;
+      });
+      const copiedMs = clock.monotonicMs();
+      const generation = await fetching;
+      if (clock.monotonicMs() - copiedMs >= shortRoundMs) await copyRounds();
+      const { graph } = await requireService(store, ref, membership, "newest");
+      if (graph?.generation === generation) return;
     }
   }
 

@@ -200,7 +200,7 @@ export class MoveHandler {
 }
 
 /** Returns the change that pins a group to the target host of a move. */
-function placement(
+export function placement(
   { instances, directories }: MovedData,
   { id, to }: { id: string; to: string },
 ): ServiceChange {
