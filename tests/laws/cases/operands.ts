@@ -24,14 +24,14 @@ function isWritten(nodes: Nodes, directory: string): boolean {
     .some((user) => !isJob(nodes[user]) && !nodes[user].links[directory].properties.read_only);
 }
 
-/** Whether a program serves a site before and after an edit, so that a `Fault` is visible to the site's clients. */
+/** Whether a program has a site after an edit that any program had before, so that a `Fault` is visible to the site's clients. */
 export function keepsSite(before: Nodes, after: Nodes, id: string): boolean {
-  const [old, now] = [before, after].map((nodes) =>
-    id in nodes && isProgram(nodes[id])
-      ? targetsOf(nodes, id, "Port").flatMap((port) => sitesOf(nodes[port]))
-      : []
-  );
-  return old.some((site) => now.includes(site));
+  const sitesIn = (nodes: Nodes, program: string): readonly string[] =>
+    program in nodes && isProgram(nodes[program])
+      ? targetsOf(nodes, program, "Port").flatMap((port) => sitesOf(nodes[port]))
+      : [];
+  const old = Object.keys(before).flatMap((program) => sitesIn(before, program));
+  return sitesIn(after, id).some((site) => old.includes(site));
 }
 
 /** Whether a deploy fails if the node's program, or a command of the source folder, exits with an error. */

@@ -112,7 +112,9 @@ function serviceOf(nodes: Nodes, id: string, packaging: Packaging): JsonObject {
     },
     deploy: withoutEmpty({
       replicas: Redundancy?.properties.max,
-      update_config: withoutEmpty({ order, parallelism: parallel }),
+      // After a failure, an Update policy rolls back by default, but `update_config` pauses.
+      update_config: Update &&
+        withoutEmpty({ order, parallelism: parallel, failure_action: "rollback" }),
     }),
   });
 }
