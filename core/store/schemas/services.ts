@@ -163,6 +163,8 @@ export interface GraphSpec<Instances = readonly JsonObject[]> {
   readonly trial?: number;
   /** With `previous`: the vertex ids of the Ports that have a site that worked before the update. */
   readonly workingPorts?: readonly string[];
+  /** The `workingPorts` that the preceding graph had without that site. Their programs are checked even if they do not restart. */
+  readonly takeoverPorts?: readonly string[];
   /** The generation that last changed each program, by instance id. A later graph omits the changes that hosts have applied. */
   readonly changedIn?: Readonly<Record<string, number>>;
   /** The directories of removed nodes, which get their data back if the nodes return. Oldest first. */

@@ -12,6 +12,7 @@ export const graphCodec: SpecCodec<GraphSpec> = {
       previous,
       trial,
       workingPorts,
+      takeoverPorts,
       changedIn,
       removedData,
       instances,
@@ -24,6 +25,7 @@ export const graphCodec: SpecCodec<GraphSpec> = {
     ...(previous !== undefined && { previous }),
     ...(trial !== undefined && { trial }),
     ...(workingPorts && { workingPorts }),
+    ...(takeoverPorts && { takeoverPorts }),
     ...(changedIn && { changedIn }),
     ...(removedData && { removedData: removedData as unknown as Json }),
     ...(isRemoved && { isRemoved }),
@@ -36,6 +38,7 @@ export const graphCodec: SpecCodec<GraphSpec> = {
     ...(json.previous !== undefined && { previous: json.previous as number }),
     ...(json.trial !== undefined && { trial: json.trial as number }),
     ...(json.workingPorts !== undefined && { workingPorts: json.workingPorts as string[] }),
+    ...(json.takeoverPorts !== undefined && { takeoverPorts: json.takeoverPorts as string[] }),
     ...(json.changedIn !== undefined && { changedIn: json.changedIn as GraphSpec["changedIn"] }),
     ...(json.removedData !== undefined &&
       { removedData: json.removedData as unknown as GraphSpec["removedData"] }),

@@ -24,7 +24,7 @@ import {
 import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { earlierPinsOf, hasSamePins, pinnedRequest } from "../../services/state/package_pins.ts";
-import { workingPortsOf } from "../../services/state/working_sites.ts";
+import { nodesTakingOverSites, workingPortsOf } from "../../services/state/working_sites.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { Assessment } from "../impact/assessment.ts";
 import { mayHaveChildren } from "./child_services.ts";
@@ -78,7 +78,9 @@ export async function writeDraft(
     state.asked.generation !== state.graph?.spec.serviceGeneration;
   const target = draft.settings.rolledBack ? {} : rollbackTargetOf(state, asked.generation, {
     changes,
-    changedChecks: nodesWithChangedCheck(state.graph?.spec.clout, draft.clout!),
+    changedChecks: nodesTakingOverSites(state.graph?.spec.clout, draft.clout!).union(
+      nodesWithChangedCheck(state.graph?.spec.clout, draft.clout!),
+    ),
     isProposed: origin.isProposed,
   });
   const workingPorts = await workingPortsOf(

@@ -18,7 +18,7 @@ import { type Finding, type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import { keepsEarlierEffect } from "./rolling_update/script_turns.ts";
 import { hasPendingMigration } from "../../services/state/pending_changes.ts";
-import { findClosedSite } from "./rolling_update/closed_sites.ts";
+import { beginTakeoverChecks, findClosedSite } from "./rolling_update/closed_sites.ts";
 import { findingOfUnknown } from "./unknown_state.ts";
 
 /** The delay before retrying a configuration update that failed. */
@@ -30,6 +30,7 @@ const closedSitePollMs = 1_000;
 
 export async function collectFindings(pass: PassState): Promise<Findings> {
   const findings = new Map<string, Finding>();
+  beginTakeoverChecks(pass);
   const awaiting = replicasAwaitingServers(pass.subject.state, pass.context.host);
   if (awaiting.size > 0) pass.requeueAfter(serverPollMs);
   await Promise.all(pass.items.map(async ({ item: { id, want } }) => {
@@ -156,6 +157,15 @@ async function findingOfReady(
     if (closed === undefined) return { phase: "ready", attributes, outdated };
     pass.records.of(id).closedSite = closed;
     pass.requeueAfter(closedSitePollMs);
+    // A program that has not restarted keeps serving its other sites and its clients.
+    const previous = pass.previous(id);
+    if (
+      previous?.phase === "ready" && attributes.pid !== undefined &&
+      previous.attributes.pid === attributes.pid
+    ) {
+      pass.records.of(id).failsChangedCheck = true;
+      return { phase: "ready", attributes, outdated: closed.why };
+    }
     return { phase: "starting", why: closed.why, code: "WAIT_READY", attributes };
   }
   const before = servingPhase(pass.previous(id));

@@ -31,7 +31,7 @@ export function rollbackTargetOf(
   next: number,
   { changes, changedChecks, isProposed }: {
     readonly changes: readonly InstanceChange[];
-    /** The nodes whose health check changes. */
+    /** The nodes whose health check changes, or that take over a site. */
     readonly changedChecks?: ReadonlySet<string>;
     readonly isProposed?: boolean;
   },

@@ -1,13 +1,14 @@
 /** Finds the sites that worked before an update. The update is rolled back if a changed program closes the port of such a site. */
 import { formatServiceRef, formatSite, type ServiceRef, siteUrl } from "../../../base/mod.ts";
-import type { Clout } from "../../../clout/mod.ts";
+import { type Clout, hasType } from "../../../clout/mod.ts";
 import { sitesIn } from "../../../plan/mod.ts";
 import { type GraphSpec, skipDamaged, type Store } from "../../../store/mod.ts";
 import { runningSites } from "../status/front_status.ts";
+import { reservesType } from "./open_ports.ts";
 import type { ServiceState } from "./service_state.ts";
 
 /**
- * Returns `workingPorts` for the next graph. A site has worked if it has a ready replica, and no front reports a failure for it.
+ * Returns `workingPorts` and `takeoverPorts` for the next graph. A site has worked if it has a ready replica, and no front reports a failure for it.
  *
  * @param previous The rollback target of the next graph.
  */
@@ -16,7 +17,7 @@ export async function workingPortsOf(
   state: ServiceState,
   { clout, previous }: Pick<GraphSpec, "clout" | "previous">,
   readFronts: () => Promise<readonly ServiceRef[] | undefined>,
-): Promise<Pick<GraphSpec, "workingPorts">> {
+): Promise<Pick<GraphSpec, "workingPorts" | "takeoverPorts">> {
   if (previous === undefined || sitesIn(clout).length === 0) return {};
   const current = state.graph!.spec;
   const inherited = previous === current.previous ? current.workingPorts ?? [] : undefined;
@@ -30,9 +31,37 @@ export async function workingPortsOf(
         : running.has(formatSite(site)) && !failing.has(siteUrl(site))
     ).map(formatSite),
   );
-  const ports = forwardedSites(clout).filter((site) => working.has(formatSite(site)))
-    .flatMap(({ ports }) => ports);
-  return ports.length > 0 ? { workingPorts: [...new Set(ports)] } : {};
+  const sites = forwardedSites(clout).filter((site) => working.has(formatSite(site)));
+  if (sites.length === 0) return {};
+  const takeoverPorts = portsTakingOver(current.clout, sites);
+  return {
+    workingPorts: [...new Set(sites.flatMap(({ ports }) => ports))],
+    ...(takeoverPorts.length > 0 && { takeoverPorts }),
+  };
+}
+
+/** Returns the nodes whose Port takes over a site. Such a node must pass a check, even if its instances do not change. */
+export function nodesTakingOverSites(before: Clout | undefined, after: Clout): Set<string> {
+  const ports = new Set(before ? portsTakingOver(before, forwardedSites(after)) : []);
+  if (ports.size === 0) return new Set();
+  return new Set(
+    after.vertexes.values()
+      .filter(({ edges }) =>
+        edges.some((edge) => hasType(edge, reservesType) && ports.has(edge.target))
+      )
+      .map(({ name }) => name),
+  );
+}
+
+/** Returns the existing Ports that get one of `sites` from another Port. */
+function portsTakingOver(before: Clout, sites: ReturnType<typeof sitesIn>): string[] {
+  const former = new Map(forwardedSites(before).map((site) => [formatSite(site), site.ports]));
+  const ports = sites.flatMap((site) =>
+    site.ports.filter((port) =>
+      before.vertexes.has(port) && former.get(formatSite(site))?.includes(port) === false
+    )
+  );
+  return [...new Set(ports)];
 }
 
 /** A front answers a redirect itself. */

@@ -14,7 +14,21 @@ import type { PassState } from "../pass_state.ts";
 
 const connectTimeoutMs = 2_000;
 
-/** Returns the problem of such an instance, but only while its failure would roll the update back. */
+/** Begins the check of the local instances that take over a site. Such an instance may have no step that would begin the check. */
+export function beginTakeoverChecks(pass: PassState): void {
+  const { context, memory, rollingUpdate, subject: { previousStatus, state } } = pass;
+  const { clout, takeoverPorts } = state.graph!.spec;
+  if (takeoverPorts === undefined || previousStatus?.acted === pass.generation) return;
+  for (const { host, id, vertex, want } of state.instances) {
+    if (host !== context.host || want !== "running") continue;
+    const takesOver = clout.vertexes.get(vertex)?.edges.some((edge) =>
+      hasType(edge, reservesType) && takeoverPorts.includes(edge.target)
+    );
+    if (takesOver) memory.uptimeChecks.begin(id, rollingUpdate.request);
+  }
+}
+
+/** Returns the problem of an instance with a closed site, but only while its failure would roll the update back. */
 export async function findClosedSite(pass: PassState, id: string): Promise<Problem | undefined> {
   const { attributes, context, memory, rollingUpdate, subject: { state } } = pass;
   const { clout, workingPorts } = state.graph!.spec;
