@@ -34,8 +34,7 @@ Deno.test("a release that moves a site to a closed port of an unchanged program 
       equal(code, 0, stderr);
     }
     const before = await world.witnesses();
-    const { stderr, stdout } = await deploy("deaf");
-    match(stdout + stderr, /AGENT_ROLLED_BACK[^]*"deaf-0" does not serve the site/);
+    match((await deploy("deaf")).stderr, /AGENT_ROLLED_BACK[^]*"deaf-0" does not serve the site/);
     await world.sleep(5_000);
     deepEqual(await world.underLoad([site], () => world.sleep(1_000)), []);
     deepEqual(await world.witnesses(), before);
