@@ -53,6 +53,10 @@ export class OperationsFolder {
     return this.names.length > 0;
   }
 
+  has(name: string): bool {
+    return this.names.includes(name);
+  }
+
   /** Whether an operation has ever been started, regardless of its result. */
   hasBegun(operation: string): bool {
     return this.names.includes(`${operation}.out`);

@@ -4,6 +4,7 @@ import { shellWords } from "../_shared/texts";
 import { bootOfStart, currentBoot, recordBoot, withBoot, withoutBoot } from "./boot";
 import { formerPrefix, OperationsFolder, recordFiles } from "./folder";
 import { formerAddressIn, FormerSources } from "./former_sources";
+import { isRepetitionDue, trackRepetition } from "./former_targets";
 import { repeatMark, voidPrefix } from "./once";
 import { Operation, operationsOf } from "./operation";
 import { withoutRestores, withRestores } from "./restores";
@@ -106,7 +107,8 @@ export class Lifecycle {
     const last = this.last();
     const isPermanent = last.length == 0 || last == creating;
     if (isPermanent && folder.isDone(undoing)) keys.push(folder.clearRecord(undoing));
-    return keys.concat(this.secrets.pin());
+    const repetition = this.has(undoing) ? trackRepetition(this.item, folder) : new Array<string>();
+    return keys.concat(repetition).concat(this.secrets.pin());
   }
 
   /** Appends the steps that run operations in sequence, and returns the keys on which later steps must depend. */
@@ -130,6 +132,12 @@ export class Lifecycle {
       needs = [key];
     }
     return needs;
+  }
+
+  /** Whether a teardown on this host, or on the target's former host, may have undone the setup. */
+  get mustRepeat(): bool {
+    return this.folder.isFlagged ||
+      this.has(this.roles.undoing) && isRepetitionDue(this.item, this.folder);
   }
 
   /** Appends the step that repeats the last setup operation of an item that is up to date, without its teardown. */

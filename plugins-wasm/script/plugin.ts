@@ -51,7 +51,7 @@ class Script extends Plugin {
       if (due.includes("modify")) all[i].run(["modify"], steps, "start");
       // An older runner cannot repeat a script, so it must be replaced first.
       const isRequested = request.options.booleanOr("repeat", false) && before.length == 0;
-      if (isRunning && due.length == 0 && (all[i].folder.isFlagged || isRequested)) {
+      if (isRunning && due.length == 0 && (all[i].mustRepeat || isRequested)) {
         all[i].repeat(before);
       }
       const data = Json.object().set("content", all[i].content());

@@ -64,6 +64,8 @@ export interface ScriptRun {
   /** The id of the source instance. */
   readonly source: string;
   readonly sourceAddress: string;
+  /** The id of the target instance. */
+  readonly target: string;
   readonly targetAddress: string;
   readonly atMs: number;
   readonly hasFailed: boolean;

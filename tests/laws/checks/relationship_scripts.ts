@@ -18,7 +18,9 @@ export async function checkRelationshipScripts(
   const runs = runsSince(sinceMs);
   if (isUpdateInPlace(current, step)) checkTurns(runs);
   if (runs.length > 0) {
-    checkMovedSources(runs, (await world.buildEvents()).filter(({ atMs }) => atMs >= sinceMs));
+    const events = (await world.buildEvents()).filter(({ atMs }) => atMs >= sinceMs);
+    checkMovedSources(runs, events);
+    checkMovedTargets(runs, events);
   }
   if (!runs.some(({ hasFailed }) => hasFailed)) return;
   const settledMs = world.nowMs();
@@ -71,5 +73,27 @@ function checkMovedSources(runs: readonly ScriptRun[], events: readonly BuildEve
     if (!isHandover || stop.atMs <= atMs) continue;
     const detail = `the grant of ${source} was revoked while it still ran on ${stop.host}`;
     throw new Violation("makeBeforeBreak", "grant of a moved source", detail);
+  }
+}
+
+/** A target that serves until its replacement on another host has started keeps its grants until then, and loses them before it stops. */
+function checkMovedTargets(runs: readonly ScriptRun[], events: readonly BuildEvent[]): void {
+  for (const { atMs, mark, operation, source, target, targetAddress } of runs) {
+    if (operation !== "remove_source") continue;
+    const first = runs.find((each) =>
+      each.operation === "add_source" && each.mark === mark && each.source === source &&
+      each.target === target
+    );
+    if (first === undefined || first.targetAddress === targetAddress) continue;
+    const hasSourceStopped = events.some((each) =>
+      each.kind === "stop" && each.unit?.includes(`.${source}.`) && each.atMs <= atMs
+    );
+    const own = events.filter(({ unit }) => unit?.includes(`.${target}.`));
+    const [start, stop] = own.toSorted((a, b) => a.atMs - b.atMs);
+    const isHandover = start?.kind === "start" && stop?.kind === "stop" && start.host !== stop.host;
+    if (!isHandover || (hasSourceStopped || start.atMs <= atMs) && atMs <= stop.atMs) continue;
+    const when = atMs < start.atMs ? "before its replacement had started" : "after it had stopped";
+    const detail = `${target} on ${stop.host} revoked the grant of ${source} ${when}`;
+    throw new Violation("makeBeforeBreak", "grant on a moved target", detail);
   }
 }

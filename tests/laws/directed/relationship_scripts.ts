@@ -59,6 +59,12 @@ export const relationshipScriptCases: DirectedCases = {
     { operation: "move", node: "n1" },
   ),
 
+  "moved-target-keeps-its-grants-until-it-stops": tosca(
+    { n0: node("Process"), n1: granted.n1 },
+    { operation: "move", node: "n0" },
+    { operation: "drain", node: "n0" },
+  ),
+
   "revocation-that-needs-a-moved-server-is-given-up": tosca({
     n0: node("Process", { links: { n1: "Uses" } }),
     n1: node("Directory"),

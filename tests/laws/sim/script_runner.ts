@@ -47,6 +47,7 @@ export function onceCommand(nas: MemoryDisk, programs: HostPrograms): FakeComman
         mark: env.MARK,
         source: env.SOURCE,
         sourceAddress: env.SOURCE_ADDRESS,
+        target: env.TARGET,
         targetAddress: env.TARGET_ADDRESS,
         atMs,
         hasFailed,

@@ -170,7 +170,7 @@ export class OrphanCleanup {
 
   /**
    * Returns the ledger's items that own resources but belong to no instance on this host. Relationship scripts are
-   * included if they have moved to another host. Otherwise a normal pass undoes them (`orphanedScripts`).
+   * included if they have moved to another host. `#find` excludes the scripts that a normal pass undoes (`orphanedScripts`).
    */
   orphansIn(
     ledger: ReadonlyMap<string, readonly unknown[]>,

@@ -185,7 +185,7 @@ export class PassState {
   /** Leaves instances and their relationships unchanged for the rest of the pass. */
   hold(instances: ReadonlyMap<string, WaitReason>, items: readonly BuiltItem[]): void {
     for (const [id, reason] of instances) {
-      const parts = items.filter(({ item }) => isPartOf(item.id, id));
+      const parts = items.filter(({ item, removedWith = item.id }) => isPartOf(removedWith, id));
       const isLeaving = parts.some(({ item }) => item.id === id && item.want === "absent");
       for (const { item } of parts) {
         // The target side of a relationship already belongs to the successor, which waits for it.

@@ -75,7 +75,8 @@ export function runPlan(
       const drainsLate = stopsProgram(step) &&
         (pass.retriesUpdate(step.item) || pass.drainer.isLastOfSite(step.item));
       if (drainsLate) await requireDrain(pass, step);
-      await pass.drainer.awaitIdle(step, signal);
+      const replica = pass.item(step.item)?.removedWith ?? step.item;
+      await pass.drainer.awaitIdle({ ...step, item: replica }, signal);
       await pass.fenced.admit(step);
       memory.scriptRetries.requireDue(state, step, (delayMs) => pass.requeueAfter(delayMs));
       if (step.gate === "start") await checkStart?.(step.item);

@@ -1,14 +1,14 @@
 /**
  * Retries failed relationship scripts with exponential backoff. The backoff of the service is not enough, because every notification and
- * poll starts a pass. A teardown that fails after its target has left the host is given up, because it may need the target.
+ * poll starts a pass. A teardown that fails after its target has left the host is given up, because it may need the target. So is a
+ * teardown whose target moves, because it would block the move.
  */
 import { asClause, sameJson, toProblem } from "../../../base/mod.ts";
 import { isLongRunning, type Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { Backoff } from "../../runtime/controllers/backoff.ts";
-import { runningPhases } from "../../services/state/current_status.ts";
 import { isOfScripts, sideOfScripts } from "../../services/state/edge_scripts.ts";
-import { isRemoved, observedHere, type ServiceState } from "../../services/state/service_state.ts";
+import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { isStillRunning } from "../execute/execute.ts";
 
@@ -57,9 +57,9 @@ export class ScriptRetries {
     // The graph may lack the relationship, so only the script's variable names the target.
     const target = "exec" in step.do ? step.do.exec.env?.TARGET : undefined;
     const isTeardown = item.want === "absent" && sideOfScripts(item.id) === "target";
-    if (isTeardown && target !== undefined && hasLeft(state, target, host)) {
+    if (isTeardown && target !== undefined && isLeaving(state, target, host)) {
       const { code, what, why: cause } = redactors.of(state.ref).view(toProblem(error, step.why));
-      const why = `The script is not retried, because ${target} has left host "${host}". ${what}${
+      const why = `The script is not retried, because ${target} leaves host "${host}". ${what}${
         cause ? `: ${asClause(cause)}` : ""
       }`;
       await recorder.record({ ref: state.ref, item: item.id, type: "failed", data: { code, why } });
@@ -72,12 +72,11 @@ export class ScriptRetries {
   }
 }
 
-/** Whether an instance is gone from a host, or has stopped there and is wanted on another host. */
-function hasLeft(state: ServiceState, id: string, host: string): boolean {
+/** Whether an instance is gone from a host, or is wanted on another host. */
+function isLeaving(state: ServiceState, id: string, host: string): boolean {
   const all = state.instances.filter((each) => each.id === id);
   const here = all.find((each) => each.host === host);
   if (here === undefined) return true;
   if (here.want !== "absent") return false;
-  return isRemoved(state, here) || all.some(({ want }) => want !== "absent") &&
-      !runningPhases.has(observedHere(state, here)?.phase ?? "absent");
+  return isRemoved(state, here) || all.some(({ want }) => want !== "absent");
 }

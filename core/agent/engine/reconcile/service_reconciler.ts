@@ -340,7 +340,9 @@ export class ServiceReconciler {
     const snapshot = await currentSnapshot(this.#context, state);
     if (hasLeftovers) {
       const arriving = await this.#endObsoleteCommands(state);
-      await this.#orphans.remove(state, () => planner.items(snapshot), signal, arriving);
+      const left = await orphanedScripts(this.#context, state, snapshot);
+      const here = () => planner.items({ ...snapshot, left });
+      await this.#orphans.remove(state, here, signal, arriving);
     }
     if (forbidden.length > 0) {
       const previousStatus = state.observed.get(host);

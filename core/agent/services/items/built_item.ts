@@ -37,6 +37,8 @@ export interface BuiltItem {
   readonly trusted?: TrustedNeeds;
   /** Dependent items on other hosts that must stop before this item stops. */
   readonly remoteUsers: readonly string[];
+  /** For a relationship's teardown: the replaced local replica. The teardown waits for as long as that replica is held or drained. */
+  readonly removedWith?: string;
   /** Whether instances on other hosts wait for this item to start or stop. */
   readonly isAwaitedElsewhere?: boolean;
   /** The service's instances, for the plugin's `lookup` calls. */

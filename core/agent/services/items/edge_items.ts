@@ -3,9 +3,10 @@ import { type Instance, operationSide, type ResourceId } from "../../../plan/mod
 import type { Item } from "../../../plugin/mod.ts";
 import { endsAsInputs, hasScripts, scriptsItemId } from "../state/edge_scripts.ts";
 import { edgeItemId } from "../state/evaluation.ts";
+import { replacedBy } from "../state/replaced_targets.ts";
 import { isRemoved } from "../state/service_state.ts";
 import { isOrdering, type Link } from "../state/wiring.ts";
-import type { BuiltItem } from "./built_item.ts";
+import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { type ItemValues, obstacleOf, valuesForPlugin, withPartialValues } from "./item_values.ts";
 
 /** The plugin that runs the scripts of all relationship types. */
@@ -67,16 +68,27 @@ function targetProperties(values: ItemValues, { source, target }: Link): JsonObj
   return {
     ...(target.restoreCount && { restore_count: target.restoreCount }),
     ...(serving.length > 0 && { serving_addresses: serving }),
+    ...(target.want === "running" && awaitsTeardown(values, target) && { awaits_teardown: true }),
   };
 }
 
 /** Returns the addresses at which old replicas of a moved source still serve. The plugin defers their teardown. */
 function servingAddresses({ snapshot }: ItemValues, source: Instance): string[] {
-  const { addresses, instances, state } = snapshot;
-  return instances.filter((each) =>
-    each.handsOver && each.id === source.id &&
-    !(state && (isRemoved(state, each) || state.away.has(each.host)))
-  ).flatMap(({ host }) => addresses.get(host) ?? []);
+  return snapshot.instances.filter((each) =>
+    each.handsOver && each.id === source.id && remains(snapshot, each)
+  ).flatMap(({ host }) => snapshot.addresses.get(host) ?? []);
+}
+
+/** Whether an old replica of a target on another host has yet to run its teardowns. The plugin repeats the setup afterwards. */
+function awaitsTeardown({ snapshot }: ItemValues, target: Instance): boolean {
+  const old = replacedBy(snapshot.instances, target);
+  return old.some(({ host }) => host !== target.host) &&
+    old.some((each) => remains(snapshot, each));
+}
+
+/** Whether a live host has yet to remove a tombstone. */
+function remains({ state }: ServiceSnapshot, tombstone: Instance): boolean {
+  return !(state && (isRemoved(state, tombstone) || state.away.has(tombstone.host)));
 }
 
 function edgeItem(values: ItemValues, link: Link, side: Side): BuiltItem[] {
