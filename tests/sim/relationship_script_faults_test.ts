@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { backupFolder } from "../laws/cases/values.ts";
 import { link, node } from "../laws/directed/notation.ts";
 import { markFolders, scriptOf, teardownSeconds } from "../laws/project/scripts.ts";
+import { writeText } from "../laws/sim/disk.ts";
 import { FolderCluster } from "../support/simulation/folder_cluster.ts";
 
 /** Deploys a server on h2 and three clients on h3. `inputs` are further inputs of the scripts. */
@@ -265,5 +266,53 @@ Deno.test("a deletion during a move revokes the grants of both replicas", async 
       runs().filter((run) => run.startsWith("remove")),
       ["remove_source old", "remove_source new"],
     );
+  });
+});
+
+Deno.test("a deletion retries the failed teardown of a relationship that orders no stop", async () => {
+  await FolderCluster.with({}, async (cluster) => {
+    const { world } = cluster;
+    const template = `tosca_definitions_version: tosca_2_0
+imports: [{ profile: "org.khutulun:1.1" }]
+relationship_types:
+  Watches: { interfaces: { configure: { type: Relationship.Configure } } }
+node_types:
+  Watcher:
+    derived_from: Process
+    requirements: [{ watched: { capability: Feature, relationship: Watches } }]
+service_template:
+  node_templates:
+    db:
+      type: Process
+      properties: { command: [/usr/local/bin/witness, db, "0"] }
+      requirements: [{ dependency: app }]
+    app:
+      type: Watcher
+      properties: { command: [/usr/local/bin/witness, app, "0"] }
+      requirements:
+        - watched:
+            node: db
+            relationship:
+              type: Watches
+              interfaces:
+                configure:
+                  inputs: { MARK: ${markFolders.local}/granted, ACTION: clear, SERVER: missing }
+                  operations: { remove_source: { primary: { type: Script, file: grant.sh } } }
+  policies:
+    - server: { type: Placement, targets: [db], properties: { hosts: [h2] } }
+    - client: { type: Placement, targets: [app], properties: { hosts: [h3] } }
+`;
+    const files = { "service.yaml": template, "grant.sh": scriptOf(node("Process")) };
+    await world.writeFolder("shop", files);
+    await cluster.run("service deploy shop shop/service.yaml");
+    assert.equal((await world.khutulun(["service", "delete", "shop", "--confirm"])).code, 1);
+    await world.sleep(10_000);
+    assert(world.scriptRuns().length > 2);
+    const why = (await world.khutulun(["why", "shop"])).stdout.replaceAll(/\s+/g, " ");
+    assert.match(why, /^shop is deleting.*A relationship script has failed on host "h2"/);
+    const [, record] = /touch '(\S+)'/.exec(why)!;
+    writeText(world.cluster.of("h2").host.machine.disk, record, "");
+    await world.sleep(60_000);
+    assert.match((await cluster.run("event list")).stdout, /Deleted service "shop"/);
   });
 });

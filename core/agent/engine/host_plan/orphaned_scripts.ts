@@ -6,6 +6,7 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { appliedItems } from "./applied_items.ts";
+import { targetOfItem } from "./repeated_setups.ts";
 
 /**
  * Returns the relationship scripts that ran on this host and that a pass undoes, before their target stops:
@@ -31,7 +32,7 @@ export async function orphanedScripts(
   const left: BuiltItem[] = [];
   for (const { item, plugin } of appliedItems(applied).filter(({ item }) => ids.has(item.id))) {
     // The graph may lack the relationship, or lead it to another replica, so only the scripts' input names the target.
-    const target = item.side === "target" && Object.values(item.operations ?? {})[0]?.inputs.TARGET;
+    const target = targetOfItem(item);
     const link = isWantedAnywhere(item.id, wiring) ? linkOfScripts(item.id, wiring) : undefined;
     const replaced = link && instances.filter(({ want }) => want !== "absent")
       .filter((each) => each === link.target || each.id === target)

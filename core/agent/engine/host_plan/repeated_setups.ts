@@ -64,7 +64,8 @@ function targetOfStep({ item, do: effect }: Step): string | undefined {
   return "exec" in effect && sideOfScripts(item) === "target" ? effect.exec.env?.TARGET : undefined;
 }
 
-function targetOfItem({ id, operations = {} }: Item): unknown {
+/** Returns the target instance of an item whose scripts run on the target's host. */
+export function targetOfItem({ id, operations = {} }: Item): unknown {
   return sideOfScripts(id) === "target" ? Object.values(operations)[0]?.inputs.TARGET : undefined;
 }
 

@@ -8,6 +8,7 @@ import { isOfScripts } from "../../services/state/edge_scripts.ts";
 import { teardownAcknowledgement } from "../../services/state/handovers.ts";
 import { instancesOf, isRemoved } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { targetOfItem } from "../host_plan/repeated_setups.ts";
 import { isPartOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 import { completeDeletion } from "./service_deletion.ts";
@@ -36,11 +37,11 @@ export async function finishTombstones(
   const local = state.instances.filter((each) => each.host === host && each.want === "absent");
   const busy = new Set(pending.map((step) => step.item));
   // The scripts of a relationship to a removed target are items of the source.
-  const isTearingDown = pass.subject.hasLeavingScripts ||
-    items.some(({ item: { id, want } }) =>
-      want === "absent" && isOfScripts(id) &&
-      (busy.has(id) || records.has(id, "busy") || records.has(id, "problem"))
-    );
+  const teardowns = items.filter(({ item: { id, want } }) =>
+    want === "absent" && isOfScripts(id) &&
+    (busy.has(id) || records.has(id, "busy") || records.has(id, "problem"))
+  );
+  const isTearingDown = pass.subject.hasLeavingScripts || teardowns.length > 0;
   const gone: Instance[] = [];
   const cleared: string[] = [];
   for (const instance of local) {
@@ -56,9 +57,12 @@ export async function finishTombstones(
       return !busy.has(id) && held === undefined &&
         (answer.owned ?? []).length === 0 && (answer.phase ?? "absent") === "absent";
     });
-    if (!isDone || isTearingDown && instance.handover?.hasTeardown && !isRemoved(state, instance)) {
-      continue;
-    }
+    // A relationship that orders no stop would otherwise lose its failed teardown together with the service.
+    const awaitsTeardown = instance.handover?.hasTeardown
+      ? isTearingDown
+      : state.asked?.spec.deleting &&
+        teardowns.some(({ item }) => targetOfItem(item) === instance.id);
+    if (!isDone || awaitsTeardown && !isRemoved(state, instance)) continue;
     if (!instance.rests) cleared.push(...ids);
     gone.push(instance);
   }
