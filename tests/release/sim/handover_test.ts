@@ -212,10 +212,11 @@ for (const host of ["bravo", "charlie"]) {
     await withShop(granted("web", "bravo"), async (cluster, lost) => {
       const count = cluster.scripts.length;
       const { problems } = await cluster.deploy(granted("app", host));
-      await cluster.web.cluster.clock.advance(5_000);
       deepEqual([problems, lost()], [[], []]);
-      // On another host, the old replica keeps the grant until it stops, and the setup is repeated afterwards.
-      const operations = [...host === "bravo" ? [] : ["add_source"], "remove_source", "add_source"];
+      // If the new replica is on another host, the old replica keeps the grant until it stops.
+      const operations = host === "bravo"
+        ? ["remove_source", "add_source"]
+        : ["add_source", "remove_source"];
       deepEqual(
         cluster.scripts.slice(count),
         operations.flatMap((it) => [`begin ${it} user-0`, `end ${it} user-0`]),

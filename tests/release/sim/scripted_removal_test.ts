@@ -99,14 +99,20 @@ for (
   });
 }
 
-for (const client of ["old", "new"]) {
-  Deno.test(`a grant is revoked before a renamed target on another host grants access to the ${client} source`, async () => {
-    deepEqual(
-      await scriptsOfEdit(granted("old", "bravo"), granted(client, "bravo", "store", "charlie")),
-      inOrder("remove_source old-0", `add_source ${client}-0`),
-    );
-  });
-}
+Deno.test("a grant is revoked before a renamed target on another host grants access to a renamed source", async () => {
+  deepEqual(
+    await scriptsOfEdit(granted("old", "bravo"), granted("new", "bravo", "store", "charlie")),
+    inOrder("remove_source old-0", "add_source new-0"),
+  );
+});
+
+// This cluster's runner repeats no script. `tests/sim/replaced_target_test.ts` checks the repeated setup.
+Deno.test("a remaining source keeps its grant until a renamed target on another host has granted access", async () => {
+  deepEqual(
+    await scriptsOfEdit(granted("old", "bravo"), granted("old", "bravo", "store", "charlie")),
+    inOrder("add_source old-0", "remove_source old-0"),
+  );
+});
 
 Deno.test("the teardown of renamed software does not wait for a moved process that waits for the teardown", async () => {
   const template = (name: string, host: string): string =>
