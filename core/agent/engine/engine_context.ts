@@ -1,4 +1,5 @@
 import type { PacketPath } from "../../ports/mod.ts";
+import type { PeerAddresses } from "../runtime/members/peer_addresses.ts";
 import type { HostCheckPlugins } from "../services/packages/host_check_plugins.ts";
 import type { RequirementChecker } from "../services/packages/requirement_checker.ts";
 import type { ServicesContext } from "../services/services_context.ts";
@@ -18,6 +19,7 @@ export interface EngineContext extends ServicesContext {
   readonly planner: HostPlanner;
   /** Plans for an empty host. */
   readonly freshPlanner: HostPlanner;
+  readonly peerAddresses: PeerAddresses;
   readonly pluginResults: PluginResults;
   readonly backgroundCommands: BackgroundCommandTracker;
   readonly scripts: ScriptCommands;

@@ -38,7 +38,6 @@ import { ContainerChecks } from "../services/items/container_checks.ts";
 export interface Kernel extends EngineContext {
   readonly ports: AgentPorts;
   readonly deployer: Deployer;
-  readonly peerAddresses: PeerAddresses;
 }
 
 export function createKernel(
@@ -87,6 +86,7 @@ export function createKernel(
     packetPath: ports.packetPath,
     hostChecks: new HostCheckPlugins(services, ports.pluginRuntime),
     requirementChecker: new RequirementChecker(services),
+    peerAddresses,
     pluginResults,
     planner: new HostPlanner(invoker, facts, { pluginResults, renderedFiles, hooks }),
     freshPlanner: new HostPlanner(freshInvoker, facts, { renderedFiles }),
@@ -97,7 +97,7 @@ export function createKernel(
       scripts,
     }),
   };
-  return { ...context, ports, peerAddresses, deployer: new Deployer(context) };
+  return { ...context, ports, deployer: new Deployer(context) };
 }
 
 /** Installs the hooks of the features. Hooks run in the order of `features`. */

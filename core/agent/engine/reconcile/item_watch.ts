@@ -56,6 +56,7 @@ export class ItemWatch {
   #items: ReadonlyMap<string, BuiltItem> = new Map();
   readonly #awaited: AwaitedState;
   readonly #generation: number;
+  readonly #peerChangeCount: number;
   #steps = 0;
   /** Called while a wait for an item lasts longer than a second. */
   onWaiting: ReadinessOptions["waiting"];
@@ -74,6 +75,7 @@ export class ItemWatch {
     this.#resolver = snapshot.resolver;
     this.#awaited = new AwaitedState(context, state);
     this.#generation = state.graph!.generation;
+    this.#peerChangeCount = context.peerAddresses.changeCount;
     this.health = new ItemHealth(context, subject, memory, records, (id) => this.#items.get(id));
   }
 
@@ -162,12 +164,21 @@ export class ItemWatch {
     for (const [id, found] of await this.#observeRemote(moved)) observations.set(id, found);
     for (const [id, found] of observations) {
       if (found.phase === "ready") continue;
+      if (found.phase === "pending" && this.#mayNeedNewSteps(id)) {
+        observations.set(id, { ...found, busy: "The addresses of the hosts have changed" });
+      }
       const instance = this.#state.instances.find((each) => each.id === id);
       const isEnough = instance !== undefined &&
         isDegradedButUsable(this.#state, instance, found.phase);
       if (isEnough) observations.set(id, { ...found, phase: "ready" });
     }
     return observations;
+  }
+
+  /** Whether an item's steps may have used outdated host addresses. Its plugin then reports `pending` until it gets new steps. */
+  #mayNeedNewSteps(id: string): boolean {
+    return this.#touched.has(id) &&
+      this.#context.peerAddresses.changeCount !== this.#peerChangeCount;
   }
 
   /**

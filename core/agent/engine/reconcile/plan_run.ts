@@ -308,7 +308,8 @@ async function awaitReady(pass: PassState, id: string, uncheckedPod?: string): P
     const data = { count, ...(failures !== undefined && { failures }) };
     await pass.record({ item: id, type: "restarted", data });
   }
-  if (failure === undefined) return;
+  // The next round plans the steps that the item still needs.
+  if (failure === undefined || failure.code === "AGENT_STEP_LASTS") return;
   if (isUnknown(failure)) return pass.holdUnknown(id, failure);
   record.held = reasonOf(failure);
   delayRestart(pass, id);

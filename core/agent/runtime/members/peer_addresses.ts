@@ -25,8 +25,14 @@ interface Parts {
 export class PeerAddresses {
   /** The cached host list, loaded on first use and refreshed after membership changes. */
   #cached: Promise<readonly PeerHost[]> | undefined;
+  #changeCount = 0;
 
   constructor(private readonly parts: Parts) {}
+
+  /** How often the list has changed. */
+  get changeCount(): number {
+    return this.#changeCount;
+  }
 
   /** Returns all hosts except `host`, sorted by id. */
   async but(host: string): Promise<readonly PeerHost[]> {
@@ -70,6 +76,7 @@ export class PeerAddresses {
         if (nextMs === undefined && delaysMs.length === 0) changed.clear();
         if (!sameJson(before, now)) {
           this.#cached = Promise.resolve(now);
+          this.#changeCount++;
           onChanged();
         }
         return afterMs(nextMs);
