@@ -76,6 +76,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/features/status/alerts/alert_dispatcher.ts",
       "core/agent/features/data/backups/read_backup.ts",
       "core/agent/services/overview/failures.ts",
+      "core/agent/runtime/fencing/heartbeat_controller.ts",
       "core/agent/features/status/pressure/pressure_controller.ts",
       "core/agent/services/path/path_faults.ts",
       "core/cli/commands/status/alerts.ts",
