@@ -56,13 +56,23 @@ export function fail(code: ProblemCode, parts: ProblemParts): never {
   throw new ProblemError(problem(code, parts));
 }
 
+/** The fixes for the system errors that only the host's disk can cause. */
+const diskFixes: ReadonlyMap<unknown, string> = new Map([
+  ["EROFS", "Repair the disk, or mount it read-write. Then try again"],
+  ["EIO", "Check the disk for errors (dmesg). Then try again"],
+  ["ENOSPC", "Free some space on the disk. Then try again"],
+  ["EDQUOT", "Free some space, or raise the disk quota. Then try again"],
+]);
+
 /**
- * Extracts the problem from a `ProblemError`. Any other error is a bug and becomes `BASE_INTERNAL`, with its message
+ * Extracts the problem from a `ProblemError`. Any other error, except that of a disk, is a bug and becomes `BASE_INTERNAL`, with its message
  * but without a stack trace.
  */
 export function toProblem(error: unknown, doing: string): Problem {
   if (error instanceof ProblemError) return error.problem;
   const message = error instanceof Error ? error.message : String(error);
+  const diskFix = error instanceof Error && "code" in error && diskFixes.get(error.code);
+  if (diskFix) return problem("BASE_DISK", { what: `Cannot ${doing}`, why: message, fix: diskFix });
   return problem("BASE_INTERNAL", {
     what: `Cannot ${doing}`,
     why: message,
