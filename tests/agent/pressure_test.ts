@@ -81,6 +81,11 @@ ${unit}: A process of this unit has been killed by the OOM killer.\n`;
     deepEqual(causes!.map(({ title }) => title), ["web of hello ran out of memory on alpha"]);
     match(causes![0].reason, /"python3" of web-0 .* reached its memory limit/);
     deepEqual((await it.status(["team"])).causes, []);
+    it.facts.journal = [["khutulun", "deno"], ["other", "dd"]].map(([service, task]) =>
+      `oom-kill:constraint=CONSTRAINT_NONE,task_memcg=/${service}.service,task=${task},pid=8,uid=0`
+    ).join("\n");
+    await it.status();
+    match((await it.status()).causes![0].reason, /"deno" in \/khutulun.service, then "dd" in/);
     it.facts.journal = "";
     await it.status();
     deepEqual((await it.status()).causes, []);

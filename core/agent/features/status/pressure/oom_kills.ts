@@ -14,6 +14,7 @@ import { quotaFix } from "./task_quotas.ts";
 const recentMinutes = 15;
 /** While there are kills, the journal is read at least this often. */
 const refreshMs = 60_000;
+const victimsNamedMax = 5;
 
 /** systemd's message "A process of this unit has been killed by the OOM killer", which an agent without root can read too. */
 const unitMessageId = "fe6faa94e7774663a0da52717891d8ef";
@@ -70,6 +71,7 @@ export class OomKills {
     const { host, options: { hostName } } = this.context;
     const units = await localResources(this.context, "unit:");
     const failures: Failures = {};
+    const victims = new Set<string>();
     // The kernel's message says more, so it replaces systemd's.
     for (const kill of kills.toSorted((a, b) => Number(!b.scope) - Number(!a.scope))) {
       const owner = units.find(({ name }) => kill.groups.includes(name));
@@ -78,10 +80,11 @@ export class OomKills {
         const key = `memory ${host} ${formatServiceRef(of.ref)}/${of.name}`;
         failures[key] = { kind: "memory", host, of, ...describeKill(hostName, owner, kill) };
       } else if (kill.scope === "host") {
+        victims.add(`"${kill.program}" in /${kill.groups.join("/")}`);
         failures[`memory ${host}`] = {
           ...{ kind: "memory", host, title: `${hostName} ran out of memory` },
           why: `The kernel killed a process in the last ${recentMinutes} minutes`,
-          details: `It was "${kill.program}" in /${kill.groups.join("/")}`,
+          details: describeVictims([...victims]),
           fix:
             `Limit the memory of services, or add memory. To find the largest users, run on ${hostName}: systemd-cgtop -m`,
         };
@@ -89,6 +92,12 @@ export class OomKills {
     }
     return failures;
   }
+}
+
+function describeVictims(victims: readonly string[]): string {
+  const rest = victims.length - victimsNamedMax;
+  const named = victims.slice(0, victimsNamedMax);
+  return `It was ${named.join(", then ")}${rest > 0 ? `, and ${rest} more` : ""}`;
 }
 
 function parseKills(journal: string): Kill[] {
