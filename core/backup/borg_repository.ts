@@ -60,6 +60,7 @@ export class BorgRepository implements Repository {
     const words = ["--numeric-ids", "--exclude=lost+found", `--comment=cluster=${stored.cluster}`];
     await this.#run("create", [...words, `::${archiveOf(stored)}`, "."], {
       cwd: path,
+      source: path,
       isLong: true,
       ...(isLive && { changedExit: 1 }),
     });

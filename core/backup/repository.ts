@@ -57,6 +57,8 @@ export interface RunOptions {
   readonly isLong?: boolean;
   /** The exit code with which the tool reports only that files changed or disappeared during the backup. */
   readonly changedExit?: number;
+  /** The directory that the command backs up. A failure may be caused by either end. */
+  readonly source?: string;
 }
 
 /**
@@ -95,7 +97,13 @@ export class RepositoryCommands {
     const isChanged = result.exit !== undefined && result.exit === options.changedExit &&
       !/permission denied|input\/output error/i.test(result.stderr);
     if (result.exit === 0 || isChanged) return result.stdout;
-    this.refuseFailed(program, result);
+    if (options.source === undefined || result.failure) this.refuseFailed(program, result);
+    fail("AGENT_BACKUP_FAILED", {
+      what: `Cannot back up "${options.source}" to "${withoutLogin(this.to)}"`,
+      why: whyFailed(program, result),
+      fix:
+        "Check that this host can read the directory, and that the destination is writable and has room",
+    });
   }
 
   refuseFailed(program: string, result: CommandResult): never {

@@ -92,7 +92,7 @@ export class ResticRepository implements Repository {
     const tags = [stored.series, stored.backup, `${clusterPrefix}${stored.cluster}`, ...top];
     await this.#run(
       ["backup", `--tag=${tags.join(",")}`, `--exclude=${path}/lost+found`, "."],
-      { cwd: path, isLong: true, ...(isLive && { changedExit: 3 }) },
+      { cwd: path, source: path, isLong: true, ...(isLive && { changedExit: 3 }) },
     );
   }
 

@@ -46,7 +46,7 @@ export class TarRepository implements Repository {
     await commands.run([
       ...["tar", "--create", `--file=${file}.partial`, "--format=posix", "--sparse"],
       ...[...tarKeepsAll, "--anchored", "--exclude=./lost+found", "."],
-    ], { cwd: path, isLong: true, ...(isLive && { changedExit: 1 }) });
+    ], { cwd: path, source: path, isLong: true, ...(isLive && { changedExit: 1 }) });
     await commands.run(["sync", "--", `${file}.partial`], { isLong: true });
     await commands.run(["mv", "--", `${file}.partial`, file]);
     await commands.run(["sync", "--", folder]);
