@@ -79,6 +79,7 @@ export {
   fail,
   formatProblem,
   hasErrors,
+  isUnhandled,
   needsConfirmation,
   type Outcome,
   type Problem,

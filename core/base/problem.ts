@@ -80,6 +80,11 @@ export function toProblem(error: unknown, doing: string): Problem {
   });
 }
 
+/** Whether `toProblem` has made a problem from an error that its operation did not handle. */
+export function isUnhandled({ code }: Problem): boolean {
+  return code === "BASE_INTERNAL" || code === "BASE_DISK";
+}
+
 export function hasErrors(problems: readonly Problem[]): boolean {
   return problems.some((each) => each.severity === "error");
 }

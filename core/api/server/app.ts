@@ -9,7 +9,15 @@ import {
   type PeerHandlers,
   refOf,
 } from "../../agent/mod.ts";
-import { fail, hasErrors, message, type Problem, problem, suggest } from "../../base/mod.ts";
+import {
+  fail,
+  hasErrors,
+  isUnhandled,
+  message,
+  type Problem,
+  problem,
+  suggest,
+} from "../../base/mod.ts";
 import type { AttachedProcess, Logger, TerminalOptions } from "../../ports/mod.ts";
 import { type OperationName, operations, type OperationShape } from "../operations.ts";
 import type { InputOf } from "../operation_types.ts";
@@ -282,7 +290,7 @@ export class ApiServer {
 
   #errorResponse(problems: readonly Problem[]): Response {
     for (const each of problems) {
-      if (each.code === "BASE_INTERNAL") {
+      if (isUnhandled(each)) {
         this.options.logger.log("error", each.what, { why: each.why });
       }
     }

@@ -5,7 +5,7 @@ import {
   createAgent,
   type Language,
 } from "../../agent/mod.ts";
-import { ProblemError } from "../../base/mod.ts";
+import { isUnhandled, ProblemError } from "../../base/mod.ts";
 import type { Transport } from "../../ports/mod.ts";
 import { FakeBackgroundCommands } from "../fake_background_commands.ts";
 import { FakeMachine, type Program } from "../fake_machine.ts";
@@ -250,7 +250,7 @@ export class ClusterHost implements NetworkHost {
    */
   #recordUnexpectedError(life: AgentProcess, error: unknown): void {
     if (life.faults.isStopped) return;
-    const isProblem = error instanceof ProblemError && error.problem.code !== "BASE_INTERNAL";
+    const isProblem = error instanceof ProblemError && !isUnhandled(error.problem);
     if (isProblem) return;
     const text = error instanceof Error ? error.stack ?? error.message : String(error);
     this.findings.push(`the agent of ${this.name} crashed with an unexpected error: ${text}`);

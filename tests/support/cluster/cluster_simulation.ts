@@ -3,7 +3,7 @@
  * network, disk, clock and machine faults are injected. After the faults stop, the cluster must converge within a time
  * limit.
  */
-import { ProblemError } from "../../../core/base/mod.ts";
+import { isUnhandled, ProblemError } from "../../../core/base/mod.ts";
 import type { ApiHandlers } from "../../../core/agent/mod.ts";
 import { type NfsVersion, SeededRandom } from "../../../core/sim/mod.ts";
 import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
@@ -397,7 +397,7 @@ class ClusterSimulation {
 
   #recordBug(what: string, error: unknown): void {
     const text = error instanceof Error ? error.message : String(error);
-    const isBug = !(error instanceof ProblemError) || error.problem.code === "BASE_INTERNAL";
+    const isBug = !(error instanceof ProblemError) || isUnhandled(error.problem);
     if (isBug) {
       this.#bugs.push(`${what} failed with an internal error: ${(error as Error).stack ?? text}`);
     }

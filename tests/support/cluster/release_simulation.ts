@@ -3,7 +3,7 @@
  * while faults are injected. Afterwards a corrective deploy must converge, and a release must lose no request.
  */
 import type { ApiHandlers, DeployAnswer } from "../../../core/agent/mod.ts";
-import { ProblemError, type ServiceRef } from "../../../core/base/mod.ts";
+import { isUnhandled, ProblemError, type ServiceRef } from "../../../core/base/mod.ts";
 import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { ProcessChecker } from "./cluster_checkers.ts";
@@ -166,7 +166,7 @@ class ReleaseSimulation {
       this.#acknowledged++;
       return true;
     } catch (error) {
-      const isExpected = error instanceof ProblemError && error.problem.code !== "BASE_INTERNAL";
+      const isExpected = error instanceof ProblemError && !isUnhandled(error.problem);
       if (!isExpected) this.#bugs.push(`${name} has an internal error: ${(error as Error).stack}`);
       this.#log(`${name} on ${host.name} fails: ${(error as Error).message.replaceAll("\n", " ")}`);
       return false;

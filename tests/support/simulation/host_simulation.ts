@@ -6,7 +6,7 @@
  * within a time limit after the faults stop, and that a delete leaves no files or processes behind.
  */
 import assert from "node:assert/strict";
-import { ProblemError } from "../../../core/base/mod.ts";
+import { isUnhandled, ProblemError } from "../../../core/base/mod.ts";
 import {
   type FakeMachine,
   type FaultRule,
@@ -134,7 +134,7 @@ class HostSimulation {
   /** Tolerates an agent that fails to start because of file system faults, but rethrows internal errors. */
   #tolerateStartFailure(error: unknown): { survived: boolean; faults?: Faults } {
     if (!(error instanceof ProblemError)) throw error;
-    assert.notEqual(error.problem.code, "BASE_INTERNAL", error.message);
+    assert.ok(!isUnhandled(error.problem), error.message);
     this.#log(`the agent did not start: ${error.message}`);
     return { survived: false };
   }
@@ -162,11 +162,7 @@ class HostSimulation {
       this.#log("the request is acknowledged");
     } catch (error) {
       if (error instanceof ProblemError) {
-        assert.notEqual(
-          error.problem.code,
-          "BASE_INTERNAL",
-          `${error.message}: ${error.problem.why}`,
-        );
+        assert.ok(!isUnhandled(error.problem), `${error.message}: ${error.problem.why}`);
       } else if (!(error instanceof assert.AssertionError)) throw error;
       this.#log(`which fails: ${error.message.split("\n")[0]}`);
     }
