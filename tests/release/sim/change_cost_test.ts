@@ -1,7 +1,7 @@
 /** The shared storage reads of a command do not grow with the number of unrelated services. */
 import { deepEqual, match } from "node:assert/strict";
-import { ComposeHost } from "../support/cli/compose_host.ts";
-import { observedFiles } from "../support/simulation/observed_files.ts";
+import { ComposeHost } from "../../support/cli/compose_host.ts";
+import { observedFiles } from "../../support/simulation/observed_files.ts";
 
 /** Periodic controllers read all services, and can run during one repetition. */
 const repetitions = 2;

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { readBuiltInProfiles } from "../../../scripts/docs/reference/built_in_profiles.ts";
-import { toscaFiles } from "../project/tosca.ts";
-import { exclusions } from "./exclusions.ts";
-import { generateCase } from "./generate.ts";
+import { toscaFiles } from "../../laws/project/tosca.ts";
+import { exclusions } from "../../laws/cases/exclusions.ts";
+import { generateCase } from "../../laws/cases/generate.ts";
 
 const seedsMax = 6_000;
 
