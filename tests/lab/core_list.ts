@@ -14,7 +14,6 @@ const coreList: readonly ScenarioKey[] = [
   { name: "tutorial_template", mode: "system", debian: "13" },
   // Service life cycle
   { name: "service", mode: "system", debian: "13" },
-  { name: "release", mode: "system", debian: "13" },
   { name: "compose_sample", mode: "system", debian: "13" },
   { name: "terminal", mode: "user", debian: "13" },
   // Faults on one host

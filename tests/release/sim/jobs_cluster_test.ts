@@ -1,10 +1,10 @@
 /** Tests that a due job runs exactly once in a cluster, even if the job moves to another host. */
 import assert from "node:assert/strict";
-import type { PluginModel } from "../../core/sim/mod.ts";
-import { processWithJobs } from "../support/plugins/job_model.ts";
-import { TestCluster } from "../support/simulation/test_cluster.ts";
-import { uploadOf } from "../support/simulation/simulated_host.ts";
-import { follow, helloRef } from "../support/simulation/simulated_service.ts";
+import type { PluginModel } from "../../../core/sim/mod.ts";
+import { processWithJobs } from "../../support/plugins/job_model.ts";
+import { TestCluster } from "../../support/simulation/test_cluster.ts";
+import { uploadOf } from "../../support/simulation/simulated_host.ts";
+import { follow, helloRef } from "../../support/simulation/simulated_service.ts";
 
 const hourMs = 3_600_000;
 const types = ["org.khutulun:1.0::Process", "org.khutulun:1.0::Workload"];

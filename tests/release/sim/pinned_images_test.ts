@@ -1,6 +1,6 @@
 /** Tests that an instance keeps its image if another service moves the host's tag. */
 import { deepEqual, match } from "node:assert/strict";
-import { ComposeHost } from "../support/cli/compose_host.ts";
+import { ComposeHost } from "../../support/cli/compose_host.ts";
 
 const image = "example.org/db:latest";
 const project = (pull: string) =>

@@ -1,6 +1,6 @@
 /** The course of a compose project's release: its migration, its downloads, and the rollback for an unreachable site. */
 import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
-import { SimWorld } from "../laws/sim/sim_world.ts";
+import { SimWorld } from "../../laws/sim/sim_world.ts";
 
 const site = "shop.example.org";
 

@@ -1,9 +1,9 @@
 /** Tests the cluster's image store with the real podman plugin. */
 import assert from "node:assert/strict";
-import { folderCacheOf } from "../../core/agent/services/items/artifact_names.ts";
-import { ContainerCluster } from "../support/simulation/container_cluster.ts";
-import { helloRef as ref } from "../support/simulation/simulated_service.ts";
-import { testSize } from "../support/test_size.ts";
+import { folderCacheOf } from "../../../core/agent/services/items/artifact_names.ts";
+import { ContainerCluster } from "../../support/simulation/container_cluster.ts";
+import { helloRef as ref } from "../../support/simulation/simulated_service.ts";
+import { testSize } from "../../support/test_size.ts";
 
 const [pair, trio] = [["x86_64", "x86_64"], ["x86_64", "x86_64", "x86_64"]];
 const image = "h1:5000/web:one";

@@ -1,10 +1,10 @@
 /** An account's password follows its server in a rollback, and the server's state blocks no automatic rollback. */
 import { deepEqual, doesNotMatch, equal, match, notEqual } from "node:assert/strict";
-import { clientDeploy, damageServer, withAccountServer } from "../support/cli/account_host.ts";
-import { ComposeHost } from "../support/cli/compose_host.ts";
-import { accountServer } from "../support/fixtures/account_server.ts";
-import { openStore } from "../../core/store/mod.ts";
-import { instancesOf } from "../../core/agent/services/state/service_state.ts";
+import { clientDeploy, damageServer, withAccountServer } from "../../support/cli/account_host.ts";
+import { ComposeHost } from "../../support/cli/compose_host.ts";
+import { accountServer } from "../../support/fixtures/account_server.ts";
+import { openStore } from "../../../core/store/mod.ts";
+import { instancesOf } from "../../../core/agent/services/state/service_state.ts";
 
 /** Asserts that both replicas of "shop" have started with a password. */
 async function assertPassword(cli: ComposeHost, password: string): Promise<void> {

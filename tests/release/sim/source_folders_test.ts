@@ -1,11 +1,11 @@
 /** Tests the builds of a source folder that fail or are interrupted, and the retention of its releases. */
 import assert from "node:assert/strict";
-import type { Nodes } from "../laws/cases/model.ts";
-import { excessFolders } from "../laws/checks/builds.ts";
-import { node } from "../laws/directed/notation.ts";
-import { namesIn } from "../laws/sim/disk.ts";
-import { sharedStorage } from "../laws/world.ts";
-import { FolderCluster } from "../support/simulation/folder_cluster.ts";
+import type { Nodes } from "../../laws/cases/model.ts";
+import { excessFolders } from "../../laws/checks/builds.ts";
+import { node } from "../../laws/directed/notation.ts";
+import { namesIn } from "../../laws/sim/disk.ts";
+import { sharedStorage } from "../../laws/world.ts";
+import { FolderCluster } from "../../support/simulation/folder_cluster.ts";
 
 /** The history of a service has its 20 newest generations, 10 older deploys, and all generations of the last hour. */
 const [historyMax, historyMs] = [30, 3_600_000];

@@ -1,8 +1,8 @@
 /** Tests the builds of a source folder in a cluster with two distribution releases. */
 import assert from "node:assert/strict";
-import type { Nodes, Properties } from "../laws/cases/model.ts";
-import { node } from "../laws/directed/notation.ts";
-import { FolderCluster } from "../support/simulation/folder_cluster.ts";
+import type { Nodes, Properties } from "../../laws/cases/model.ts";
+import { node } from "../../laws/directed/notation.ts";
+import { FolderCluster } from "../../support/simulation/folder_cluster.ts";
 
 const facts = {
   h1: { distributionVersion: "13" },

@@ -1,9 +1,9 @@
 /** The probes of the packet path, with the real plugins and an administrator's rules. */
 import { deepEqual, equal, match } from "node:assert/strict";
-import { PathFaults } from "../../core/agent/services/path/path_faults.ts";
-import { fail } from "../../core/base/mod.ts";
-import { changeDocument, openStore } from "../../core/store/mod.ts";
-import { SimWorld } from "../laws/sim/sim_world.ts";
+import { PathFaults } from "../../../core/agent/services/path/path_faults.ts";
+import { fail } from "../../../core/base/mod.ts";
+import { changeDocument, openStore } from "../../../core/store/mod.ts";
+import { SimWorld } from "../../laws/sim/sim_world.ts";
 
 const limitMs = 30_000;
 const [h1, h2, h3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];

@@ -1,7 +1,7 @@
 /** Which statuses the hosts read while a compose project on an elastic network changes. */
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { clusterParts } from "../support/cluster/cluster_service.ts";
-import { rollOutProject, startForProject } from "../support/cluster/project_rollout.ts";
+import { clusterParts } from "../../support/cluster/cluster_service.ts";
+import { rollOutProject, startForProject } from "../../support/cluster/project_rollout.ts";
 
 /** Starts a cluster, and records the remote members that each host's DNS lists. */
 async function withNames(hosts) {

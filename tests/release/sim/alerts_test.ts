@@ -1,7 +1,7 @@
 /** Tests of the alerts that a simulated cluster sends to receivers. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import { TestCluster } from "../support/simulation/test_cluster.ts";
-import { testSize } from "../support/test_size.ts";
+import { TestCluster } from "../../support/simulation/test_cluster.ts";
+import { testSize } from "../../support/test_size.ts";
 
 const minuteMs = 60_000;
 

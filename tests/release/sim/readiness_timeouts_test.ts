@@ -1,9 +1,9 @@
 /** A pass must not wait for something that only a later pass does. Such a wait ends at the readiness timeout of 90 seconds. */
 import { equal, ok } from "node:assert/strict";
-import { playCase } from "../laws/checks/play_case.ts";
-import { directedCases } from "../laws/directed/mod.ts";
-import { checked, compose, edit, inside, link, node, tosca } from "../laws/directed/notation.ts";
-import { SimWorld } from "../laws/sim/sim_world.ts";
+import { playCase } from "../../laws/checks/play_case.ts";
+import { directedCases } from "../../laws/directed/mod.ts";
+import { checked, compose, edit, inside, link, node, tosca } from "../../laws/directed/notation.ts";
+import { SimWorld } from "../../laws/sim/sim_world.ts";
 
 const on = (host: string) => ({ Placement: { hosts: [host] } });
 

@@ -1,6 +1,6 @@
 /** The waits and the repeated work in the start-first release of a site. */
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { SimWorld } from "../laws/sim/sim_world.ts";
+import { SimWorld } from "../../laws/sim/sim_world.ts";
 
 const site = "shop.example.org";
 const quietMs = 1_200;

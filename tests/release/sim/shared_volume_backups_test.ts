@@ -1,10 +1,10 @@
 /** Backups and restores of a shared volume. */
 import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
-import { FileError } from "../../core/ports/mod.ts";
-import { openStore } from "../../core/store/mod.ts";
-import { shareFolder } from "../laws/cases/values.ts";
-import { namesIn, writeText } from "../laws/sim/disk.ts";
-import { path, restoreLatest, test } from "../support/simulation/shared_volume.ts";
+import { FileError } from "../../../core/ports/mod.ts";
+import { openStore } from "../../../core/store/mod.ts";
+import { shareFolder } from "../../laws/cases/values.ts";
+import { namesIn, writeText } from "../../laws/sim/disk.ts";
+import { path, restoreLatest, test } from "../../support/simulation/shared_volume.ts";
 
 test(
   "a shared volume has one backup, and is replaced while no host runs its users",

@@ -1,24 +1,24 @@
 /** The state is restored from a backup while the services keep running. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
+import { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import {
   guardName,
   MemoryDisk,
   MemoryFiles,
   MemoryLocks,
   SeededRandom,
-} from "../../core/sim/mod.ts";
-import { openStore } from "../../core/store/mod.ts";
-import { ProcessChecker } from "../support/cluster/cluster_checkers.ts";
+} from "../../../core/sim/mod.ts";
+import { openStore } from "../../../core/store/mod.ts";
+import { ProcessChecker } from "../../support/cluster/cluster_checkers.ts";
 import {
   clusterParts,
   embedded,
   fullDeployRequest,
   refOf,
   type ServiceParts,
-} from "../support/cluster/cluster_service.ts";
-import { backUpState, restoreState } from "../support/cluster/state_backup.ts";
-import { testSize } from "../support/test_size.ts";
+} from "../../support/cluster/cluster_service.ts";
+import { backUpState, restoreState } from "../../support/cluster/state_backup.ts";
+import { testSize } from "../../support/test_size.ts";
 
 /** A restore waits one minute for hosts that are down. The full size also covers the periodic work that follows. */
 const restoreMs = testSize({ sample: 100_000, full: 300_000 });
