@@ -2,6 +2,7 @@ import type { ServiceRef } from "../../../base/mod.ts";
 import type { StateEvent } from "../../../store/mod.ts";
 import type { Progress } from "./progress.ts";
 import { Emitter } from "./emitter.ts";
+import { RecentSteps } from "./recent_steps.ts";
 
 type ReconcileReason =
   | "certificate"
@@ -52,13 +53,15 @@ export type Signal =
 /** How many signals a slow listener may be behind before the oldest are dropped. */
 const backlogMax = 1_000;
 
-/** In-process event bus. Signals are not stored, so a late subscriber must read the state. */
+/** In-process event bus. Only recent steps are stored, so a late subscriber must read the state. */
 export class Bus {
   readonly #signals = new Emitter<Signal>();
   /** Subscribes to all signals. Returns the function that unsubscribes. */
   readonly listen = this.#signals.subscribe;
+  readonly recentSteps = new RecentSteps();
 
   publish(signal: Signal): void {
+    if (signal.kind === "progress" && signal.progress.kind === "step") this.recentSteps.add(signal);
     this.#signals.emit(signal);
   }
 

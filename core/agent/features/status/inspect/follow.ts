@@ -148,6 +148,8 @@ async function* untilSettled(
       each.generation >= generation;
     return isFollowed ? each.progress : undefined;
   }, stop);
+  const takeRecentSteps = (): Progress[] =>
+    context.bus.recentSteps.take(ref, generation, context.clock.nowMs());
   const tick = (): Promise<IteratorResult<"tick">> =>
     context.clock.sleep(delayMs || pollIntervalMs, stop)
       .then(() => ({ value: "tick" }), () => ({ done: true, value: undefined }));
@@ -158,6 +160,7 @@ async function* untilSettled(
   /** The newest generation that is known not to supersede the followed generation. */
   let checked = generation;
   try {
+    yield* takeRecentSteps();
     let next = local.next();
     let nextTick: ReturnType<typeof tick> | undefined;
     for (;;) {
@@ -206,6 +209,8 @@ async function* untilSettled(
     }
   } finally {
     ended.abort();
+    // A client that reconnects must not get the same steps again.
+    takeRecentSteps();
   }
 }
 

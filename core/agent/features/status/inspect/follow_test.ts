@@ -1,6 +1,11 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, equal, notEqual } from "node:assert/strict";
 import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
-import { deployHello, follow } from "../../../../../tests/support/simulation/simulated_service.ts";
+import {
+  deployHello,
+  follow,
+  helloRef,
+  helloRequest,
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 
 Deno.test("follow() does not report the status from before a power loss as the result", async () => {
   const host = await SimulatedHost.seeded();
@@ -19,4 +24,32 @@ Deno.test("follow() does not report the status from before a power loss as the r
   const recovered = (await host.clock.run(follow(life.agent.handlers, 1)))!;
   deepEqual([recovered.kind, host.machine.running().length], ["settled", 2]);
   await life.stop();
+});
+
+async function followSteps(host, { agent }, generation) {
+  const all = agent.handlers.services.follow(helloRef, generation, new AbortController().signal);
+  return (await host.clock.run(Array.fromAsync(all)))
+    .filter(({ kind }) => kind === "step").map(({ message }) => message);
+}
+
+async function stepsAfter(delayMs) {
+  const host = await SimulatedHost.seeded();
+  const life = await host.start();
+  const { generation } = await host.clock.run(life.agent.handlers.services.deploy(helloRequest()));
+  if (delayMs > 0) await host.clock.advance(delayMs);
+  const first = await followSteps(host, life, generation);
+  const second = await followSteps(host, life, generation);
+  await life.stop();
+  return { first, second };
+}
+
+Deno.test("follow() reports once the steps that ended before the client connected", async () => {
+  const prompt = await stepsAfter(0);
+  notEqual(prompt.first.length, 0);
+  deepEqual(prompt.second, []);
+  deepEqual(await stepsAfter(3_000), prompt);
+});
+
+Deno.test("follow() does not report the steps of a change that ended long ago", async () => {
+  deepEqual((await stepsAfter(60_000)).first, []);
 });
