@@ -351,6 +351,22 @@ Deno.test("the directory plugin unmounts the old path after a path change, and i
   });
 });
 
+Deno.test("the directory plugin keeps the old path mounted while a program of the service uses it", async () => {
+  await PluginHost.with({}, async (host) => {
+    await host.apply("directory", "reconcile", [mounted()]);
+    const user = "khutulun.shop.web-0.service";
+    const text = `[Unit]\nRequiresMountsFor=${share}\n[Service]\nExecStart=/bin/web\n`;
+    const path = `/etc/systemd/system/${user}`;
+    host.machine.disk.writeNew(path, new TextEncoder().encode(text), 0o644);
+    host.machine.systemd!.run(["systemctl", "start", user]);
+    const move = async () =>
+      keys((await host.apply("directory", "reconcile", [mounted({ path: "/srv/new" })])).steps);
+    assert(!(await move()).includes(`stop ${unit}`));
+    host.machine.systemd!.run(["systemctl", "stop", user]);
+    assert((await move()).includes(`stop ${unit}`));
+  });
+});
+
 Deno.test("directory widens a mode to the default only if the template had set it", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("directory", "reconcile", [files({ mode: "0750" })]);
