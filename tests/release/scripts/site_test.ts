@@ -40,7 +40,8 @@ testWith(
           "{{ code }} in an example (examples/hello-world in the repository)",
         ]);
         assert.deepEqual(await page.locator("#VPSidebarNav h2").allInnerTexts(), [
-          ...["Start", "Concepts", "How to deploy", "How to operate", "Reference", "Developers"],
+          ...["Start", "Concepts", "How to deploy", "How to operate", "Reference"],
+          ...["Reference for deploying", "Reference for operating", "Developers"],
         ]);
 
         await page.getByRole("button", { name: "Search" }).click();
