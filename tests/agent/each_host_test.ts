@@ -1,5 +1,7 @@
 import { deepEqual, equal, match } from "node:assert/strict";
+import { mountReadOnly } from "../../core/sim/mod.ts";
 import { helloGraph, type HelloOptions } from "../support/fixtures/hello_graph.ts";
+import { idleGauges } from "../support/simulation/idle_gauges.ts";
 import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { TestCluster } from "../support/simulation/test_cluster.ts";
 import { follow, helloRef, helloRequest } from "../support/simulation/simulated_service.ts";
@@ -79,6 +81,32 @@ Deno.test("an each_host instance on a dead host is not replaced, and restarts wh
   await runsOn(cluster, "alpha", "bravo", "charlie");
   await cluster.close();
 });
+
+const writeFaults = {
+  "shared storage": (bravo) => {
+    bravo.isStoreAway = true;
+    return () => bravo.isStoreAway = false;
+  },
+  "its disk": ({ host }) => mountReadOnly(host.machine.disk, host.options.own),
+};
+
+for (const [storage, inject] of Object.entries(writeFaults)) {
+  Deno.test(`an each_host node starts on a skipped host when the host can write to ${storage} again`, async () => {
+    const cluster = new TestCluster();
+    cluster.surroundingsOf = () => ({ gauges: idleGauges });
+    await cluster.add();
+    await cluster.add();
+    await cluster.clock.advance(90_000);
+    const repair = inject(cluster.of("bravo"));
+    await cluster.clock.advance(25_000);
+    const { services } = cluster.agent("alpha").handlers;
+    await cluster.clock.run(services.deploy(helloRequest({ policies, isAlone: true })));
+    await runsOn(cluster, "alpha");
+    repair();
+    await runsOn(cluster, "alpha", "bravo");
+    await cluster.close();
+  });
+}
 
 Deno.test("a drained host keeps the data of its each_host instance, even if another host joins meanwhile", async () => {
   const cluster = await everywhere(2, { content: "data" });

@@ -39,6 +39,8 @@ export type Signal =
   | { readonly kind: "sites" }
   /** Requests a drift check of this host now, for example because a probe of its packet path has failed. */
   | { readonly kind: "check-drift" }
+  /** This host can write again to shared storage or to its disk. Placements have skipped it meanwhile. */
+  | { readonly kind: "writable" }
   /** See `requestReconcile`. */
   | { readonly kind: "reconcile"; readonly ref: ServiceRef; readonly reason: ReconcileReason }
   | { readonly kind: "reconcile-all"; readonly reason: ReconcileReason }

@@ -10,7 +10,7 @@ const announceAfterMs = 10_000;
  * if the heartbeat is late, the host stops its exclusive instances, and other hosts may take them over.
  */
 export function heartbeatController(
-  { clock, heartbeat, isolation, logger, membership }: AgentContext,
+  { bus, clock, heartbeat, host, isolation, logger, membership }: AgentContext,
 ): Controller {
   let failing: { readonly sinceMs: number; readonly since: string } | undefined;
   const announce = (beganMs: number): void => {
@@ -19,6 +19,9 @@ export function heartbeatController(
     failing = heartbeat.problem &&
       (failing ?? { sinceMs: beganMs, since: formatRfc3339(clock.nowMs() - lastedMs) });
     const isLasting = failing && clock.monotonicMs() - failing.sinceMs >= announceAfterMs;
+    if (!failing && membership.stateFacts.get(host)?.unwrittenSince !== undefined) {
+      bus.publish({ kind: "writable" });
+    }
     membership.announceState({ unwrittenSince: isLasting ? failing?.since : undefined });
   };
   return {

@@ -29,6 +29,11 @@ export class EachHostReplicas {
     private readonly deployer: Pick<Deployer, "replan" | "isUnderway">,
   ) {}
 
+  /** Ends the rate limit, as a change of the desired state does. */
+  reset(): void {
+    this.#desired = undefined;
+  }
+
   /** Replans services with a missing or surplus replica here. Rate-limited, unless the desired state has changed. */
   async reconcile(desired: HostWantedSpec): Promise<void> {
     const nowMs = this.context.clock.monotonicMs();
@@ -96,6 +101,7 @@ export function desiredStateController(kernel: Kernel): Controller {
   return {
     name: "host-desired-state",
     action: "apply this host's desired state",
+    triggers: [() => kernel.bus.listen(({ kind }) => kind === "writable" && replicas.reset())],
     initialDelay: interval,
     interval,
     async reconcile() {

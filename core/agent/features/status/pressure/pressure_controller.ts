@@ -21,6 +21,7 @@ export class PressureController {
   /** The current failures, even if they could not be written. */
   failures: Readonly<Record<string, FailureSpec>> = {};
   #published: Failures | undefined;
+  #wasUnschedulable = false;
   readonly #disks: DiskPressure;
   readonly #kills: OomKills;
   readonly #readOnly: ReadOnlyDisks;
@@ -71,7 +72,7 @@ export class PressureController {
   }
 
   async #publish(found: Failures): Promise<void> {
-    const { clock, host } = this.context;
+    const { bus, clock, host } = this.context;
     this.failures = Object.fromEntries(
       Object.entries(found).map((
         [key, each],
@@ -85,5 +86,8 @@ export class PressureController {
       found,
     );
     this.#published = found;
+    const isUnschedulable = Object.values(found).some(({ blocksPlacement }) => blocksPlacement);
+    if (this.#wasUnschedulable && !isUnschedulable) bus.publish({ kind: "writable" });
+    this.#wasUnschedulable = isUnschedulable;
   }
 }
