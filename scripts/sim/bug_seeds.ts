@@ -136,6 +136,8 @@ export const bugSeeds: readonly BugSeeds[] = [
     guard: "simulation bug" },
   { kind: "cluster", seeds: [505218], bug: "the fault-free phase started while a deletion was pending",
     guard: "simulation bug" },
+  { kind: "cluster", seeds: [9500094], bug: "the fault-free phase started while a dependent service's deploy was pending",
+    guard: "simulation bug" },
   { kind: "cluster", seeds: [839456], bug: "a checker expected a new replica on a host without power",
     guard: "simulation bug" },
   { kind: "cluster", seeds: [910582], bug: "the simulation misjudged the outcome of an interrupted deletion",

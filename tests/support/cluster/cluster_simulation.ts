@@ -252,6 +252,7 @@ class ClusterSimulation {
   readonly #changeLog: ChangeLog = {
     add: (change) => this.#record(change),
     drop: (change) => this.#drop(change),
+    trackPending: (change, host) => this.#trackPending(change, host),
     say: (line) => this.#log(line),
     fails: (what, error) => this.#recordBug(what, error),
   };
@@ -370,7 +371,7 @@ class ClusterSimulation {
     const name = `#${change.id} ${service} ${JSON.stringify(change.change)}`;
     this.#log(`${host.name} is asked ${name}`);
     const { agentProcess: life } = host;
-    this.#unanswered.set(change, () => host.agentProcess === life);
+    using _pending = this.#trackPending(change, host);
     try {
       const answer = await this.#send(life!.agent!.handlers, change);
       const refused = answer.problems.find(({ severity }) => severity === "error");
@@ -380,9 +381,13 @@ class ClusterSimulation {
       this.#log(`#${change.id} is acknowledged as generation ${generation}`);
     } catch (error) {
       this.#recordBug(`#${change.id}`, error);
-    } finally {
-      this.#unanswered.delete(change);
     }
+  }
+
+  #trackPending(change: Change, host: { readonly agentProcess: unknown }): Disposable {
+    const { agentProcess: life } = host;
+    this.#unanswered.set(change, () => host.agentProcess === life);
+    return { [Symbol.dispose]: () => void this.#unanswered.delete(change) };
   }
 
   /** Waits for pending changes, such as a request to a host that was frozen, before the fault-free phase starts. */

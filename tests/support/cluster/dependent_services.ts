@@ -144,6 +144,7 @@ export class DependentServices {
     const host = this.#random.pick(able);
     const change = this.#asked.add({ service, change: { whole: inputs } });
     const name = `#${change.id} ${service} ${JSON.stringify(inputs)} on ${host.name}`;
+    using _pending = this.#asked.trackPending(change, host);
     try {
       const request = fullDeployRequest(service, inputs, parts[service]);
       const { generation, changed, problems } = await host.agentProcess!.agent!.handlers.services
