@@ -136,6 +136,7 @@ export class BackgroundCommandTracker {
   ): Promise<CommandResult> {
     await this.#reattach();
     const key = formatServiceRef(requester.ref);
+    if (!requester.isRemoval) this.#requireRemovalEnded(step.item, key);
     const { scripts } = this.#services;
     const script = this.#find(step, key) ? undefined : scripts?.runOf(step);
     if (script) command = { ...command, env: await scripts!.environmentOf(requester.ref, script) };
@@ -255,6 +256,16 @@ export class BackgroundCommandTracker {
       this.#reattached = undefined;
       throw error;
     });
+  }
+
+  /** If an item is wanted again during its removal, its steps were planned from a state that the removal is about to change. */
+  #requireRemovalEnded(item: string, service: string): void {
+    for (const run of this.#runs) {
+      const requester = run.requesters.get(service);
+      if (!run.outcome && requester?.isRemoval && requester.step.item === item) {
+        throw new ProblemError(this.#describe(run, requester));
+      }
+    }
   }
 
   /**

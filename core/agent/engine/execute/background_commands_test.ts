@@ -117,3 +117,38 @@ Deno.test("each service that shares a command gets the reports of its own step",
     equal(lines.filter((line) => line.startsWith("event")).length, 1);
   }
 });
+
+Deno.test("run() starts no setup command of an item while its removal command runs", async () => {
+  const clock = new VirtualClock();
+  const bus = new Bus();
+  const log = [];
+  bus.listen(({ kind }) => kind === "ended" && log.push(kind));
+  const commands = new BackgroundCommandTracker({
+    clock,
+    bus,
+    background: {
+      list: () => Promise.resolve([]),
+      start: ({ argv: [name], note }) => {
+        log.push(name);
+        const wait = () => clock.sleep(name === "delete" ? 20_000 : 1).then(() => done);
+        return Promise.resolve({ note, ageMs: 0, wait });
+      },
+    },
+    recorder: { record: () => Promise.resolve() },
+  });
+  const run = (name, item = "web-0") =>
+    clock.run(commands.run(
+      { ...step, key: name, item, why: name, do: { exec: { argv: [name], lasting: true } } },
+      { argv: [name], timeoutMs: step.timeoutMs },
+      { ref: { namespace: "default", service: "shop" }, isRemoval: name === "delete" },
+      new AbortController().signal,
+    ));
+  const waitsForDelete = ({ problem }) =>
+    problem.code === "AGENT_STEP_LASTS" && problem.what.includes("delete");
+  await rejects(run("delete"), waitsForDelete);
+  await rejects(run("configure"), waitsForDelete);
+  deepEqual(await run("pull", "db-0"), done);
+  await clock.advance(20_000);
+  deepEqual(await run("create"), done);
+  deepEqual(log, ["delete", "pull", "ended", "create"]);
+});
