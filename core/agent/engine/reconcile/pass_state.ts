@@ -289,13 +289,10 @@ export class PassState {
 
   publishProgress(progress: Extract<Signal, { kind: "progress" }>["progress"]): void {
     const { ref } = this.subject.state;
-    const { generation } = this;
-    this.context.bus.publish({
-      kind: "progress",
-      ref,
-      generation,
-      progress: this.redact(progress),
-    });
+    const { bus, clock } = this.context;
+    const report = { ref, generation: this.generation, progress: this.redact(progress) };
+    if (progress.kind === "step") bus.recentSteps.add({ ...report, atMs: clock.monotonicMs() });
+    bus.publish({ kind: "progress", ...report });
   }
 
   /** Removes the service's secret values from messages, which may quote plugins, commands and evaluated values. */

@@ -63,7 +63,6 @@ export class Bus {
   readonly recentSteps = new RecentSteps();
 
   publish(signal: Signal): void {
-    if (signal.kind === "progress" && signal.progress.kind === "step") this.recentSteps.add(signal);
     this.#signals.emit(signal);
   }
 

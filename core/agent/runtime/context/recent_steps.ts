@@ -10,6 +10,8 @@ interface EndedStep {
   readonly ref: ServiceRef;
   readonly generation: number;
   readonly progress: Progress;
+  /** A monotonic time. */
+  readonly atMs: number;
 }
 
 /** The latest steps on this host. A change starts before its client follows it, so its first steps may have ended by then. */
@@ -30,7 +32,6 @@ export class RecentSteps {
           : "kept",
     );
     this.#steps = kept;
-    return taken.map(({ progress }) => progress)
-      .filter(({ at }) => nowMs - Date.parse(at) <= ageMsMax);
+    return taken.filter(({ atMs }) => nowMs - atMs <= ageMsMax).map(({ progress }) => progress);
   }
 }

@@ -149,7 +149,7 @@ async function* untilSettled(
     return isFollowed ? each.progress : undefined;
   }, stop);
   const takeRecentSteps = (): Progress[] =>
-    context.bus.recentSteps.take(ref, generation, context.clock.nowMs());
+    context.bus.recentSteps.take(ref, generation, context.clock.monotonicMs());
   const tick = (): Promise<IteratorResult<"tick">> =>
     context.clock.sleep(delayMs || pollIntervalMs, stop)
       .then(() => ({ value: "tick" }), () => ({ done: true, value: undefined }));
