@@ -26,10 +26,9 @@ import { dataFindings } from "./data_checkers.ts";
 import { DataClient } from "./data_client.ts";
 import { DataHistory } from "./data_history.ts";
 import { DataRequests } from "./data_requests.ts";
-import { DependentServices } from "./dependent_services.ts";
+import { DependentServices, type DeployLog } from "./dependent_services.ts";
 import { HostRequests } from "./host_requests.ts";
 import { disagreements, IncarnationChecker } from "./membership_checkers.ts";
-import type { ChangeLog } from "./mesh_programs.ts";
 import { MeshSimulation } from "./mesh_simulation.ts";
 import { ScriptChecker } from "./script_checker.ts";
 import { StateWitness } from "./state_witness.ts";
@@ -249,7 +248,7 @@ class ClusterSimulation {
     await this.#dependent.begin();
   }
 
-  readonly #changeLog: ChangeLog = {
+  readonly #changeLog: DeployLog = {
     add: (change) => this.#record(change),
     drop: (change) => this.#drop(change),
     trackPending: (change, host) => this.#trackPending(change, host),
@@ -384,7 +383,7 @@ class ClusterSimulation {
     }
   }
 
-  #trackPending(change: Change, host: { readonly agentProcess: unknown }): Disposable {
+  #trackPending(change: Change, host: { readonly agentProcess?: unknown }): Disposable {
     const { agentProcess: life } = host;
     this.#unanswered.set(change, () => host.agentProcess === life);
     return { [Symbol.dispose]: () => void this.#unanswered.delete(change) };

@@ -27,11 +27,19 @@ const flappedMs = 75_000;
 /** How often a change is repeated, once a second, if the host has not noticed yet that the faults have stopped. */
 const attemptsMax = 15;
 
+export interface DeployLog extends ChangeLog {
+  /** Delays the fault-free phase until the result is disposed, or until the host's agent ends. */
+  trackPending(
+    change: ReturnType<ChangeLog["add"]>,
+    host: { readonly agentProcess?: unknown },
+  ): Disposable;
+}
+
 export class DependentServices {
   readonly #cluster: SimulatedCluster;
   readonly #witness: StateWitness;
   readonly #random: SeededRandom;
-  readonly #asked: ChangeLog;
+  readonly #asked: DeployLog;
   readonly #copies: DrainChecker;
   #password = 1;
   #isOver = false;
@@ -43,7 +51,7 @@ export class DependentServices {
     { witness, random, asked }: {
       readonly witness: StateWitness;
       readonly random: SeededRandom;
-      readonly asked: ChangeLog;
+      readonly asked: DeployLog;
     },
   ) {
     this.#cluster = cluster;

@@ -20,8 +20,6 @@ export interface ChangeLog {
   add(change: Pick<Change, "service" | "change" | "by">): Change;
   /** Removes a rejected change. */
   drop(change: Change): void;
-  /** Delays the fault-free phase until the result is disposed, or until the host's agent ends. */
-  trackPending(change: Change, host: { readonly agentProcess: unknown }): Disposable;
   say(line: string): void;
   /** Records an error. Any error other than a `Problem` counts as a bug. */
   fails(what: string, error: unknown): void;
