@@ -14,26 +14,32 @@ import { aliasSuffixMark, networksOf } from "./network";
 /**
  * `publish|withhold RUNTIME NETWORK CONTAINER,NAME,…...`
  *
- * Podman adds a line under `aardvark.lock`, but removes a line under a lock that a shell cannot take. So the script
- * keeps the replaced file open, and repeats the edit if podman has changed that file meanwhile.
+ * Podman adds a line under `aardvark.lock`, but removes a line under a lock that a shell cannot take, by rewriting the
+ * file in place. So the script keeps each file that it replaces open. If podman has changed that file meanwhile, the script
+ * applies the difference to the current file: `gone` has the ids of the removed lines, and `late` has the lines that podman
+ * had not written yet. Podman may be changing the current file too, so the script repeats that until nothing changes.
  */
 const script =
   "umask 077; folder=$1/containers/networks marks=$1/$2.withheld file=$1/containers/networks/aardvark-dns/$2 suffix=; shift 2; " +
   'if [ $0 = withhold ]; then suffix=.withheld; mkdir -p "$marks"; fi; ' +
   'for each; do if [ $0 = withhold ]; then echo KHUTULUN_ALIAS_SUFFIX=$suffix > "$marks/${each%%,*}"; else rm -f "$marks/${each%%,*}"; fi; done; ' +
   'rmdir "$marks" 2> /dev/null || :; [ -d "$folder" ] || exit 0; exec 9>> "$folder/aardvark.lock"; flock 9; ' +
-  '[ -e "$file" ] || file=$file%int; [ -e "$file" ] || exit 0; exec 8< "$file"; seen=; ' +
-  'while text=$(cat /proc/self/fd/8); [ "$text" != "$seen" ]; do seen=$text; ' +
-  'printf "%s\\n" "$text" | GIVEN="$*" awk -F "[ ]" -v "suffix=$suffix" \'' +
-  'BEGIN { split(ENVIRON["GIVEN"], given); for (i in given) { split(given[i], names, ","); of[names[1]] = given[i] } } ' +
+  '[ -e "$file" ] || file=$file%int; [ -e "$file" ] || exit 0; gone= late=; ' +
+  'while { command exec 8< "$file"; } 2> /dev/null; do old=$(cat /proc/self/fd/8); ' +
+  'new=$(printf "%s\\n" "$old" "$late" | GONE=$gone GIVEN="$*" awk -F "[ ]" -v "suffix=$suffix" \'' +
+  'BEGIN { split(ENVIRON["GIVEN"], given); for (i in given) { split(given[i], names, ","); of[names[1]] = given[i] } ' +
+  'split(ENVIRON["GONE"], ids, " "); for (i in ids) gone[ids[i]] } !NF || $1 in gone { next } ' +
   'NF > 3 && split($4, has, ",") && has[1] in of { list = "," $4 ","; if (!suffix) gsub(/[.]withheld,/, ",", list); ' +
   'count = split(of[has[1]], names, ","); for (i = 2; i <= count; i++) { ' +
   'while (suffix && (at = index(list, "," names[i] ","))) list = substr(list, 1, at + length(names[i])) suffix substr(list, at + length(names[i]) + 1); ' +
   'if (!suffix && !index(list, "," names[i] ",")) list = list names[i] "," } $4 = substr(list, 2, length(list) - 2) } ' +
-  '{ print }\' > "$folder/aardvark.new"; ' +
-  'if grep -q " .* " "$folder/aardvark.new"; then mv "$folder/aardvark.new" "$file"; else rm -f "$folder/aardvark.new" "$file"; fi; sleep 0.1; done; ' +
+  "{ print }'); late= now=$old; " +
+  'case $new in "$old") ;; *" "*" "*) printf "%s\\n" "$new" > "$folder/aardvark.new"; mv "$folder/aardvark.new" "$file";; *) rm -f "$file";; esac; ' +
+  'until seen=$now; sleep 0.1; now=$(cat /proc/self/fd/8); [ "$now" = "$seen" ]; do :; done; ' +
+  'if [ "$now" = "$old" ]; then [ -n "$gone" ] && [ "$new" != "$old" ] || break; elif [ "$new" != "$old" ]; then ' +
+  'gone="$gone $(printf "%s\\n" "$old" | grep -vxF -e "$now" | cut -d " " -f 1)"; late=$(printf "%s\\n" "$now" | grep -vxF -e "$old" || :); fi; done; ' +
   'pid=$(grep -s . "$folder/aardvark-dns/aardvark.pid") || exit 0; ' +
-  'if grep -qs aardvark "/proc/$pid/comm"; then kill -HUP "$pid"; fi';
+  'if grep -qs aardvark "/proc/$pid/comm"; then kill -HUP "$pid" 2> /dev/null || :; fi';
 
 /** Makes the aliases in a unit's text end with the suffix from the environment files of the item's networks. */
 export function withAliasSuffix(text: string, item: Item): string {
