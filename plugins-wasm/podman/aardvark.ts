@@ -14,6 +14,19 @@ export function aardvarkFolder(host: Host): string {
   return `${runtimeRoot(host)}/containers/networks/aardvark-dns`;
 }
 
+const forgetScript =
+  'folder=$1/containers/networks/aardvark-dns; rm -f "$folder/$2" "$folder/$2%int"; ' +
+  'pid=$(grep -s . "$folder/aardvark.pid") || exit 0; ' +
+  'if grep -qs aardvark "/proc/$pid/comm"; then kill -HUP "$pid" 2> /dev/null || :; fi';
+
+/**
+ * Returns the command that removes podman's file for a removed network. Podman keeps a file that has a stale line. The server then
+ * cannot listen on the file's address and fails to start, and so does every container on a network with DNS.
+ */
+export function forgetNetworkCommand(host: Host, network: string): string[] {
+  return ["sh", "-ec", forgetScript, "forget", runtimeRoot(host), network];
+}
+
 /** Returns the lines of podman's own file for a network. The file exists while a container runs on the network. */
 export function podmanLines(host: Host, network: string): string[] {
   const path = `${aardvarkFolder(host)}/${network}`;

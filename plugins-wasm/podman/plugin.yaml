@@ -262,6 +262,14 @@ commands:
       "/[^-].*/",
     ]
   - change: [podman, network, rm, "/[^-].*/"]
+  - change: [
+      sh,
+      -ec,
+      'folder=$1/containers/networks/aardvark-dns; rm -f "$folder/$2" "$folder/$2%int"; pid=$(grep -s . "$folder/aardvark.pid") || exit 0; if grep -qs aardvark "/proc/$pid/comm"; then kill -HUP "$pid" 2> /dev/null || :; fi',
+      forget,
+      '/\/run|\/run\/user\/\d+/',
+      '/khutulun\.[^\/]+/',
+    ]
   - observe: [podman, container, "/inspect|exists|ls/", "**"]
   - observe: [podman, update, --help]
   - observe: [systemctl, "/is-(active|enabled)/", --quiet, --, "*"]

@@ -1,5 +1,6 @@
 import { Answer, Host, Item, Json, readFile, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { probe, probeExists } from "../_shared/probe";
+import { forgetNetworkCommand } from "./aardvark";
 import { ElasticSegment, elasticSuffix, subnetClaim } from "./elastic_segment";
 import { FormerNames, observeFormerNames } from "./former_names";
 import { Isolation } from "./isolation";
@@ -210,6 +211,10 @@ export class Network {
         `Remove the containers on the network; podman ps --all --filter network=${name} lists them. ` +
           "The agent then removes the network automatically",
       ).exec(["podman", "network", "rm", name], [1]);
+    new Step(`forget names of ${name}`, this.item.id, `remove the DNS records of "${name}"`)
+      .needingAll([`remove network ${name}`]).sole(networkPrefix + name).exec(
+        forgetNetworkCommand(this.host, name),
+      );
   }
 
   private get hasOverlay(): bool {

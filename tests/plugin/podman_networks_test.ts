@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Problem, ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
+import { aardvarkFolder } from "../support/plugins/fake_netavark.ts";
 import { item, relation } from "../support/plugins/plugin_requests.ts";
 import { readGolden, withPodman } from "../support/plugins/podman_host.ts";
 
@@ -56,6 +57,25 @@ for (
       const last = removed.steps.find(({ key }) => key === `remove network ${name}`);
       assert.deepEqual([last?.gate, last?.sole], ["stop", `network:${name}`]);
       assert.deepEqual([...podman.networks], []);
+    });
+  });
+}
+
+for (const file of [name, `${name}%int`]) {
+  Deno.test(`the removal of a network removes the DNS file ${file} that podman has left`, async () => {
+    await withPodman({}, async (host, podman) => {
+      await host.apply("podman", "reconcile", [back()]);
+      const { disk } = host.machine;
+      const path = `${aardvarkFolder}/${file}`;
+      disk.makeDirectory(aardvarkFolder, 0o700, true);
+      disk.writeNew(path, new TextEncoder().encode("10.89.0.1\nid 10.89.0.2  web\n"), 0o600);
+      const gone = [item({ id: "back-0", want: "absent" })];
+      podman.networksInUse.add(name);
+      await assert.rejects(host.carryOut((await host.call("podman", "remove", gone)).steps));
+      assert(disk.find(path));
+      podman.networksInUse.clear();
+      await host.apply("podman", "remove", gone);
+      assert.equal(disk.find(path), undefined);
     });
   });
 }

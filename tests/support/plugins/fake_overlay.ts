@@ -17,7 +17,10 @@ export function fakeBridge(hosts: Set<string>): FakeCommand {
 /** A fake `sh` for the scripts that change DNS names. The script for remote names is `sh -ec SCRIPT PATH LINE…`. */
 export const fakeNamesScript: FakeCommand = ([, , , path, ...lines], { disk }) => {
   if (path === "publish" || path === "withhold") editLocalNames(disk, path === "withhold", lines);
-  else if (path !== "release") replaceFile(disk, path, `${lines.join("\n")}\n`);
+  else if (path === "forget") {
+    const file = `${lines[0]}/containers/networks/aardvark-dns/${lines[1]}`;
+    for (const each of [file, `${file}%int`]) disk.removeAll(each);
+  } else if (path !== "release") replaceFile(disk, path, `${lines.join("\n")}\n`);
   return {};
 };
 

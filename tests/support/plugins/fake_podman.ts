@@ -1,6 +1,7 @@
 /** A model of podman's images, volumes and networks, driven by its argument vectors. */
 import type { FakeCommand, FakeMachine, MemoryDisk } from "../../../core/sim/mod.ts";
 import { overlaps } from "../../../core/plan/mod.ts";
+import { fakeNamesScript } from "./fake_overlay.ts";
 
 export class FakePodman {
   /** The tags of the local images. */
@@ -90,6 +91,9 @@ export class FakePodman {
     if (verb === "release") {
       this.containers.delete(`${words[0]}.release`);
       return {};
+    }
+    if (verb === "forget") {
+      return fakeNamesScript(["sh", "-ec", script, verb, ...words], machine, command);
     }
     if (verb === "prune") {
       return this.run(["podman", "image", "prune", `--filter=label=${words[0]}`], machine, command);
