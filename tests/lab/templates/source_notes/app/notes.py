@@ -20,6 +20,8 @@ def query(statement: str, *values: object) -> tuple:
         database="notes",
         password=Path(os.environ["DB_PASSWORD_FILE"]).read_text(),
         autocommit=True,
+        # A TLS handshake for each request would overload a replica, which then fails its health check.
+        ssl_disabled=True,
     ) as connection:
         cursor = connection.cursor()
         cursor.execute(statement, values)
