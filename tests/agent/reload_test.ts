@@ -8,11 +8,16 @@ import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 
 /** Returns a request for replicas of "web" and a load balancer whose file lists the replicas. */
-function requestOf(count: number, more: JsonObject = {}, others: readonly JsonObject[] = []) {
+function requestOf(
+  count: number,
+  more: JsonObject = {},
+  others: readonly JsonObject[] = [],
+  ofBalancer = {},
+) {
   const toAll = { "khutulun.leads_to": "all" };
   const balancer = {
     ...{ id: "balancer", name: "balancer", index: 0, count: 1, types: typed("Process") },
-    properties: { command: ["client"], reload_signal: "USR2" },
+    properties: { command: ["client"], reload_signal: "USR2", ...ofBalancer },
     artifacts: { config: { types: typed("RenderedFile", "File"), file: "web.cfg.j2" } },
     edges: [{
       ...{ name: "connection", index: 0, target: "web", capability: "feature", metadata: toAll },
@@ -129,6 +134,41 @@ Deno.test("in a start-first update, the load balancer's loaded file lists only r
       /web-0b\.service.* \+ .*web-0\.service/,
       "the log includes the old version",
     );
+    await stop();
+  });
+});
+
+Deno.test("a replica keeps serving the load balancers that wait for their turn in a rolling update", async () => {
+  await IncludedPluginsHost.with(async (seeded) => {
+    const host = await seeded();
+    host.surroundings = { renderer };
+    const { agent: { handlers }, processes, stop } = await host.start();
+    const deploy = async (VERSION: string, ...policies: JsonObject[]) => {
+      const three = { name: "three", types: typed("Redundancy"), properties: { min: 1, max: 3 } };
+      const all = [three, ...policies].map((each) => ({ ...each, targets: ["balancer"] }));
+      const changed = { environment: { VERSION } };
+      const { generation } = await handlers.services.deploy(requestOf(2, changed, all, changed));
+      return await follow(handlers, generation);
+    };
+    await host.clock.run(deploy("one"));
+    await host.clock.advance(10_000);
+    const restarts: string[][] = [];
+    let [seen, isDone] = [processes.commandLines.length, false];
+    const slow = { name: "slow", types: typed("Update"), properties: { min_uptime: "20 s" } };
+    const updated = deploy("two", slow).finally(() => isDone = true);
+    for (let ms = 0; !isDone && ms < 300_000; ms += 200) {
+      await host.clock.advance(200);
+      for (const line of processes.commandLines.slice(seen)) {
+        seen++;
+        const replica = line.match(/ restart .*\.(web-\d)/)?.[1];
+        if (replica === undefined) continue;
+        const listing = Object.entries(host.files())
+          .filter(([path, text]) => /balancer-\d\/web.cfg$/.test(path) && text.includes(replica));
+        restarts.push([replica, ...listing.map(([path]) => path)]);
+      }
+    }
+    assert.deepEqual(restarts, [["web-0"], ["web-1"]]);
+    assert.equal((await updated)?.kind, "settled");
     await stop();
   });
 });

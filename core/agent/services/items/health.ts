@@ -60,7 +60,7 @@ export interface CheckPorts {
 
 const intervalDefaultMs = 10_000;
 const timeoutDefaultMs = 2_000;
-const startDefaultMs = 60_000;
+export const startDefaultMs = 60_000;
 const targetProperties = new Set(["command", "inside", "url", "path", "port"]);
 
 export function readHealthChecks(clout: Clout): ReadonlyMap<string, HealthCheck> {

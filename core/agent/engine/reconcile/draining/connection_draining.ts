@@ -10,7 +10,8 @@
  * no request before it has passed the check. The site is down meanwhile, so this drain begins only when the restart is due, and does not
  * wait for open connections.
  *
- * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway.
+ * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway,
+ * unless a client waits for its turn in a rolling update that advances (`client_turns.ts`).
  * `ConnectionDrainer` implements steps 1 and 3, and `drainAcknowledgements` implements step 2.
  */
 
@@ -47,6 +48,7 @@ import { podOf } from "../../../services/state/pods.ts";
 import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execute.ts";
+import { awaitedStages } from "./client_turns.ts";
 import {
   drainAcknowledgements,
   frontAcknowledgements,
@@ -78,6 +80,9 @@ interface Drain {
   readonly entry: string;
   readonly sinceMs: number;
   remindedMs?: number;
+  /** The stages of the clients' rolling updates that have extended the drain. */
+  readonly stages: Set<string>;
+  extendedToMs: number;
 }
 
 /** The connection draining state that lasts from one pass to the next. */
@@ -291,6 +296,7 @@ export class ConnectionDrainer {
     if (users.length === 0 || drainMs === 0 || !isReplaceable) return undefined;
     this.begin(replica.id);
     const using = this.#unacknowledgedClients(replica);
+    const isExtended = this.#extendForTurns(replica, using);
     if (using.length === 0) {
       this.#acknowledged.add(replica.id);
       return undefined;
@@ -320,9 +326,29 @@ export class ConnectionDrainer {
         this.#memory.awaitedStatuses.add(statusKey(service.ref, instance.host));
       }
     }
-    const [verb, limit] = [using.length === 1 ? "uses" : "use", formatDurationMs(drainMs)];
-    const why = `it keeps running until ${names} no longer ${verb} it, for at most ${limit}`;
-    return { code: "WAIT_USED", why };
+    const verb = using.length === 1 ? "uses" : "use";
+    const limit = isExtended
+      ? "after a rolling update"
+      : `for at most ${formatDurationMs(drainMs)}`;
+    return {
+      code: "WAIT_USED",
+      why: `it keeps running until ${names} no longer ${verb} it, ${limit}`,
+    };
+  }
+
+  /** Extends a drain once for each stage of its clients' rolling updates. Returns whether a client waits for its turn. */
+  #extendForTurns(replica: Instance, using: readonly Client[]): boolean {
+    const drain = this.#memory.draining.get(replica.id)!;
+    const nowMs = this.#context.clock.monotonicMs();
+    const stages = awaitedStages(replica, this.#state, using, this.#context.planner.host);
+    if (stages.length === 0) {
+      drain.extendedToMs = Math.min(drain.extendedToMs, nowMs + this.#drainMs(replica));
+    }
+    for (const { key, waitMs } of stages.filter(({ key }) => !drain.stages.has(key))) {
+      drain.stages.add(key);
+      drain.extendedToMs = Math.max(drain.extendedToMs, nowMs + waitMs);
+    }
+    return stages.length > 0;
   }
 
   #remind({ id }: Instance): void {
@@ -383,8 +409,9 @@ export class ConnectionDrainer {
   }
 
   #leftMs(replica: Instance): number {
-    const { sinceMs } = this.#memory.draining.get(replica.id)!;
-    return sinceMs + this.#drainMs(replica) - this.#context.clock.monotonicMs();
+    const { extendedToMs, sinceMs } = this.#memory.draining.get(replica.id)!;
+    return Math.max(sinceMs + this.#drainMs(replica), extendedToMs) -
+      this.#context.clock.monotonicMs();
   }
 
   #drainMs({ vertex }: Instance): number {
@@ -402,11 +429,18 @@ export class ConnectionDrainer {
 export function renameDrains({ draining }: DrainMemory, rename: (id: string) => string): void {
   const before = [...draining];
   draining.clear();
-  for (const [id, { sinceMs }] of before) draining.set(rename(id), drainOf(rename(id), sinceMs));
+  for (const [id, drain] of before) {
+    draining.set(rename(id), { ...drain, entry: drainOf(rename(id), drain.sinceMs).entry });
+  }
 }
 
 function drainOf(id: string, sinceMs: number): Drain {
-  return { entry: `${id}@${Math.floor(sinceMs)}`, sinceMs };
+  return {
+    entry: `${id}@${Math.floor(sinceMs)}`,
+    sinceMs,
+    stages: new Set(),
+    extendedToMs: sinceMs,
+  };
 }
 
 export function statusKey(ref: ServiceRef, host: string): string {

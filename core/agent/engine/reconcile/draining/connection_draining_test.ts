@@ -60,7 +60,15 @@ function endingsOf(
 ) {
   const planner = { host: { id: "a", systemd: "system" } };
   const files = { readText: () => Promise.resolve(connections) };
-  const context = { host: "a", clock, files, planner, options: { hostName: "a" } };
+  const context = {
+    host: "a",
+    clock,
+    files,
+    planner,
+    options: { hostName: "a" },
+    logger: { log() {} },
+    membership: { hint() {} },
+  };
   return new ConnectionDrainer(context as unknown as EngineContext, state, memory);
 }
 
@@ -87,7 +95,7 @@ async function endFreed(wants: readonly string[], connections?: string) {
   const begunMs = clock.monotonicMs();
   const entry = "web-1@0";
   const memory: DrainMemory = {
-    draining: new Map([["web-1", { entry, sinceMs: begunMs }]]),
+    draining: new Map([["web-1", { entry, sinceMs: begunMs, stages: new Set(), extendedToMs: 0 }]]),
     acknowledgements: [entry],
     pendingReload: new Set(),
     awaitedStatuses: new Set(),
@@ -126,4 +134,49 @@ Deno.test("a connection that stays open postpones the replica's stop to a later 
     code: "AGENT_STEP_LASTS",
     requeueAfterMs: 5_000,
   });
+});
+
+/** Returns how long `web-0` drains while `proxy-0` has the given status and `proxy-1` waits for its turn. */
+async function secondsOfDrain(first, { isMutual = false, onHold = false } = {}) {
+  const balancerOf = (id, targets) => ({
+    ...{ id, name: id, index: 0, count: 1, types: [type("Process")] },
+    properties: { reload_signal: "USR2" },
+    artifacts: { config: { types: [type("RenderedFile")], file: "list.j2" } },
+    edges: targets.map((target) => ({
+      ...{ name: "watch", index: 0, target, capability: "feature", types: [type("Watch")] },
+      metadata: { "khutulun.leads_to": "all" },
+    })),
+  });
+  const vertexes = [balancerOf("web", isMutual ? ["proxy"] : []), balancerOf("proxy", ["web"])];
+  const statuses = { "web-0": {}, "web-1": {}, "proxy-0": first, "proxy-1": { outdated: "turn" } };
+  const items = Object.entries(statuses)
+    .map(([id, status]) => ({ id, phase: "ready", epoch: 1, attributes: {}, ...status }));
+  const state = {
+    ...stateOf([]),
+    graph: { generation: 1, spec: { clout: jsonToClout({ format: 1, vertexes }) } },
+    instances: items.map(({ id }) => ({
+      ...{ id, index: Number(id.at(-1)), vertex: id.slice(0, -2), host: "a", claims: [] },
+      ...{ want: "running", epoch: 1, onHold: onHold && id === "proxy-1" },
+    })),
+    observed: new Map([["a", { acted: 1, items }]]),
+  };
+  const clock = new VirtualClock();
+  const memory = { draining: new Map(), acknowledgements: [], awaitedStatuses: new Set() };
+  for (let seconds = 0; seconds < 600; seconds++) {
+    const drainer = endingsOf(state, memory, clock);
+    if ((await drainer.stillUsed([ending("web-0", "restart")], () => true)).size === 0) {
+      return seconds;
+    }
+    await clock.advance(1_000);
+  }
+}
+
+Deno.test("a drain ends if the rolling update of a client does not advance", async () => {
+  equal(await secondsOfDrain({ phase: "starting" }), 30);
+  equal(await secondsOfDrain({ phase: "ready" }), 63);
+});
+
+Deno.test("a drain does not wait for the turn of a client that is on hold, or that is also a server of the replica", async () => {
+  equal(await secondsOfDrain({}, { onHold: true }), 10);
+  equal(await secondsOfDrain({}, { isMutual: true }), 10);
 });

@@ -1,0 +1,70 @@
+/**
+ * The extra time that a drain gives to clients in a rolling update. A client that waits for its turn gets no rendered files, because the
+ * graph has only its new version. It therefore uses a draining replica until its turn has come.
+ */
+import { formatServiceRef } from "../../../../base/mod.ts";
+import { type Instance, partsOfInstanceId, readUpdateRules } from "../../../../plan/mod.ts";
+import type { HostFacts } from "../../../../plugin/mod.ts";
+import { readHealthChecks, startDefaultMs } from "../../../services/items/health.ts";
+import { clientsOfReplica, placedServiceOf } from "../../../services/items/replica_clients.ts";
+import {
+  observedHere,
+  type ServiceState,
+  whyOutdated,
+} from "../../../services/state/service_state.ts";
+import type { Client } from "./idle_ports.ts";
+
+/** A stage of the rolling update of a client's node. */
+export interface UpdateStage {
+  /** Changes whenever the update advances. */
+  readonly key: string;
+  /** How long the drain waits for the next stage. */
+  readonly waitMs: number;
+}
+
+/** Returns the stages of the updates in which the given clients of a replica wait for their turn. */
+export function awaitedStages(
+  replica: Instance,
+  owner: ServiceState,
+  clients: readonly Client[],
+  host: Pick<HostFacts, "systemd">,
+): UpdateStage[] {
+  const waiting = clients.filter(({ instance, isNetwork, service }) =>
+    !isNetwork && instance.want === "running" && !instance.onHold &&
+    whyOutdated(service, instance) !== undefined
+  );
+  const byNode = new Map(
+    waiting.map((each) => [`${formatServiceRef(each.service.ref)} ${nodeOf(each.instance)}`, each]),
+  );
+  // If the replica's node is a client of its client, each update would wait for the other.
+  const isMutual = ({ instance, service }: Client): boolean =>
+    clientsOfReplica(instance, placedServiceOf(service), placedServiceOf(owner), host)
+      .some((each) => nodeOf(each) === nodeOf(replica));
+  return [...byNode].flatMap(([name, each]) => isMutual(each) ? [] : stageOf(name, each) ?? []);
+}
+
+function stageOf(name: string, { instance, service }: Client): UpdateStage | undefined {
+  const node = nodeOf(instance);
+  const others = service.instances.filter((each) =>
+    each !== instance && each.want === "running" && nodeOf(each) === node
+  );
+  if (others.length === 0) return undefined;
+  const { generation, spec: { clout } } = service.graph!;
+  const isUpdated = (each: Instance): boolean => {
+    const status = observedHere(service, each);
+    return status?.phase === "ready" && status.outdated === undefined &&
+      service.observed.get(each.host)?.acted === generation;
+  };
+  const updated = others.filter(isUpdated).length;
+  const key = `${name} ${generation} ${updated}`;
+  const startMs = readHealthChecks(clout).get(node)?.startMs ?? startDefaultMs;
+  // The new client may be healthy only with the new server, so the server must have time to start before that client fails.
+  if (updated === 0) return { key, waitMs: startMs / 2 };
+  const { minUptimeMs = 0, pauseMs = 0 } =
+    readUpdateRules(clout, service.asked?.spec.update).get(node) ?? {};
+  return { key, waitMs: minUptimeMs + pauseMs + startMs };
+}
+
+function nodeOf({ id }: Instance): string {
+  return partsOfInstanceId(id).node;
+}
