@@ -214,8 +214,8 @@ export class FakeSystemd {
       if (verb !== "stop") this.#timers.start(unit);
       return ok("");
     }
-    // As in real systemd, a unit that is waiting for an automatic restart keeps its restart count.
-    if (unit.state !== "activating") unit.restarts = 0;
+    // As in real systemd, a unit that is stopped, or is waiting for an automatic restart, keeps its restart count.
+    if (verb !== "stop" && unit.state !== "activating") unit.restarts = 0;
     const dependents = verb === "start" ? [] : this.#activeDependents(unit);
     if (verb !== "start") {
       for (const each of [...dependents.toReversed(), unit]) this.#jobs.stop(each);

@@ -78,7 +78,7 @@ export class FakeUnits {
         text,
         file: parseUnit(text),
         state: "inactive",
-        restarts: 0,
+        restarts: known?.restarts ?? 0,
         startedMs: known?.startedMs ?? 0,
         beganMs: known?.beganMs ?? 0,
         endedMs: known?.endedMs ?? -1,

@@ -175,7 +175,16 @@ export class ObservedUnits {
   }
 
   wasStoppedByAgent(item: Item): bool {
-    return this.invocationOf(item).length > 0 && item.owned.includes(this.stopMark(item));
+    return this.currentStopMarks(item).length > 0;
+  }
+
+  /** Returns the item's marks of its last stop. If systemd has restarted the program between the plan and the stop, they name earlier invocations. */
+  currentStopMarks(item: Item): string[] {
+    if (this.invocationOf(item).length == 0) return [];
+    if (this.stateOf(item).restarts > 0) {
+      return item.owned.filter((each: string): bool => each.startsWith(stoppedByAgent));
+    }
+    return item.owned.includes(this.stopMark(item)) ? [this.stopMark(item)] : [];
   }
 
   stopMark(item: Item): string {

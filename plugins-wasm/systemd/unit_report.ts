@@ -50,9 +50,8 @@ export class UnitReport {
       return answer.owned(this.variableResources(item).concat(timer));
     }
     const owned = this.resourcesOf(item).concat(timer);
-    const marks: string[] = [];
+    const marks: string[] = state.isLive ? [] : this.units.currentStopMarks(item);
     if (this.units.isOutdated(item)) marks.push(this.units.outdatedMark(item));
-    if (!state.isLive && this.units.wasStoppedByAgent(item)) marks.push(this.units.stopMark(item));
     const loaded = new LoadedFiles(item).mark;
     if (loaded.length > 0) marks.push(loaded);
     if (this.requeueAfterMs.has(item.id)) answer.again(this.requeueAfterMs.get(item.id) as i32);

@@ -74,6 +74,34 @@ Deno.test("a quadlet is loaded and started if the agent crashed between writing 
   });
 });
 
+Deno.test("a crash loop that the agent has stopped is started after an interruption, although systemd had restarted it", async () => {
+  await PluginHost.with({}, async (host) => {
+    const program = (command) =>
+      container({
+        path: `/etc/systemd/system/${unit}`,
+        enabling: "link",
+        text: `[Unit]\nDescription=db\n\n[Service]\nExecStart=${command}\n`,
+      });
+    await host.apply("systemd", "reconcile", [program("broken")]);
+    host.machine.exit(host.machine.running()[0], 1);
+    const repaired = [program("repaired")];
+    const { steps } = await host.call("systemd", "reconcile", repaired);
+    assert.deepEqual(keys(steps), [
+      `stop ${unit}`,
+      `write ${unit}`,
+      "daemon-reload",
+      `restart ${unit}`,
+    ]);
+    await host.clock.advance(1_000);
+    await host.carryOut(steps.slice(0, -1));
+    await host.apply("systemd", "reconcile", repaired);
+    assert.equal(host.machine.running().length, 1);
+
+    host.machine.exit(host.machine.running()[0], 0);
+    assert.deepEqual((await host.call("systemd", "reconcile", repaired)).steps, []);
+  });
+});
+
 Deno.test("a changed quadlet restarts its unit only if the change affects the program", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("systemd", "reconcile", [container()]);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Program } from "../../core/sim/mod.ts";
 import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
 import type { SimulatedHost } from "../support/simulation/simulated_host.ts";
-import { deployHello, helloRef } from "../support/simulation/simulated_service.ts";
+import { deployHello, helloRef, helloRequest } from "../support/simulation/simulated_service.ts";
 
 /** Web servers that crash after N ms if their greeting is "dies after N", and otherwise keep running. */
 const crashingServers: Program = (_argv, { GREETING = "" }) => {
@@ -69,6 +69,28 @@ Deno.test("an update stops a crash loop before it writes the unit, so that syste
     assert.equal(answer.plan!.hosts[0].steps[0].why, "stop web-0, which keeps failing");
     assert.equal(host.machine.started.filter(({ env }) => env.GREETING === "repaired").length, 1);
     await life.stop();
+  });
+});
+
+Deno.test("a crash loop that an interrupted update has stopped starts, although systemd had restarted it before the stop", async () => {
+  await IncludedPluginsHost.with(async (seeded) => {
+    const host = await seeded(crashingServers);
+    const life = await host.start();
+    await deployHello(host, life, { isAlone: true, greeting: "dies after 100" });
+    while (greetings(host).length > 0) await host.clock.advance(10);
+    const runs = host.machine.started.length;
+    life.faults.add({ subject: /systemctl.* stop /, fault: { delayMs: 5_000 } });
+    life.faults.add({ subject: /daemon-reload/, fault: { delayMs: 5_000 } });
+    const repaired = helloRequest({ isAlone: true, greeting: "repaired" });
+    await host.clock.run(life.agent.handlers.services.deploy(repaired));
+    await host.clock.advance(7_000);
+    assert(host.machine.started.length > runs);
+    await life.stop();
+    assert.deepEqual(greetings(host), []);
+    const next = await host.start();
+    await host.clock.advance(30_000);
+    assert.deepEqual(greetings(host), ["repaired"]);
+    await next.stop();
   });
 });
 
