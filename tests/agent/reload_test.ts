@@ -158,6 +158,12 @@ Deno.test("a replica keeps serving the load balancers that wait for their turn i
     const updated = deploy("two", slow).finally(() => isDone = true);
     for (let ms = 0; !isDone && ms < 300_000; ms += 200) {
       await host.clock.advance(200);
+      if (ms === 15_000) {
+        const [, text] = Object.entries(host.files()).find(([path]) =>
+          path.endsWith("balancer-0/web.cfg")
+        );
+        assert.equal(text, "web-0\nweb-1\n", "the updated balancer uses both replicas meanwhile");
+      }
       for (const line of processes.commandLines.slice(seen)) {
         seen++;
         const replica = line.match(/ restart .*\.(web-\d)/)?.[1];

@@ -1,12 +1,15 @@
 /**
- * The extra time that a drain gives to clients in a rolling update. A client that waits for its turn gets no rendered files, because the
+ * How long a drain is postponed for clients in a rolling update. A client that waits for its turn gets no rendered files, because the
  * graph has only its new version. It therefore uses a draining replica until its turn has come.
  */
-import { formatServiceRef } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId, readUpdateRules } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
 import { readHealthChecks, startDefaultMs } from "../../../services/items/health.ts";
-import { clientsOfReplica, placedServiceOf } from "../../../services/items/replica_clients.ts";
+import {
+  clientsOfReplica,
+  placedServiceOf,
+  qualifiedName,
+} from "../../../services/items/replica_clients.ts";
 import {
   observedHere,
   type ServiceState,
@@ -18,7 +21,9 @@ import type { Client } from "./idle_ports.ts";
 export interface UpdateStage {
   /** Changes whenever the update advances. */
   readonly key: string;
-  /** How long the drain waits for the next stage. */
+  /** The client's node, as the replica's service names it. */
+  readonly node: string;
+  /** How long the replica waits for the next stage, including its drain. */
   readonly waitMs: number;
 }
 
@@ -33,9 +38,9 @@ export function awaitedStages(
     !isNetwork && instance.want === "running" && !instance.onHold &&
     whyOutdated(service, instance) !== undefined
   );
-  const byNode = new Map(
-    waiting.map((each) => [`${formatServiceRef(each.service.ref)} ${nodeOf(each.instance)}`, each]),
-  );
+  const nameOf = ({ instance, service }: Client): string =>
+    qualifiedName(nodeOf(instance), service.ref, owner.ref);
+  const byNode = new Map(waiting.map((each) => [nameOf(each), each]));
   // If the replica's node is a client of its client, each update would wait for the other.
   const isMutual = ({ instance, service }: Client): boolean =>
     clientsOfReplica(instance, placedServiceOf(service), placedServiceOf(owner), host)
@@ -59,10 +64,10 @@ function stageOf(name: string, { instance, service }: Client): UpdateStage | und
   const key = `${name} ${generation} ${updated}`;
   const startMs = readHealthChecks(clout).get(node)?.startMs ?? startDefaultMs;
   // The new client may be healthy only with the new server, so the server must have time to start before that client fails.
-  if (updated === 0) return { key, waitMs: startMs / 2 };
+  if (updated === 0) return { key, node: name, waitMs: startMs / 2 };
   const { minUptimeMs = 0, pauseMs = 0 } =
     readUpdateRules(clout, service.asked?.spec.update).get(node) ?? {};
-  return { key, waitMs: minUptimeMs + pauseMs + startMs };
+  return { key, node: name, waitMs: minUptimeMs + pauseMs + startMs };
 }
 
 function nodeOf({ id }: Instance): string {

@@ -10,8 +10,8 @@
  * no request before it has passed the check. The site is down meanwhile, so this drain begins only when the restart is due, and does not
  * wait for open connections.
  *
- * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway,
- * unless a client waits for its turn in a rolling update that advances (`client_turns.ts`).
+ * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway.
+ * A drain is postponed while a client waits for its turn in a rolling update that advances (`client_turns.ts`).
  * `ConnectionDrainer` implements steps 1 and 3, and `drainAcknowledgements` implements step 2.
  */
 
@@ -80,9 +80,10 @@ interface Drain {
   readonly entry: string;
   readonly sinceMs: number;
   remindedMs?: number;
-  /** The stages of the clients' rolling updates that have extended the drain. */
+  /** The stages of the clients' rolling updates that have postponed the drain. */
   readonly stages: Set<string>;
-  extendedToMs: number;
+  /** Set while the drain is postponed. The status then omits the entry, so that all clients use the replica. */
+  postponedToMs?: number;
 }
 
 /** The connection draining state that lasts from one pass to the next. */
@@ -145,7 +146,9 @@ export class ConnectionDrainer {
 
   /** The status file entries of this host's draining replicas. */
   get entries(): readonly string[] {
-    return [...this.#memory.draining.values()].map(({ entry }) => entry);
+    return [...this.#memory.draining.values()].filter(({ postponedToMs }) =>
+      postponedToMs === undefined
+    ).map(({ entry }) => entry);
   }
 
   /** The service state, updated with the replicas that are currently draining on this host. */
@@ -295,8 +298,9 @@ export class ConnectionDrainer {
       users.some(({ isFront }) => isFront);
     if (users.length === 0 || drainMs === 0 || !isReplaceable) return undefined;
     this.begin(replica.id);
+    const turns = this.#postponeForTurns(replica);
+    if (turns !== undefined) return turns;
     const using = this.#unacknowledgedClients(replica);
-    const isExtended = this.#extendForTurns(replica, using);
     if (using.length === 0) {
       this.#acknowledged.add(replica.id);
       return undefined;
@@ -326,29 +330,42 @@ export class ConnectionDrainer {
         this.#memory.awaitedStatuses.add(statusKey(service.ref, instance.host));
       }
     }
-    const verb = using.length === 1 ? "uses" : "use";
-    const limit = isExtended
-      ? "after a rolling update"
-      : `for at most ${formatDurationMs(drainMs)}`;
-    return {
-      code: "WAIT_USED",
-      why: `it keeps running until ${names} no longer ${verb} it, ${limit}`,
-    };
+    const [verb, limit] = [using.length === 1 ? "uses" : "use", formatDurationMs(drainMs)];
+    const why = `it keeps running until ${names} no longer ${verb} it, for at most ${limit}`;
+    return { code: "WAIT_USED", why };
   }
 
-  /** Extends a drain once for each stage of its clients' rolling updates. Returns whether a client waits for its turn. */
-  #extendForTurns(replica: Instance, using: readonly Client[]): boolean {
-    const drain = this.#memory.draining.get(replica.id)!;
-    const nowMs = this.#context.clock.monotonicMs();
-    const stages = awaitedStages(replica, this.#state, using, this.#context.planner.host);
-    if (stages.length === 0) {
-      drain.extendedToMs = Math.min(drain.extendedToMs, nowMs + this.#drainMs(replica));
+  /** Postpones a drain once for each stage of its clients' rolling updates, and starts it again afterwards. */
+  #postponeForTurns(replica: Instance): WaitReason | undefined {
+    const { clock, planner } = this.#context;
+    const { draining } = this.#memory;
+    const drain = draining.get(replica.id)!;
+    const nowMs = clock.monotonicMs();
+    const stages = awaitedStages(
+      replica,
+      this.#state,
+      this.#unacknowledgedClients(replica),
+      planner.host,
+    );
+    const untilMs = Math.max(
+      drain.postponedToMs ?? nowMs,
+      ...stages.filter(({ key }) => !drain.stages.has(key))
+        .map(({ waitMs }) => nowMs + waitMs - this.#drainMs(replica)),
+    );
+    for (const { key } of stages) drain.stages.add(key);
+    if (stages.length > 0 && untilMs > nowMs) {
+      drain.postponedToMs = untilMs;
+      this.#waiting.add(replica.id);
+      const nodes = stages.map(({ node }) => node).join(", ");
+      return {
+        code: "WAIT_USED",
+        why: `it keeps running until all replicas of ${nodes} have been updated`,
+      };
     }
-    for (const { key, waitMs } of stages.filter(({ key }) => !drain.stages.has(key))) {
-      drain.stages.add(key);
-      drain.extendedToMs = Math.max(drain.extendedToMs, nowMs + waitMs);
+    if (drain.postponedToMs !== undefined) {
+      draining.set(replica.id, { ...drainOf(replica.id, nowMs), stages: drain.stages });
+      this.#hasNewDrains = true;
     }
-    return stages.length > 0;
   }
 
   #remind({ id }: Instance): void {
@@ -409,9 +426,8 @@ export class ConnectionDrainer {
   }
 
   #leftMs(replica: Instance): number {
-    const { extendedToMs, sinceMs } = this.#memory.draining.get(replica.id)!;
-    return Math.max(sinceMs + this.#drainMs(replica), extendedToMs) -
-      this.#context.clock.monotonicMs();
+    const { postponedToMs, sinceMs } = this.#memory.draining.get(replica.id)!;
+    return (postponedToMs ?? sinceMs + this.#drainMs(replica)) - this.#context.clock.monotonicMs();
   }
 
   #drainMs({ vertex }: Instance): number {
@@ -435,12 +451,7 @@ export function renameDrains({ draining }: DrainMemory, rename: (id: string) => 
 }
 
 function drainOf(id: string, sinceMs: number): Drain {
-  return {
-    entry: `${id}@${Math.floor(sinceMs)}`,
-    sinceMs,
-    stages: new Set(),
-    extendedToMs: sinceMs,
-  };
+  return { entry: `${id}@${Math.floor(sinceMs)}`, sinceMs, stages: new Set() };
 }
 
 export function statusKey(ref: ServiceRef, host: string): string {
