@@ -2,6 +2,7 @@
  * How long a drain is postponed for clients in a rolling update. A client that waits for its turn gets no rendered files, because the
  * graph has only its new version. It therefore uses a draining replica until its turn has come.
  */
+import type { WaitReason } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId, readUpdateRules } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
 import { readHealthChecks, startDefaultMs } from "../../../services/items/health.ts";
@@ -25,6 +26,32 @@ export interface UpdateStage {
   readonly node: string;
   /** How long the replica waits for the next stage, including its drain. */
   readonly waitMs: number;
+}
+
+export interface Postponement {
+  /** The keys of the stages that have postponed the drain. */
+  readonly stageKeys: ReadonlySet<string>;
+  /** Set while the drain is postponed. */
+  readonly current?: { readonly untilMs: number; readonly reason: WaitReason };
+}
+
+/** Postpones a drain of `drainMs` once for each stage. */
+export function postponementFor(
+  stages: readonly UpdateStage[],
+  before: Postponement | undefined,
+  nowMs: number,
+  drainMs: number,
+): Postponement {
+  const untilMs = Math.max(
+    before?.current?.untilMs ?? nowMs,
+    ...stages.filter(({ key }) => !before?.stageKeys.has(key))
+      .map(({ waitMs }) => nowMs + waitMs - drainMs),
+  );
+  const stageKeys = new Set([...before?.stageKeys ?? [], ...stages.map(({ key }) => key)]);
+  if (stages.length === 0 || untilMs <= nowMs) return { stageKeys };
+  const nodes = stages.map(({ node }) => node).join(", ");
+  const why = `it keeps running until all replicas of ${nodes} have been updated`;
+  return { stageKeys, current: { untilMs, reason: { code: "WAIT_USED", why } } };
 }
 
 /** Returns the stages of the updates in which the given clients of a replica wait for their turn. */

@@ -48,7 +48,7 @@ import { podOf } from "../../../services/state/pods.ts";
 import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execute.ts";
-import { awaitedStages } from "./client_turns.ts";
+import { awaitedStages, type Postponement, postponementFor } from "./client_turns.ts";
 import {
   drainAcknowledgements,
   frontAcknowledgements,
@@ -80,10 +80,8 @@ interface Drain {
   readonly entry: string;
   readonly sinceMs: number;
   remindedMs?: number;
-  /** The stages of the clients' rolling updates that have postponed the drain. */
-  readonly stages: Set<string>;
-  /** Set while the drain is postponed. The status then omits the entry, so that all clients use the replica. */
-  postponedToMs?: number;
+  /** While the drain is postponed, the status omits the entry, so that all clients use the replica. */
+  readonly postponement?: Postponement;
 }
 
 /** The connection draining state that lasts from one pass to the next. */
@@ -146,8 +144,8 @@ export class ConnectionDrainer {
 
   /** The status file entries of this host's draining replicas. */
   get entries(): readonly string[] {
-    return [...this.#memory.draining.values()].filter(({ postponedToMs }) =>
-      postponedToMs === undefined
+    return [...this.#memory.draining.values()].filter(({ postponement }) =>
+      postponement?.current === undefined
     ).map(({ entry }) => entry);
   }
 
@@ -335,37 +333,20 @@ export class ConnectionDrainer {
     return { code: "WAIT_USED", why };
   }
 
-  /** Postpones a drain once for each stage of its clients' rolling updates, and starts it again afterwards. */
+  /** Postpones a drain while clients wait for their turn, and starts it again afterwards. */
   #postponeForTurns(replica: Instance): WaitReason | undefined {
     const { clock, planner } = this.#context;
     const { draining } = this.#memory;
     const drain = draining.get(replica.id)!;
     const nowMs = clock.monotonicMs();
-    const stages = awaitedStages(
-      replica,
-      this.#state,
-      this.#unacknowledgedClients(replica),
-      planner.host,
-    );
-    const untilMs = Math.max(
-      drain.postponedToMs ?? nowMs,
-      ...stages.filter(({ key }) => !drain.stages.has(key))
-        .map(({ waitMs }) => nowMs + waitMs - this.#drainMs(replica)),
-    );
-    for (const { key } of stages) drain.stages.add(key);
-    if (stages.length > 0 && untilMs > nowMs) {
-      drain.postponedToMs = untilMs;
-      this.#waiting.add(replica.id);
-      const nodes = stages.map(({ node }) => node).join(", ");
-      return {
-        code: "WAIT_USED",
-        why: `it keeps running until all replicas of ${nodes} have been updated`,
-      };
-    }
-    if (drain.postponedToMs !== undefined) {
-      draining.set(replica.id, { ...drainOf(replica.id, nowMs), stages: drain.stages });
-      this.#hasNewDrains = true;
-    }
+    const clients = this.#unacknowledgedClients(replica);
+    const stages = awaitedStages(replica, this.#state, clients, planner.host);
+    const postponement = postponementFor(stages, drain.postponement, nowMs, this.#drainMs(replica));
+    const isResumed = drain.postponement?.current !== undefined && !postponement.current;
+    draining.set(replica.id, { ...isResumed ? drainOf(replica.id, nowMs) : drain, postponement });
+    if (isResumed) this.#hasNewDrains = true;
+    if (postponement.current) this.#waiting.add(replica.id);
+    return postponement.current?.reason;
   }
 
   #remind({ id }: Instance): void {
@@ -426,8 +407,9 @@ export class ConnectionDrainer {
   }
 
   #leftMs(replica: Instance): number {
-    const { postponedToMs, sinceMs } = this.#memory.draining.get(replica.id)!;
-    return (postponedToMs ?? sinceMs + this.#drainMs(replica)) - this.#context.clock.monotonicMs();
+    const { postponement, sinceMs } = this.#memory.draining.get(replica.id)!;
+    const untilMs = postponement?.current?.untilMs ?? sinceMs + this.#drainMs(replica);
+    return untilMs - this.#context.clock.monotonicMs();
   }
 
   #drainMs({ vertex }: Instance): number {
@@ -451,7 +433,7 @@ export function renameDrains({ draining }: DrainMemory, rename: (id: string) => 
 }
 
 function drainOf(id: string, sinceMs: number): Drain {
-  return { entry: `${id}@${Math.floor(sinceMs)}`, sinceMs, stages: new Set() };
+  return { entry: `${id}@${Math.floor(sinceMs)}`, sinceMs };
 }
 
 export function statusKey(ref: ServiceRef, host: string): string {

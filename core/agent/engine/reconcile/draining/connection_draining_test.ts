@@ -95,7 +95,7 @@ async function endFreed(wants: readonly string[], connections?: string) {
   const begunMs = clock.monotonicMs();
   const entry = "web-1@0";
   const memory: DrainMemory = {
-    draining: new Map([["web-1", { entry, sinceMs: begunMs, stages: new Set() }]]),
+    draining: new Map([["web-1", { entry, sinceMs: begunMs }]]),
     acknowledgements: [entry],
     pendingReload: new Set(),
     awaitedStatuses: new Set(),
