@@ -3,6 +3,7 @@ import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
 import type { Step } from "../../core/plan/mod.ts";
 import type { PluginModel } from "../../core/sim/mod.ts";
 import { models } from "../support/plugins/model_plugins.ts";
+import { withVisibleStops } from "../support/plugins/visible_stops.ts";
 import {
   deploySites,
   parseRef,
@@ -37,17 +38,7 @@ async function started(template: string): Promise<WebCluster> {
         });
         return await host(name, { ...input, step: { ...step, needs: [key] } });
       }
-      const isRestart = name === "spawn" && step.item.startsWith("web") &&
-        request.items.some(({ id, owned }) => id === step.item && owned.length > 0);
-      if (!isRestart) return await host(name, input);
-      // The model replaces a process in one step. Make the stop visible, as `systemctl restart` does.
-      const key = `stop ${step.item}`;
-      await host("end", {
-        step: { key, item: step.item, why: key, gate: "start" },
-        pidPath,
-        graceMs: 1_000,
-      });
-      return await host(name, { ...input, step: { ...step, needs: [key] } });
+      return await withVisibleStops(request, host)(name, input);
     });
   const process: PluginModel = async (request, host) => {
     const response = await model(request, host);

@@ -2,7 +2,7 @@
  * How long a drain is postponed for clients in a rolling update. A client that waits for its turn gets no rendered files, because the
  * graph has only its new version. It therefore uses a draining replica until its turn has come.
  */
-import type { WaitReason } from "../../../../base/mod.ts";
+import { formatServiceRef, type WaitReason } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId, readUpdateRules } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
 import { readHealthChecks, startDefaultMs } from "../../../services/items/health.ts";
@@ -22,7 +22,7 @@ import type { Client } from "./idle_ports.ts";
 export interface UpdateStage {
   /** Changes whenever the update advances. */
   readonly key: string;
-  /** The client's node, as the replica's service names it. */
+  /** The client's node, as the replica's service names it. A front of another namespace stays anonymous. */
   readonly node: string;
   /** How long the replica waits for the next stage, including its drain. */
   readonly waitMs: number;
@@ -65,17 +65,21 @@ export function awaitedStages(
     !isNetwork && instance.want === "running" && !instance.onHold &&
     whyOutdated(service, instance) !== undefined
   );
-  const nameOf = ({ instance, service }: Client): string =>
-    qualifiedName(nodeOf(instance), service.ref, owner.ref);
-  const byNode = new Map(waiting.map((each) => [nameOf(each), each]));
+  const byNode = new Map(waiting.map((each) => [nodeKey(each), each]));
+  const nameOf = ({ instance, service: { ref }, isFront }: Client): string =>
+    isFront && ref.namespace !== owner.ref.namespace
+      ? "a front"
+      : qualifiedName(nodeOf(instance), ref, owner.ref);
   // If the replica's node is a client of its client, each update would wait for the other.
   const isMutual = ({ instance, service }: Client): boolean =>
     clientsOfReplica(instance, placedServiceOf(service), placedServiceOf(owner), host)
       .some((each) => nodeOf(each) === nodeOf(replica));
-  return [...byNode].flatMap(([name, each]) => isMutual(each) ? [] : stageOf(name, each) ?? []);
+  return [...byNode.values()].filter((each) => !isMutual(each))
+    .flatMap((each) => stageOf(nameOf(each), each) ?? []);
 }
 
-function stageOf(name: string, { instance, service }: Client): UpdateStage | undefined {
+function stageOf(name: string, client: Client): UpdateStage | undefined {
+  const { instance, service } = client;
   const node = nodeOf(instance);
   const others = service.instances.filter((each) =>
     each !== instance && each.want === "running" && nodeOf(each) === node
@@ -88,13 +92,17 @@ function stageOf(name: string, { instance, service }: Client): UpdateStage | und
       service.observed.get(each.host)?.acted === generation;
   };
   const updated = others.filter(isUpdated).length;
-  const key = `${name} ${generation} ${updated}`;
+  const key = `${nodeKey(client)} ${generation} ${updated}`;
   const startMs = readHealthChecks(clout).get(node)?.startMs ?? startDefaultMs;
   // The new client may be healthy only with the new server, so the server must have time to start before that client fails.
   if (updated === 0) return { key, node: name, waitMs: startMs / 2 };
   const { minUptimeMs = 0, pauseMs = 0 } =
     readUpdateRules(clout, service.asked?.spec.update).get(node) ?? {};
   return { key, node: name, waitMs: minUptimeMs + pauseMs + startMs };
+}
+
+function nodeKey({ instance, service }: Client): string {
+  return `${formatServiceRef(service.ref)} ${nodeOf(instance)}`;
 }
 
 function nodeOf({ id }: Instance): string {
