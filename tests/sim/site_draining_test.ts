@@ -24,7 +24,7 @@ async function started(template: string): Promise<WebCluster> {
   let delayMs = 0;
   const model: PluginModel = (request, host) =>
     models.process(request, async (name, input) => {
-      const { step, pidPath } = input as { step: Step; pidPath: string };
+      const { step } = input as { step: Step };
       if (name === "write_file" && delayMs > 0) await web.cluster.clock.sleep(delayMs);
       const isBroken = name === "spawn" &&
         JSON.stringify(input).includes(`"VERSION":"${brokenVersion}"`);
